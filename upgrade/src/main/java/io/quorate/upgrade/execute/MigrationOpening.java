@@ -45,7 +45,7 @@ final class MigrationOpening {
             refuseOtherPlan(mode);
             refuseOtherDirection(mode);
         }
-        journal.enter(mode, Map.of());
+        journal.enterMode(mode, Map.of());
     }
 
     private void refuseUnfit(Mode mode) {
@@ -77,7 +77,7 @@ final class MigrationOpening {
             throw new UpgradeRefusedException(
                     describe(mode),
                     List.of("Run " + journal.runId() + " of another plan is unfinished: "
-                            + PlanKeys.describe(journal.begun("plan"))
+                            + PlanKeys.describe(journal.runValue("plan"))
                             + ". Finish it, roll it back or abandon it first. This plan: " + PlanKeys.describe(key())
                             + "."));
         }
@@ -110,10 +110,11 @@ final class MigrationOpening {
                 MigrationJournal.BROKERS,
                 plan.brokerIds().stream().map(String::valueOf).collect(Collectors.joining(",")));
         if (continuesAbandonedRun(mode)) {
-            values.put(MigrationJournal.SAVED_BY, migration.savedBy());
+            values.put(MigrationJournal.SAVED_BY, migration.savedConfigsRunId());
         }
-        journal.begin(values);
-        new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
+        journal.beginRun(values);
+        new TreeMap<>(plan.request().overrides())
+                .forEach((check, reason) -> journal.recordOverride(check.id(), reason));
     }
 
     /** The configs that an abandoned run saved are current, unless the migration begins again from ZooKeeper mode. */
@@ -124,7 +125,7 @@ final class MigrationOpening {
     }
 
     boolean isSamePlan() {
-        return journal.begun("plan").equals(key());
+        return journal.runValue("plan").equals(key());
     }
 
     private String key() {

@@ -19,7 +19,7 @@ record MissingSecrets(RunContext context) {
     UpgradeRefusedException startAndRefuse(Set<Integer> interrupted) {
         List<String> reasons = new ArrayList<>();
         reasons.add("The plan needs values for the secrets "
-                + Changes.secrets(context.plan().request()).missing()
+                + Changes.secrets(context.plan().request()).keysWithMissingValue()
                 + ". Pass them all to UpgradePlanJson.read(in, secrets) or resume(secrets), or plan again.");
         interrupted.stream().filter(node -> context.status(node).isStopped()).forEach(node -> reasons.add(start(node)));
         return reasons.size() == 1
@@ -34,7 +34,7 @@ record MissingSecrets(RunContext context) {
                     + " To restore it without the secrets, call rollBack(plan).";
         }
         try {
-            new RunClaims(context).recover(Set.of(nodeId), () -> context.lifecycle()
+            new RunClaims(context).runWithRecoveryClaim(Set.of(nodeId), () -> context.lifecycle()
                     .start(context.journal().fence(), nodeId));
             return "Node " + nodeId + ", which the run had stopped, was started. Check that it rejoins the cluster.";
         } catch (FencedException e) {
@@ -50,11 +50,11 @@ record MissingSecrets(RunContext context) {
         RunJournal journal = context.journal();
         List<String> restarts = Stream.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
                 .map(roll -> RunJournal.restartKey(roll.name(), nodeId))
-                .filter(restart -> journal.isIntended(Action.SWAP, restart))
+                .filter(restart -> journal.hasIntent(Action.SWAP, restart))
                 .toList();
         return restarts.isEmpty()
                 || restarts.stream()
-                        .anyMatch(restart ->
-                                journal.isDone(Action.SWAP, restart) && !journal.isIntended(Action.BACK_OUT, restart));
+                        .anyMatch(restart -> journal.hasResult(Action.SWAP, restart)
+                                && !journal.hasIntent(Action.BACK_OUT, restart));
     }
 }

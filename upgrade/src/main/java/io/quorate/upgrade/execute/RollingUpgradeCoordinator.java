@@ -195,7 +195,7 @@ public final class RollingUpgradeCoordinator {
         return launcher.launch(plan, context -> new RunOpening(context).completed(mode), context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
             new RunOpening(context).open(mode);
-            return verifier -> UpgradeRun.work(context, mode, verifier);
+            return verifier -> UpgradeRun.runPhases(context, mode, verifier);
         });
     }
 

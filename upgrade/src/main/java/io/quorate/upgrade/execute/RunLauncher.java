@@ -53,17 +53,17 @@ record RunLauncher(
             Function<RunContext, Optional<Outcome>> completed,
             Function<RunContext, UpgradeRun.Work> opening) {
         ClusterGateway gateway = gateways.apply(Optional.of(plan));
-        ClusterIdCheck.mismatch(plan, gateway, lifecycle).ifPresent(reason -> {
+        ClusterIdCheck.findMismatch(plan, gateway, lifecycle).ifPresent(reason -> {
             throw new UpgradeRefusedException("run the plan", List.of(reason));
         });
         JournalSession session = journal.open(plan.clusterId());
         try {
             RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
-            RunSignals signals = new RunSignals(time, settings.polling().longest());
+            RunSignals signals = new RunSignals(time, settings.polling().longestPause());
             ProgressTracker tracker = new ProgressTracker(time, listener, Changes.secrets(plan.request()));
             RunContext context = new RunContext(
                     plan,
-                    RunLogins.waiting(gateway, signals),
+                    RunLogins.withLoginWait(gateway, signals),
                     lifecycle,
                     new ReleaseUpdate(),
                     run,
@@ -73,15 +73,15 @@ record RunLauncher(
             Optional<Outcome> known = completed.apply(context);
             if (known.isPresent()) {
                 session.close();
-                tracker.phase(RunPhase.ENDED, known.get() + ": this part was already complete");
+                tracker.enterPhase(RunPhase.ENDED, known.get() + ": this part was already complete");
                 UpgradeResult result = new UpgradeResult(
                         known.get(), run.runId(), time.now(), time.now(), List.of(), List.of(), List.of());
                 return new UpgradeExecution(run.runId(), signals, tracker, CompletableFuture.completedFuture(result));
             }
             UpgradeRun upgrade = new UpgradeRun(context, canary.get(), opening.apply(context));
             CompletableFuture<UpgradeResult> completion = new CompletableFuture<>();
-            Thread thread =
-                    new Thread(() -> upgrade.complete(session, completion), ParallelRunner.THREAD_PREFIX + run.runId());
+            Thread thread = new Thread(
+                    () -> upgrade.runAndComplete(session, completion), ParallelRunner.THREAD_PREFIX + run.runId());
             thread.setDaemon(true);
             thread.start();
             return new UpgradeExecution(run.runId(), signals, tracker, completion);
@@ -94,7 +94,7 @@ record RunLauncher(
     Optional<UpgradeStatus> status() {
         String clusterId = clusterId();
         RunJournal run = requireCluster(new RunJournal(journal.read(clusterId), time), clusterId);
-        return run.isBegun() ? Optional.of(new UpgradeStatus(run, lifecycle)) : Optional.empty();
+        return run.containsRun() ? Optional.of(new UpgradeStatus(run, lifecycle)) : Optional.empty();
     }
 
     /** A run that waits for its finalization has no call to resume. */
@@ -121,7 +121,7 @@ record RunLauncher(
             if (run.isSettled()) {
                 return Optional.empty();
             }
-            run.abandon(reason);
+            run.abandonRun(reason);
             UpgradeStatus status = new UpgradeStatus(run, lifecycle);
             LOGGER.warn("Abandoned a run without changing its nodes. {}", status.describe());
             return Optional.of(status);
@@ -134,7 +134,7 @@ record RunLauncher(
 
     /** The built-in journals keep clusters apart. A user's own might not. */
     private static RunJournal requireCluster(RunJournal run, String clusterId) {
-        String recorded = run.begun("clusterId");
+        String recorded = run.runValue("clusterId");
         if (!run.isSettled() && !recorded.isEmpty() && !recorded.equals(clusterId)) {
             throw new UpgradeRefusedException(
                     "use the journal",

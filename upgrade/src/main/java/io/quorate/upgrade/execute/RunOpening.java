@@ -4,16 +4,16 @@ package io.quorate.upgrade.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.phase.Downgrade;
 import io.quorate.upgrade.internal.phase.FeatureFinalizer;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
+import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.internal.secret.Digests;
+import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.json.UpgradePlanJson;
@@ -65,7 +65,10 @@ final class RunOpening {
         this.key = journalKey(plan);
         this.isSamePlan = hasSameGoal()
                 && PlanKeys.isSameChange(
-                        key, Changes.qualified(plan.request()).set(), Digests.of(plan), journal::begun);
+                        key,
+                        Changes.allWithScopePrefixes(plan.request()).set(),
+                        PlanDigestCache.of(plan),
+                        journal::runValue);
     }
 
     /** The text by which a journal recognizes a plan; {@code PlanKeys} reads it. */
@@ -74,7 +77,7 @@ final class RunOpening {
         String restart = request.chosenNodes().isEmpty() ? "restart" : "restart only " + request.chosenNodes();
         return plan.clusterId() + " " + plan.era() + " to "
                 + request.target().map(Object::toString).orElse(restart) + ", nodes " + plan.nodeIds() + ", "
-                + Changes.qualified(request).describe();
+                + Changes.allWithScopePrefixes(request).describe();
     }
 
     /**
@@ -95,7 +98,7 @@ final class RunOpening {
         boolean isFinished = isSamePlan && journal.outcome().equals(Optional.of(Outcome.FINISHED));
         boolean isComplete = isFinished
                 && !plan.rolls().isEmpty()
-                && !UpgradeRun.hasMore(plan)
+                && !UpgradeRun.needsFinalization(plan)
                 && (call == Mode.FINALIZE || !plan.request().changesSettings())
                 && withoutTarget().isEmpty()
                 && plan.nodeIds().stream().allMatch(node -> context.status(node).isRunning());
@@ -103,7 +106,7 @@ final class RunOpening {
     }
 
     private boolean hasBegunFinalization() {
-        return mode() == Mode.FINALIZE && Downgrade.hasBegunFinalization(journal);
+        return mode() == Mode.FINALIZE && UpgradeRollback.hasBegunFinalization(journal);
     }
 
     /** The nodes that are not known to have the target: from the lifecycle, or else because this run installed it. */
@@ -112,7 +115,7 @@ final class RunOpening {
                 .filter(node -> !context.status(node)
                         .version()
                         .map(found -> plan.request().target().equals(Optional.of(found)))
-                        .orElseGet(() -> journal.isUpdated(node)))
+                        .orElseGet(() -> journal.mayBeUpdated(node)))
                 .toList();
     }
 
@@ -122,16 +125,16 @@ final class RunOpening {
             case FINALIZE -> openFinalization();
             case ROLL_BACK -> openRollback();
         }
-        journal.enter(mode, Map.of(PlanKeys.SAVED, saved()));
+        journal.enterMode(mode, Map.of(PlanKeys.SAVED_PLAN, saved()));
     }
 
     private void openRoll() {
-        if (!secrets.missing().isEmpty()) {
+        if (!secrets.keysWithMissingValue().isEmpty()) {
             boolean continuesRun = isSamePlan && !journal.isSettled() && mode() == Mode.ROLL;
-            throw new MissingSecrets(context).startAndRefuse(continuesRun ? journal.interrupted() : Set.of());
+            throw new MissingSecrets(context).startAndRefuse(continuesRun ? journal.interruptedNodes() : Set.of());
         }
         boolean isRolling =
-                mode() == Mode.ROLL || (mode() == Mode.FINALIZE && !Downgrade.hasBegunFinalization(journal));
+                mode() == Mode.ROLL || (mode() == Mode.FINALIZE && !UpgradeRollback.hasBegunFinalization(journal));
         if (journal.isSettled() || (!(isSamePlan && isRolling) && changedNothing())) {
             requireExecutable(START);
             begin();
@@ -155,7 +158,7 @@ final class RunOpening {
         }
         requireInterruptedNodes(START);
         // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
-        if (plan.rolls().isEmpty() || journal.touched().isEmpty()) {
+        if (plan.rolls().isEmpty() || journal.nodesWithStopIntent().isEmpty()) {
             requireExecutable(START);
         }
         if (!isSamePlan) {
@@ -165,22 +168,22 @@ final class RunOpening {
                             .filter(finding -> OF_SETTINGS.contains(finding.check()))
                             .map(PreflightFinding::describe)
                             .toList());
-            journal.intend(
+            journal.recordIntent(
                     Action.AMEND,
                     "",
                     Map.of(
-                            PlanKeys.PLAN,
+                            PlanKeys.PLAN_KEY,
                             key,
-                            PlanKeys.SECRETS,
-                            Digests.of(plan).get(secrets, journal.runId()),
-                            PlanKeys.SAVED,
+                            PlanKeys.SECRETS_DIGEST,
+                            PlanDigestCache.of(plan).digest(secrets, journal.runId()),
+                            PlanKeys.SAVED_PLAN,
                             saved()));
         }
     }
 
     private void openFinalization() {
         if (journal.isSettled() || (!isSamePlan && changedNothing())) {
-            if (!UpgradeRun.hasMore(plan)) {
+            if (!UpgradeRun.needsFinalization(plan)) {
                 throw refusal(FINALIZE, "The plan has nothing to finalize.");
             }
             requireExecutable(FINALIZE);
@@ -209,10 +212,10 @@ final class RunOpening {
         }
         // A finished run of the same target is the one to roll back. Another run says nothing about this plan.
         RunJournal own = isSamePlan ? journal : new RunJournal(List.of(), context.time());
-        Optional<ClusterState> state = RequiredReads.attempt(
+        Optional<ClusterState> state = RequiredReads.tryOnce(
                         () -> Observed.present(context.gateway().observe()))
                 .value();
-        Rollback rollback = Downgrade.available(plan, own, state);
+        Rollback rollback = UpgradeRollback.availableRollback(plan, own, state);
         if (rollback instanceof Rollback.Refused refused) {
             List<String> reasons = new ArrayList<>(refused.reasons());
             if (!own.isSettled()) {
@@ -220,14 +223,14 @@ final class RunOpening {
             }
             throw new UpgradeRefusedException(ROLL_BACK, reasons);
         }
-        Optional<KafkaVersion> previous = Downgrade.roll(rollback).flatMap(Roll::version);
+        Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         previous.ifPresent(this::requireOnlyThisPlansReleases);
         if (previous.equals(plan.request().target())) {
-            requirePreviousSettings(journal.touched());
+            requirePreviousSettings(journal.nodesWithStopIntent());
         } else if (isSamePlan) {
             // The release alone can be rolled back, unless the new settings may be what keeps a node out of the
             // cluster.
-            Set<Integer> offline = journal.interrupted();
+            Set<Integer> offline = journal.interruptedNodes();
             offline.retainAll(plan.brokerIds());
             state.ifPresent(seen -> offline.removeAll(seen.onlineBrokers()));
             requirePreviousSettings(offline);
@@ -269,9 +272,9 @@ final class RunOpening {
                     "The journal's latest run is not of this plan, so the previous settings are unknown. " + remedy);
         }
         List<String> reasons = new ArrayList<>();
-        nodes.stream()
-                .filter(journal::isUpdated)
-                .forEach(node -> new PreviousSettings(context, node).obstacle().ifPresent(reasons::add));
+        nodes.stream().filter(journal::mayBeUpdated).forEach(node -> new PreviousSettings(context, node)
+                .restoreObstacle()
+                .ifPresent(reasons::add));
         if (!reasons.isEmpty()) {
             reasons.add(remedy);
             throw new UpgradeRefusedException(ROLL_BACK, reasons);
@@ -280,17 +283,17 @@ final class RunOpening {
 
     /** Whether the unfinished run has changed nothing, or has restored what it changed. */
     private boolean changedNothing() {
-        return !Downgrade.hasBegunFinalization(journal)
-                && !journal.hasBegun(Action.MIGRATION)
-                && journal.touched().stream()
-                        .allMatch(node ->
-                                !journal.isUpdated(node) && context.status(node).isRunning());
+        return !UpgradeRollback.hasBegunFinalization(journal)
+                && !journal.hasAnyIntent(Action.MIGRATION)
+                && journal.nodesWithStopIntent().stream()
+                        .allMatch(node -> !journal.mayBeUpdated(node)
+                                && context.status(node).isRunning());
     }
 
     /** A plan for the same target that names every setting of the unfinished one overwrites all that this has written. */
     private boolean correctsSettings() {
-        Set<String> first = PlanKeys.settings(journal.begun(PlanKeys.PLAN));
-        return isCorrectable() && PlanKeys.settings(key).containsAll(first);
+        Set<String> first = PlanKeys.changedSettingNames(journal.runValue(PlanKeys.PLAN_KEY));
+        return isCorrectable() && PlanKeys.changedSettingNames(key).containsAll(first);
     }
 
     /** A run that was only interrupted is not taken over: its owner may mean to continue it. */
@@ -298,16 +301,16 @@ final class RunOpening {
         return hasSameGoal()
                 && mode() == Mode.ROLL
                 && (journal.outcome().equals(Optional.of(Outcome.BLOCKED))
-                        || !context.stoppedNodes().isEmpty());
+                        || !context.stoppedNodesOfRun().isEmpty());
     }
 
     private boolean hasSameGoal() {
-        return PlanKeys.goal(key).equals(PlanKeys.goal(journal.begun(PlanKeys.PLAN)));
+        return PlanKeys.goal(key).equals(PlanKeys.goal(journal.runValue(PlanKeys.PLAN_KEY)));
     }
 
     /** Kafka may not list a broker that is down, so a plan that was made meanwhile would leave it down. */
     private void requireInterruptedNodes(String what) {
-        Set<Integer> missing = journal.interrupted();
+        Set<Integer> missing = journal.interruptedNodes();
         missing.removeAll(plan.nodeIds());
         // The run takes in those that the lifecycle has.
         missing.removeIf(node -> context.status(node).state() != ProcessState.UNKNOWN);
@@ -344,37 +347,39 @@ final class RunOpening {
         String runId = UUID.randomUUID().toString();
         Map<String, String> values = new TreeMap<>();
         values.put("runId", runId);
-        values.put(PlanKeys.PLAN, key);
+        values.put(PlanKeys.PLAN_KEY, key);
 
         values.put("clusterId", plan.clusterId());
         if (plan.rolls().size() > 1) {
             values.put(
-                    FeatureFinalizer.ROLLS,
+                    FeatureFinalizer.ROLL_PURPOSES_KEY,
                     plan.rolls().stream().map(roll -> roll.purpose().name()).collect(Collectors.joining(",")));
         }
         if (!secrets.isEmpty()) {
-            values.put(PlanKeys.SECRETS, Digests.of(plan).get(secrets, runId));
+            values.put(PlanKeys.SECRETS_DIGEST, PlanDigestCache.of(plan).digest(secrets, runId));
         }
-        Downgrade.roll(plan.rollbackBeforeFinalization())
+        UpgradeRollback.undoRollOf(plan.rollbackBeforeFinalization())
                 .flatMap(Roll::version)
-                .ifPresent(version -> values.put(Downgrade.BACK, version.toString()));
+                .ifPresent(version -> values.put(UpgradeRollback.PREVIOUS_RELEASE_KEY, version.toString()));
         plan.versions().forEach((node, version) -> values.put("from/" + node, version.describe()));
         if (isSamePlan) {
             // The nodes have the plan's settings already, so only the earlier run knows the previous ones.
             plan.nodeIds().stream()
-                    .filter(journal::isUpdated)
-                    .forEach(node -> values.putAll(journal.handOn(Action.SETTINGS, String.valueOf(node))));
+                    .filter(journal::mayBeUpdated)
+                    .forEach(node ->
+                            values.putAll(journal.encodeIntentForNextRun(Action.SETTINGS, String.valueOf(node))));
         }
         if (isSamePlan || !journal.isSettled()) {
-            values.putAll(journal.handOn(Action.PINS, ""));
+            values.putAll(journal.encodeIntentForNextRun(Action.PINS, ""));
         }
         if (hasSameGoal() && !journal.isSettled()) {
             plan.rolls()
-                    .forEach(roll -> values.putAll(
-                            journal.handOn(Action.PAUSES, roll.purpose().name())));
+                    .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(
+                            Action.PAUSES, roll.purpose().name())));
         }
-        journal.begin(values);
-        new TreeMap<>(plan.request().overrides()).forEach((check, reason) -> journal.override(check.id(), reason));
+        journal.beginRun(values);
+        new TreeMap<>(plan.request().overrides())
+                .forEach((check, reason) -> journal.recordOverride(check.id(), reason));
     }
 
     private String saved() {
@@ -389,18 +394,18 @@ final class RunOpening {
 
     /** Without all its secrets, the plan can be finalized and rolled back, and its start asks for them. */
     static UpgradePlan savedPlan(RunJournal run, Map<String, String> secrets) {
-        String saved = run.begun(PlanKeys.SAVED);
+        String saved = run.runValue(PlanKeys.SAVED_PLAN);
         if (saved.isEmpty()) {
             throw refusal(
                     "resume the run",
                     "The journal does not have the plan of run " + run.runId() + ": "
-                            + PlanKeys.describe(run.begun(PlanKeys.PLAN))
+                            + PlanKeys.describe(run.runValue(PlanKeys.PLAN_KEY))
                             + ". For a migration, call resume() on it. If an earlier release began the run, plan again, and repeat the call.");
         }
         byte[] json = saved.getBytes(StandardCharsets.UTF_8);
         try {
             UpgradePlan bare = UpgradePlanJson.read(new ByteArrayInputStream(json));
-            return secrets.keySet().containsAll(Changes.secrets(bare.request()).missing())
+            return secrets.keySet().containsAll(Changes.secrets(bare.request()).keysWithMissingValue())
                     ? UpgradePlanJson.read(new ByteArrayInputStream(json), secrets)
                     : bare;
         } catch (IOException e) {
@@ -409,9 +414,9 @@ final class RunOpening {
     }
 
     private UpgradeRefusedException otherPlan(String what) {
-        String other = journal.begun(PlanKeys.PLAN);
-        Set<String> omitted = PlanKeys.settings(other);
-        omitted.removeAll(PlanKeys.settings(key));
+        String other = journal.runValue(PlanKeys.PLAN_KEY);
+        Set<String> omitted = PlanKeys.changedSettingNames(other);
+        omitted.removeAll(PlanKeys.changedSettingNames(key));
         return refusal(
                 what,
                 "Run " + journal.runId() + " of another plan is unfinished: " + PlanKeys.describe(other) + ". State: "
@@ -431,7 +436,7 @@ final class RunOpening {
                         journal.outcome().equals(Optional.of(Outcome.ROLLED))
                                 ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
                                 : "Call start with a corrected plan (or the same one, if its settings are not the cause)"
-                                        + (PlanKeys.isPlainRestart(journal.begun(PlanKeys.PLAN))
+                                        + (PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY))
                                                 ? ""
                                                 : ", call rollBack(plan)");
                     case FINALIZE -> "Repeat its finalization";

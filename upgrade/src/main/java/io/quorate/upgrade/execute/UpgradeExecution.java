@@ -52,7 +52,7 @@ public final class UpgradeExecution implements AutoCloseable {
     public void pause() {
         control.pause();
         if (!completion.isDone()) {
-            tracker.control(RunControl.PAUSING, "the restarts in progress to finish");
+            tracker.setControl(RunControl.PAUSING, "the restarts in progress to finish");
         }
     }
 

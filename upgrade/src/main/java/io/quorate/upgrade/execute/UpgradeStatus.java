@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
@@ -28,15 +28,15 @@ public final class UpgradeStatus {
 
     UpgradeStatus(RunJournal journal, BrokerLifecycle lifecycle) {
         this.runId = journal.runId();
-        this.plan = journal.begun(PlanKeys.PLAN);
+        this.plan = journal.runValue(PlanKeys.PLAN_KEY);
         this.phase = phase(journal);
         this.outcome = journal.outcome();
         this.finished = journal.isSettled();
-        this.interrupted = List.copyOf(journal.interrupted());
+        this.interrupted = List.copyOf(journal.interruptedNodes());
         List<String> lines = new ArrayList<>();
         lines.add("Run " + runId + ": " + PlanKeys.describe(plan));
         lines.add("State: " + state(journal));
-        journal.reasons().forEach(reason -> lines.add("- " + reason));
+        journal.endReasons().forEach(reason -> lines.add("- " + reason));
         interrupted.forEach(node -> lines.add(
                 "Interrupted restart: " + RunContext.status(lifecycle, node).describe()));
         if (!finished) {
@@ -57,7 +57,7 @@ public final class UpgradeStatus {
     static String state(RunJournal journal) {
         String outcome =
                 journal.outcome().map(Outcome::name).orElse("running, waiting for approval, or its process has exited");
-        return (journal.isAbandoned() ? "abandoned" : outcome) + " (phase: " + Names.of(phase(journal)) + ")";
+        return (journal.isAbandoned() ? "abandoned" : outcome) + " (phase: " + DisplayNames.of(phase(journal)) + ")";
     }
 
     /** {@return the id of the run} */

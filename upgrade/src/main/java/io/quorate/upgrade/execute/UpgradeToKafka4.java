@@ -170,7 +170,7 @@ final class UpgradeToKafka4 {
         try (JournalSession session = coordinator.launcher().journal().open(plan.clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
             if (journal.isSettled()) {
-                journal.intend(
+                journal.recordIntent(
                         Action.MIGRATION,
                         PART,
                         Map.of(PART, way.part().name(), "target", way.target().toString(), "plan", toJson(plan)));

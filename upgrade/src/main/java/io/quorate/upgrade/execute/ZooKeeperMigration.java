@@ -8,7 +8,7 @@ import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.migration.MigrationRolls;
 import io.quorate.upgrade.internal.migration.MigrationRun;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
-import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -227,13 +227,13 @@ public final class ZooKeeperMigration {
             }
 
             @Override
-            public Optional<String> otherQuorum() {
-                return quorum.mismatch(plan.clusterId());
+            public Optional<String> quorumMismatch() {
+                return quorum.findClusterMismatch(plan.clusterId());
             }
 
             @Override
             public Observed<Map<String, String>> controllerConfig(int nodeId) {
-                return quorum.config(nodeId);
+                return quorum.controllerConfig(nodeId);
             }
 
             @Override
@@ -261,7 +261,7 @@ public final class ZooKeeperMigration {
             MigrationAccess access,
             Optional<String> resumed) {
         MigrationRolls rolls = new MigrationRolls(plan, plan.brokerIds());
-        UpgradePlan frame = rolls.frame(Era.ZOOKEEPER, rolls.brokers(Roll.Purpose.MIGRATION_MODE));
+        UpgradePlan frame = rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
         return coordinator.launcher().launch(frame, context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
             new MigrationOpening(plan, context.journal()).open(mode);
@@ -270,14 +270,14 @@ public final class ZooKeeperMigration {
             }
             return new UpgradeRun.Work() {
                 @Override
-                public Outcome apply(Verifier verifier) {
+                public Outcome run(BaselineVerifier verifier) {
                     return new MigrationRun(plan, access, context, verifier).run(mode);
                 }
 
                 @Override
-                public void unlock(Verifier verifier) {
+                public void regainClusterAccess(BaselineVerifier verifier) {
                     if (mode != RunJournal.Mode.FINALIZE) {
-                        new MigrationRun(plan, access, context, verifier).unlock(mode);
+                        new MigrationRun(plan, access, context, verifier).makeClusterReadable(mode);
                     }
                 }
             };

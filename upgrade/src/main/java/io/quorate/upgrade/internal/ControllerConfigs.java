@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class ControllerConfigs {
     /** These change what the cluster does, so the brokers must agree on them unless the request gives the controllers a value. */
-    public static final List<String> BEHAVIOR = List.of(
+    public static final List<String> CLUSTER_BEHAVIOR_KEYS = List.of(
             "auto.leader.rebalance.enable",
             "controller.quota.window.num",
             "controller.quota.window.size.seconds",
@@ -33,7 +33,7 @@ public final class ControllerConfigs {
             "unclean.leader.election.enable");
 
     /** Each broker still applies its own value. Controllers validate topic configs against these, and report them for a new topic. */
-    public static final List<String> TOPIC_DEFAULTS = List.of(
+    public static final List<String> TOPIC_DEFAULT_KEYS = List.of(
             "compression.gzip.level",
             "compression.lz4.level",
             "compression.type",
@@ -66,14 +66,14 @@ public final class ControllerConfigs {
             "message.max.bytes");
 
     /** Never copied: the class must be installed on the controllers, and usually has settings of its own. */
-    public static final List<String> PLUGINS = List.of(
+    public static final List<String> PLUGIN_KEYS = List.of(
             "alter.config.policy.class.name",
             "client.quota.callback.class",
             "create.topic.policy.class.name",
             "principal.builder.class");
 
     /** Brokers report that these are set, but not their values, so the request must supply them for the controllers. */
-    public static final List<String> UNREADABLE = List.of(
+    public static final List<String> UNDISCLOSED_KEYS = List.of(
             "allow.everyone.if.no.acl.found",
             "delegation.token.master.key",
             "delegation.token.secret.key",
@@ -89,8 +89,8 @@ public final class ControllerConfigs {
     private ControllerConfigs() {}
 
     /** Whether the brokers' value is copied to the controllers. None of these is a secret. */
-    public static boolean isCopied(String key) {
-        return BEHAVIOR.contains(key) || TOPIC_DEFAULTS.contains(key);
+    public static boolean isCopiedToControllers(String key) {
+        return CLUSTER_BEHAVIOR_KEYS.contains(key) || TOPIC_DEFAULT_KEYS.contains(key);
     }
 
     /**
@@ -99,6 +99,6 @@ public final class ControllerConfigs {
      */
     public static boolean isAppliedByControllers(String key) {
         return OTHER_CONTROLLER_KEYS.contains(key)
-                || (BEHAVIOR.contains(key) && !key.matches("min\\.insync\\..*|password\\..*|remote\\..*"));
+                || (CLUSTER_BEHAVIOR_KEYS.contains(key) && !key.matches("min\\.insync\\..*|password\\..*|remote\\..*"));
     }
 }

@@ -11,7 +11,7 @@ package io.quorate.upgrade.internal;
  */
 public final class FormerControllers {
     /** {@code metadata.version} 3.7-IV0. */
-    public static final int REGISTERED_FROM = 15;
+    public static final int FIRST_LEVEL_WITH_REGISTRATIONS = 15;
 
     public static final String REMEDY = "Kafka keeps the registration of a former controller, and refuses feature"
             + " levels that its last release does not support. To renew it, start a temporary controller with that"

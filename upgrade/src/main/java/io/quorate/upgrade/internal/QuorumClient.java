@@ -47,7 +47,7 @@ public final class QuorumClient implements AutoCloseable {
     }
 
     /** Makes a call, with a new client if there is none. If the call throws, closes the client and passes the exception on. */
-    public synchronized <T> T ask(Function<Admin, T> request) {
+    public synchronized <T> T call(Function<Admin, T> request) {
         Admin client = admin == null ? adminFactory.get() : admin;
         admin = client;
         try {
@@ -59,16 +59,16 @@ public final class QuorumClient implements AutoCloseable {
     }
 
     /** Returns a reason if the controllers belong to another cluster; empty if they do not, or if none responds promptly. */
-    public Optional<String> mismatch(String clusterId) {
+    public Optional<String> findClusterMismatch(String clusterId) {
         try {
-            return mismatch(clusterId, PROBE_TIMEOUT);
+            return findClusterMismatch(clusterId, PROBE_TIMEOUT);
         } catch (KafkaException e) {
             return Optional.empty();
         }
     }
 
-    private Optional<String> mismatch(String clusterId, Duration timeout) {
-        String actualClusterId = ask(client -> new AdminCalls(client, timeout)
+    private Optional<String> findClusterMismatch(String clusterId, Duration timeout) {
+        String actualClusterId = call(client -> new AdminCalls(client, timeout)
                 .withoutRetries()
                 .cluster()
                 .describe()
@@ -81,10 +81,10 @@ public final class QuorumClient implements AutoCloseable {
     }
 
     /** The effective settings of a controller, without secrets. A private key in its file is listed as hidden. */
-    public Observed<Map<String, String>> config(int nodeId) {
+    public Observed<Map<String, String>> controllerConfig(int nodeId) {
         try {
             Map<String, String> values = new TreeMap<>();
-            ask(client -> new AdminCalls(client, callTimeout)
+            call(client -> new AdminCalls(client, callTimeout)
                             .configs()
                             .describe(ConfigCalls.broker(nodeId))
                             .get())
@@ -109,7 +109,7 @@ public final class QuorumClient implements AutoCloseable {
      */
     public Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources) {
         try {
-            return ask(client -> new AdminCalls(client, callTimeout)
+            return call(client -> new AdminCalls(client, callTimeout)
                     .configs()
                     .describe(resources, key -> key, QuorumClient::dynamicValues)
                     .observed(ConfigResource::name));
@@ -131,11 +131,11 @@ public final class QuorumClient implements AutoCloseable {
      */
     public Observed<MetadataQuorum> quorum(String clusterId) {
         try {
-            Optional<String> mismatch = mismatch(clusterId, callTimeout);
+            Optional<String> mismatch = findClusterMismatch(clusterId, callTimeout);
             if (mismatch.isPresent()) {
                 return Observed.unavailable(new Gap("quorum", Gap.Kind.FAILED, mismatch.get()));
             }
-            return Observed.present(ask(client -> Quorums.of(
+            return Observed.present(call(client -> Quorums.of(
                     new AdminCalls(client, callTimeout)
                             .withoutRetries()
                             .cluster()

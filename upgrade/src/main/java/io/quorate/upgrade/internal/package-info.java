@@ -5,8 +5,8 @@
  *   <li>{@link ControllerConfigs}: which broker settings KRaft controllers read from their own files.
  *   <li>{@link FormerControllers}: when the registration of a removed controller blocks a feature level, and the remedy.
  *   <li>{@link QuorumClient}: calls the controllers directly, for a migration.
- *   <li>{@link DataFile}: reads the CSV tables in the jar.
- *   <li>{@link Names}: the words that messages use for enum constants.
+ *   <li>{@link CsvResource}: reads the CSV tables in the jar.
+ *   <li>{@link DisplayNames}: the words that messages use for enum constants.
  * </ul>
  */
 @NullMarked

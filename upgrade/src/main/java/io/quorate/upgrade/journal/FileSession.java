@@ -90,8 +90,8 @@ final class FileSession implements JournalSession {
             UpgradeRecord record = line.record();
             Map<String, String> values = new TreeMap<>(record.values());
             if (record.kind() == UpgradeRecord.Kind.RUN_BEGUN) {
-                exposed = PlanKeys.exposed(values);
-                values = PlanKeys.migrate(values);
+                exposed = PlanKeys.exposedSecrets(values);
+                values = PlanKeys.hideExposedSecrets(values);
             } else if (values.containsKey("why")) {
                 values.put("why", exposed.redact(record.value("why")));
             }

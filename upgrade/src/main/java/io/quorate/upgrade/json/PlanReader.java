@@ -65,8 +65,8 @@ final class PlanReader {
                 .rollback(
                         rollback(json.get("rollbackBeforeFinalization")),
                         rollback(json.get("rollbackAfterFinalization")))
-                .pinChanges(
-                        PinChange.store(PinChange.parse(json.optional("pinChanges", all -> all.fields(JsonTree::text))
+                .pinChanges(PinChange.toStoredForm(
+                        PinChange.parse(json.optional("pinChanges", all -> all.fields(JsonTree::text))
                                 .orElse(Map.of()))))
                 .build()
                 .startingFrom(json.optional("previousSettings", all -> all.fields(JsonTree::text))
@@ -84,10 +84,10 @@ final class PlanReader {
         }
         json.get("roleChanges")
                 .fields(NodeRole::valueOf, "a role", found -> found)
-                .forEach((role, found) -> request.change(role, change(found, secrets, Changes.prefix(role))));
+                .forEach((role, found) -> request.change(role, change(found, secrets, Changes.scopePrefix(role))));
         json.get("nodeChanges")
                 .fields(Integer::valueOf, "a node id", found -> found)
-                .forEach((node, found) -> request.change(node, change(found, secrets, Changes.prefix(node))));
+                .forEach((node, found) -> request.change(node, change(found, secrets, Changes.scopePrefix(node))));
     }
 
     private static UpgradeRequest.Builder request(JsonTree json, Map<String, String> secrets) {

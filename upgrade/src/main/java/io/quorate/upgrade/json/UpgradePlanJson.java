@@ -80,7 +80,7 @@ public final class UpgradePlanJson {
      */
     public static UpgradePlan read(InputStream in, Map<String, String> secrets) throws IOException {
         UpgradePlan plan = parse(in, secrets);
-        List<String> missing = Changes.secrets(plan.request()).missing();
+        List<String> missing = Changes.secrets(plan.request()).keysWithMissingValue();
         if (!missing.isEmpty()) {
             IllegalArgumentException cause =
                     new IllegalArgumentException("no value was given for the secrets " + missing);

@@ -59,7 +59,7 @@ final class NodeCommands {
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
-            String message = Secrets.without(String.valueOf(e.getMessage()), values);
+            String message = Secrets.redactWholeValues(String.valueOf(e.getMessage()), values);
             throw new LifecycleException(nodeId, message, e.getCause());
         }
     }

@@ -56,7 +56,7 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
         return state.brokerConfigs().orElse(Map.of()).values().stream().anyMatch(configs -> {
             String names = configs.value(BrokerListeners.CONTROLLERS).orElse("");
             String map = configs.value(BrokerListeners.PROTOCOLS).orElse("");
-            return BrokerListeners.protocol(map, names).orElse("").startsWith("SASL_");
+            return BrokerListeners.protocolOfFirst(map, names).orElse("").startsWith("SASL_");
         });
     }
 

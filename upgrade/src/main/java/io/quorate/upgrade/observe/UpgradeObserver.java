@@ -148,7 +148,7 @@ public final class UpgradeObserver {
                 .value()
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
-        if (target.isPresent() && era == Era.KRAFT && level >= FormerControllers.REGISTERED_FROM) {
+        if (target.isPresent() && era == Era.KRAFT && level >= FormerControllers.FIRST_LEVEL_WITH_REGISTRATIONS) {
             survey.registeredControllers(
                     new RegistrationReader(sockets, callTimeout).read(state, activeController(state)));
         }
@@ -203,7 +203,7 @@ public final class UpgradeObserver {
         Map<Integer, Observed<NextStart>> next = new TreeMap<>();
         survey.statuses().forEach((node, status) -> {
             if (lifecycle != null && status.state() != ProcessState.UNKNOWN && request.restarts(node)) {
-                next.put(node, lifecycle.nextStart(node, PendingEdits.KEYS));
+                next.put(node, lifecycle.nextStart(node, PendingEdits.COMPARED_KEYS));
             }
         });
         return survey.toBuilder().nextStarts(next).build();
@@ -214,7 +214,9 @@ public final class UpgradeObserver {
         return Optional.ofNullable(survey.nextStarts().get(node))
                 .flatMap(Observed::value)
                 .filter(next -> !PendingEdits.between(
-                                        PendingEdits.loaded(broker, PendingEdits.KEYS), next, ConfigChange.NONE)
+                                        PendingEdits.loadedValues(broker, PendingEdits.COMPARED_KEYS),
+                                        next,
+                                        ConfigChange.NONE)
                                 .isEmpty()
                         || !next.release()
                                 .equals(Optional.ofNullable(survey.statuses().get(node))
@@ -250,8 +252,8 @@ public final class UpgradeObserver {
                 || settings.entrySet().stream()
                         .anyMatch(broker ->
                                 startsDifferently(survey, broker.getKey(), new BrokerSettings(broker.getValue())))
-                || Changes.keys(Changes.qualified(request)).stream()
-                        .anyMatch(key -> InheritedConfigs.topicKey(Changes.unqualified(key))
+                || Changes.keys(Changes.allWithScopePrefixes(request)).stream()
+                        .anyMatch(key -> InheritedConfigs.topicKey(Changes.withoutScopePrefix(key))
                                 .isPresent())) {
             Collection<Topic> topics = survey.state().topics().orElse(Map.of()).values();
             more.oldestRecords(Observed.present(OldestRecords.read(calls.leaders(topics), topics)));

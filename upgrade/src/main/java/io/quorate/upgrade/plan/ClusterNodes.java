@@ -72,7 +72,10 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
 
     /** Records that the node is a controller. If it is already known as a broker, it becomes a combined node. */
     private static void addControllerRole(Map<Integer, NodeRole> roles, int node) {
-        roles.merge(node, NodeRole.CONTROLLER, (knownRole, addedRole) -> knownRole == NodeRole.CONTROLLER ? knownRole : NodeRole.COMBINED);
+        roles.merge(
+                node,
+                NodeRole.CONTROLLER,
+                (knownRole, addedRole) -> knownRole == NodeRole.CONTROLLER ? knownRole : NodeRole.COMBINED);
     }
 
     /** The ids of the nodes that the request restarts, in ascending order. */
@@ -82,7 +85,7 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
         return restarted;
     }
 
-    List<Integer> of(NodeRole role) {
+    List<Integer> nodeIdsWithRole(NodeRole role) {
         return roles.entrySet().stream()
                 .filter(entry -> entry.getValue() == role)
                 .map(Map.Entry::getKey)

@@ -62,7 +62,11 @@ final class ConfigChecks {
     /** The settings after the request's changes and the pending edits. A problem that only a pending edit causes is just a warning. */
     private final RestartedSettings settingsWithEdits;
 
-    ConfigChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings requestedSettings, RestartedSettings settingsWithEdits) {
+    ConfigChecks(
+            UpgradeSurvey survey,
+            UpgradeRequest request,
+            RestartedSettings requestedSettings,
+            RestartedSettings settingsWithEdits) {
         this.settingsWithEdits = settingsWithEdits;
         this.survey = survey;
         this.request = request;
@@ -87,12 +91,14 @@ final class ConfigChecks {
 
     /** If the plan changes the feature level of eligible leader replicas (ELR), requires a cluster-wide {@code min.insync.replicas}. */
     private void checkElr(Findings findings, List<FinalizationStep> finalization) {
-        boolean changesElrLevel = finalization.stream().anyMatch(step -> step.feature().equals(ReleaseTable.ELR_VERSION));
+        boolean changesElrLevel =
+                finalization.stream().anyMatch(step -> step.feature().equals(ReleaseTable.ELR_VERSION));
         if (!changesElrLevel) {
-            findings.passed(PreflightCheck.ELR, "eligible.leader.replicas.version is unchanged");
+            findings.addPassed(PreflightCheck.ELR, "eligible.leader.replicas.version is unchanged");
             return;
         }
-        List<String> problems = new ArrayList<>(Findings.unseen(survey.state().clusterDefaults()));
+        List<String> problems =
+                new ArrayList<>(Findings.describeGaps(survey.state().clusterDefaults()));
         if (problems.isEmpty()
                 && survey.state()
                         .clusterDefaults()
@@ -102,7 +108,7 @@ final class ConfigChecks {
             problems.add("min.insync.replicas is not set cluster-wide, so the"
                     + " active controller would set it to its own value");
         }
-        findings.failedIfAny(
+        findings.addFailedOrPassed(
                 PreflightCheck.ELR,
                 problems,
                 "Set it first (quorate.configs() with"
@@ -122,13 +128,13 @@ final class ConfigChecks {
         new TreeMap<>(survey.hosts()).forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
                 .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
                 .forEach(problem -> failures.add(MUST_CHANGE + "node " + node + ": " + problem.message())));
-        new ListenerChecks(survey.state(), changes).found().forEach(text -> failures.add(MUST_CHANGE + text));
+        new ListenerChecks(survey.state(), changes).problems().forEach(text -> failures.add(MUST_CHANGE + text));
         findMalformedThrottles().forEach(text -> failures.add(MUST_CHANGE + text));
         // Check twice: what breaks with the request alone fails, and what the pending edits add only warns.
-        List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).breaking();
+        List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).failures();
         effectFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
         EffectChecks effects = new EffectChecks(survey, request, settingsWithEdits);
-        Stream.of(effects.breaking(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
+        Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
                 .flatMap(List::stream)
                 .filter(text -> !effectFailuresOfRequest.contains(text))
                 .forEach(text -> warnings.add(SHOULD_CHECK + text));
@@ -136,19 +142,23 @@ final class ConfigChecks {
         request.target().map(KafkaVersion::line).or(survey::oldestRelease).ifPresent(to -> {
             ReleaseLine from = survey.oldestRelease().orElse(to);
             SettingChecks releaseChecks = new SettingChecks(survey, settingsWithEdits, from, to);
-            List<String> releaseFailuresOfRequest = (settingsWithEdits.edits().isEmpty()
+            List<String> releaseFailuresOfRequest = (settingsWithEdits
+                                    .pendingEdits()
+                                    .isEmpty()
                             ? releaseChecks
                             : new SettingChecks(survey, requestedSettings, from, to))
-                    .found(SettingChecks.Kind.BREAKS);
+                    .describeRemarks(SettingChecks.Kind.BREAKS);
             releaseFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
-            releaseChecks.found(SettingChecks.Kind.BREAKS).stream()
+            releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS).stream()
                     .filter(text -> !releaseFailuresOfRequest.contains(text))
                     .forEach(text -> warnings.add(SHOULD_CHECK + text));
-            releaseChecks.found(SettingChecks.Kind.DIFFERS).forEach(text -> warnings.add(SHOULD_CHECK + text));
+            releaseChecks
+                    .describeRemarks(SettingChecks.Kind.DIFFERS)
+                    .forEach(text -> warnings.add(SHOULD_CHECK + text));
             if (!from.equals(to)) {
                 describeUncheckedControllers().ifPresent(text -> warnings.add(SHOULD_CHECK + text));
             }
-            releaseChecks.found(SettingChecks.Kind.OBSOLETE).forEach(text -> warnings.add(AFTER_ROLL + text));
+            releaseChecks.describeRemarks(SettingChecks.Kind.OBSOLETE).forEach(text -> warnings.add(AFTER_ROLL + text));
             describeNewDefaults("brokers", releaseChecks.defaultsInUse()).ifPresent(notes::add);
             for (Of client : List.of(Of.PRODUCER, Of.CONSUMER, Of.ADMIN)) {
                 describeNewDefaults(
@@ -159,27 +169,28 @@ final class ConfigChecks {
             }
         });
         describeObsoletePins().ifPresent(notes::add);
-        Secrets.storedAsGiven(Changes.qualified(request).set()).ifPresent(text -> warnings.add(SHOULD_CHECK + text));
-        warnings.addAll(Findings.unseen(survey.state().brokerConfigs()));
-        warnings.addAll(Findings.unseen(survey.state().topicConfigs()));
+        Secrets.pluginValuesWarning(Changes.allWithScopePrefixes(request).set())
+                .ifPresent(text -> warnings.add(SHOULD_CHECK + text));
+        warnings.addAll(Findings.describeGaps(survey.state().brokerConfigs()));
+        warnings.addAll(Findings.describeGaps(survey.state().topicConfigs()));
         List<String> allEntries =
                 Stream.of(failures, warnings, notes).flatMap(List::stream).toList();
-        List<String> scopeProblems = new ScopeChecks(request, roles).found();
-        String remedy = Changes.qualified(request).set().isEmpty()
+        List<String> scopeProblems = new ScopeChecks(request, roles).problems();
+        String remedy = Changes.allWithScopePrefixes(request).set().isEmpty()
                 ? "To change static node settings during the roll, use UpgradeRequest.Builder.change."
                 : "Correct these settings, in the request's change(...) if they are static, and plan again.";
         if (!scopeProblems.isEmpty()) {
             // A request that does not fit the cluster's nodes cannot be overridden.
-            findings.impossible(
+            findings.addImpossible(
                     PreflightCheck.CONFIGS,
                     Stream.concat(scopeProblems.stream(), allEntries.stream()).toList(),
                     "Correct the request and plan again.");
         } else if (!failures.isEmpty()) {
-            findings.failed(PreflightCheck.CONFIGS, allEntries, remedy);
+            findings.addFailed(PreflightCheck.CONFIGS, allEntries, remedy);
         } else if (!warnings.isEmpty()) {
-            findings.warning(PreflightCheck.CONFIGS, allEntries, request.changesSettings() ? "" : remedy);
+            findings.addWarning(PreflightCheck.CONFIGS, allEntries, request.changesSettings() ? "" : remedy);
         } else {
-            findings.passed(PreflightCheck.CONFIGS, allEntries.toArray(String[]::new));
+            findings.addPassed(PreflightCheck.CONFIGS, allEntries.toArray(String[]::new));
         }
     }
 
@@ -192,7 +203,9 @@ final class ConfigChecks {
         boolean gainsFix = request.target()
                         .filter(to -> to.line().isAtLeast(firstFixedLine))
                         .isPresent()
-                && survey.oldestRelease().filter(from -> !from.isAtLeast(firstFixedLine)).isPresent();
+                && survey.oldestRelease()
+                        .filter(from -> !from.isAtLeast(firstFixedLine))
+                        .isPresent();
         List<String> pinnedKeys = PinChange.KEYS.stream()
                 .filter(key -> {
                     List<BrokerSettings> pinned = requestedSettings.brokers().values().stream()
@@ -200,14 +213,15 @@ final class ConfigChecks {
                             .filter(broker -> broker.isDynamic(key))
                             .toList();
                     return !pinned.isEmpty()
-                            && pinned.stream().allMatch(broker -> PinChange.dynamic(broker, key)
-                                    .equals(PinChange.inFile(broker, key)));
+                            && pinned.stream().allMatch(broker -> PinChange.dynamicMillis(broker, key)
+                                    .equals(PinChange.millisInFile(broker, key)));
                 })
                 .toList();
         return gainsFix && !pinnedKeys.isEmpty() && !survey.brokerSettings().isEmpty()
-                ? Optional.of(AFTER_ROLL + "once the upgrade is finalized, you can remove the pin of " + Text.and(pinnedKeys)
-                        + " with quorate.configs(), because the files have the same time. Until then, a rollback may need it ("
-                        + RetentionReset.BUG + ")")
+                ? Optional.of(
+                        AFTER_ROLL + "once the upgrade is finalized, you can remove the pin of " + Text.and(pinnedKeys)
+                                + " with quorate.configs(), because the files have the same time. Until then, a rollback may need it ("
+                                + RetentionReset.BUG + ")")
                 : Optional.empty();
     }
 
@@ -294,22 +308,24 @@ final class ConfigChecks {
         String advice = "Producers can stall for a second or two when leaders move. To shorten that, set it to"
                 + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.";
         if (!withoutControlledShutdown.isEmpty()) {
-            findings.failed(
+            findings.addFailed(
                     PreflightCheck.SHUTDOWN,
                     List.of("controlled.shutdown.enable=false on " + Text.named("broker", withoutControlledShutdown)),
                     "Leadership would move only after the broker has stopped. Remove the setting.");
         } else if (!backoffAboveDefault.isEmpty()) {
-            findings.warning(
+            findings.addWarning(
                     PreflightCheck.SHUTDOWN,
-                    List.of("replica.fetch.backoff.ms is above its default of 1000 on " + Text.named("broker", backoffAboveDefault)),
+                    List.of("replica.fetch.backoff.ms is above its default of 1000 on "
+                            + Text.named("broker", backoffAboveDefault)),
                     advice);
         } else if (!slowBackoff.isEmpty()) {
-            findings.note(
+            findings.addNote(
                     PreflightCheck.SHUTDOWN,
-                    List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on " + Text.named("broker", slowBackoff)),
+                    List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on "
+                            + Text.named("broker", slowBackoff)),
                     advice);
         } else {
-            findings.passed(PreflightCheck.SHUTDOWN);
+            findings.addPassed(PreflightCheck.SHUTDOWN);
         }
     }
 

@@ -45,31 +45,36 @@ final class EphemeralStorage {
                     Optional.ofNullable(settings.brokers().get(node));
             // The directories that the node uses at present. They come from the settings that the broker reports;
             // without these, they are taken to be those of the next start.
-            NextStart runningConfig = broker.filter(any -> survey.brokerSettings().containsKey(node))
-                    .map(brokerSettings -> PendingEdits.startWith(PendingEdits.loaded(brokerSettings.before(), PendingEdits.KEYS)))
+            NextStart runningConfig = broker.filter(
+                            any -> survey.brokerSettings().containsKey(node))
+                    .map(brokerSettings -> PendingEdits.asNextStart(
+                            PendingEdits.loadedValues(brokerSettings.before(), PendingEdits.COMPARED_KEYS)))
                     .orElse(nextStart);
             if (broker.isPresent()) {
                 recordEphemeralLogDirs(node, nextStart, runningConfig);
             }
             if (settings.roles().getOrDefault(node, NodeRole.BROKER).isController()) {
-                PendingEdits.metadataDir(runningConfig).filter(nextStart::isEphemeral).ifPresent(dir -> recordEphemeralMetadataDir(node, dir));
+                PendingEdits.metadataDir(runningConfig)
+                        .filter(nextStart::isEphemeral)
+                        .ifPresent(dir -> recordEphemeralMetadataDir(node, dir));
             }
         });
         discardedReplicas.forEach((node, replicas) -> replicas.stream()
                 .filter(replica -> !hasOtherCopy(node, replica))
-                .forEach(replica -> topicsByLoss.computeIfAbsent(
+                .forEach(replica -> topicsByLoss
+                        .computeIfAbsent(
                                 "the restart of broker " + node + " discards the only copy of its records",
                                 any -> new TreeSet<>())
                         .add(replica.topic())));
     }
 
     /** The directories that each node loses in its restart, by node id, whether or not their data has another copy. */
-    Map<Integer, Set<String>> directories() {
+    Map<Integer, Set<String>> discardedDirectories() {
         return discardedDirectories;
     }
 
     /** The data that has no other copy. Each key is a sentence that describes a loss, and its value is the affected topics. */
-    Map<String, Set<String>> losses() {
+    Map<String, Set<String>> topicsByLoss() {
         return topicsByLoss;
     }
 

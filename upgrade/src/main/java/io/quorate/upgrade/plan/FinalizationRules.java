@@ -46,10 +46,12 @@ final class FinalizationRules {
      * @param target the target release, which must be in the table
      * @param requestedFeatures the opt-in features that the request names
      */
-    List<FinalizationStep> steps(Map<String, Integer> finalized, KafkaVersion target, Set<String> requestedFeatures) {
+    List<FinalizationStep> planSteps(
+            Map<String, Integer> finalized, KafkaVersion target, Set<String> requestedFeatures) {
         ReleaseFacts targetFacts = table.release(target.line()).orElseThrow();
         int metadataBefore = finalized.getOrDefault(ReleaseTable.METADATA_VERSION, 0);
-        int metadataAfter = Math.max(metadataBefore, targetFacts.maxMetadataVersion().orElse(0));
+        int metadataAfter =
+                Math.max(metadataBefore, targetFacts.maxMetadataVersion().orElse(0));
         List<FinalizationStep> steps = new ArrayList<>();
         if (metadataAfter > metadataBefore) {
             steps.add(metadataVersionStep(metadataBefore, metadataAfter));
@@ -73,13 +75,14 @@ final class FinalizationRules {
      * Returns a warning for each requested feature that the steps do not fully enable: either the brokers support a higher level than the
      * release table knows, or the feature stays at level 0.
      */
-    List<String> omitted(Set<String> requestedFeatures, List<FinalizationStep> steps, ClusterFeatures clusterFeatures) {
+    List<String> describeOmittedFeatures(
+            Set<String> requestedFeatures, List<FinalizationStep> steps, ClusterFeatures clusterFeatures) {
         Map<String, Integer> levelsAfterSteps = new HashMap<>(clusterFeatures.finalized());
         steps.forEach(step -> levelsAfterSteps.put(step.feature(), step.toLevel()));
         List<String> omitted = new ArrayList<>();
         for (String feature : new TreeSet<>(requestedFeatures)) {
             int level = levelsAfterSteps.getOrDefault(feature, 0);
-            int highestKnownLevel = NewerRelease.newest(table).maxLevel(feature);
+            int highestKnownLevel = NewerRelease.newestKnownRelease(table).maxLevel(feature);
             VersionRange supported = clusterFeatures.supported().get(feature);
             if (supported != null && supported.max() > Math.max(level, highestKnownLevel)) {
                 omitted.add(feature + " will not be raised to " + supported.max()
@@ -98,7 +101,7 @@ final class FinalizationRules {
      * Names the levels of {@code metadata.version} above {@code oldLevel}, up to and including {@code newLevel}, that are known to change
      * the metadata format.
      */
-    List<String> formatChanges(int oldLevel, int newLevel) {
+    List<String> metadataFormatChanges(int oldLevel, int newLevel) {
         return IntStream.rangeClosed(oldLevel + 1, newLevel)
                 .mapToObj(table::metadataVersion)
                 .flatMap(Optional::stream)
@@ -109,7 +112,7 @@ final class FinalizationRules {
 
     private FinalizationStep metadataVersionStep(int oldLevel, int newLevel) {
         boolean reversible = table.canLowerMetadataVersion(newLevel, oldLevel);
-        List<String> formatChanges = formatChanges(oldLevel, newLevel);
+        List<String> formatChanges = metadataFormatChanges(oldLevel, newLevel);
         String whyIrreversible = formatChanges.isEmpty()
                 ? "; Quorate has no data on whether the metadata format changes, so it treats this as irreversible"
                 : "; older releases cannot read the metadata format of " + Text.and(formatChanges);
@@ -118,7 +121,8 @@ final class FinalizationRules {
                 oldLevel,
                 newLevel,
                 reversible ? Reversibility.REVERSIBLE : Reversibility.IRREVERSIBLE,
-                metadataVersionName(oldLevel) + " to " + metadataVersionName(newLevel) + (reversible ? ", with no metadata format change" : whyIrreversible));
+                metadataVersionName(oldLevel) + " to " + metadataVersionName(newLevel)
+                        + (reversible ? ", with no metadata format change" : whyIrreversible));
     }
 
     private String metadataVersionName(int level) {
@@ -129,7 +133,8 @@ final class FinalizationRules {
      * Selects the highest level to enable of each feature other than {@code metadata.version}. The target release must support the level,
      * and the given {@code metadata.version} must allow it. Features that are enabled by default come before those that are only requested.
      */
-    private Map<String, FeatureLevel> selectFeatureLevels(ReleaseFacts targetFacts, int metadataVersion, Set<String> requestedFeatures) {
+    private Map<String, FeatureLevel> selectFeatureLevels(
+            ReleaseFacts targetFacts, int metadataVersion, Set<String> requestedFeatures) {
         Map<String, FeatureLevel> selected = new LinkedHashMap<>();
         Map<String, FeatureLevel> requestedLevels = new LinkedHashMap<>();
         for (FeatureLevel level : table.features()) {

@@ -6,7 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
-import io.quorate.upgrade.plan.internal.Victims;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,50 +30,57 @@ final class Findings {
         this.overrides = overrides;
     }
 
-    void passed(PreflightCheck check, String... observations) {
+    void addPassed(PreflightCheck check, String... observations) {
         findings.add(new PreflightFinding(check, Severity.PASSED, List.of(observations), "", Optional.empty()));
     }
 
     /** Adds a passed finding with remarks that also hold for a healthy cluster, and therefore deserve no warning. */
-    void note(PreflightCheck check, List<String> observations, String advice) {
-        findings.add(new PreflightFinding(check, Severity.PASSED, limitLines(check, observations), advice, Optional.empty()));
+    void addNote(PreflightCheck check, List<String> observations, String advice) {
+        findings.add(new PreflightFinding(
+                check, Severity.PASSED, limitLines(check, observations), advice, Optional.empty()));
     }
 
-    void warning(PreflightCheck check, List<String> observations, String remedy) {
-        findings.add(new PreflightFinding(check, Severity.WARNING, limitLines(check, observations), remedy, Optional.empty()));
+    void addWarning(PreflightCheck check, List<String> observations, String remedy) {
+        findings.add(new PreflightFinding(
+                check, Severity.WARNING, limitLines(check, observations), remedy, Optional.empty()));
     }
 
     /** Adds a finding that blocks the plan unless the request overrides the check. */
-    void failed(PreflightCheck check, List<String> observations, String remedy) {
+    void addFailed(PreflightCheck check, List<String> observations, String remedy) {
         findings.add(new PreflightFinding(
-                check, Severity.FAILED, limitLines(check, observations), remedy, Optional.ofNullable(overrides.get(check))));
+                check,
+                Severity.FAILED,
+                limitLines(check, observations),
+                remedy,
+                Optional.ofNullable(overrides.get(check))));
     }
 
     /** Adds a finding that blocks the plan and cannot be overridden. */
-    void impossible(PreflightCheck check, List<String> observations, String remedy) {
-        findings.add(new PreflightFinding(check, Severity.IMPOSSIBLE, limitLines(check, observations), remedy, Optional.empty()));
+    void addImpossible(PreflightCheck check, List<String> observations, String remedy) {
+        findings.add(new PreflightFinding(
+                check, Severity.IMPOSSIBLE, limitLines(check, observations), remedy, Optional.empty()));
     }
 
     /** Adds a failed finding if there are observations, and otherwise a passed one. */
-    void failedIfAny(PreflightCheck check, List<String> observations, String remedy) {
+    void addFailedOrPassed(PreflightCheck check, List<String> observations, String remedy) {
         if (observations.isEmpty()) {
-            passed(check);
+            addPassed(check);
         } else {
-            failed(check, observations, remedy);
+            addFailed(check, observations, remedy);
         }
     }
 
     /** Adds a warning if there are observations, and otherwise a passed finding. */
-    void warningIfAny(PreflightCheck check, List<String> observations, String remedy) {
+    void addWarningOrPassed(PreflightCheck check, List<String> observations, String remedy) {
         if (observations.isEmpty()) {
-            passed(check);
+            addPassed(check);
         } else {
-            warning(check, observations, remedy);
+            addWarning(check, observations, remedy);
         }
     }
 
     /** Returns a "could not read ..." line for each gap of an observed section; none if the section is complete. */
-    static List<String> unseen(Observed<?> section) {
+    static List<String> describeGaps(Observed<?> section) {
         List<String> lines = new ArrayList<>();
         for (Gap gap : section.gaps()) {
             lines.add(Reasons.concat("could not read ", gap.describe()));
@@ -87,10 +94,12 @@ final class Findings {
      * all its topics.
      */
     private static List<String> limitLines(PreflightCheck check, List<String> observations) {
-        return Victims.areNamedBy(check) && check != PreflightCheck.DATA_LOSS ? observations : Text.lines(observations, MAX_LINES, "");
+        return TopicRiskFindings.namesTopicsAtRisk(check) && check != PreflightCheck.DATA_LOSS
+                ? observations
+                : Text.lines(observations, MAX_LINES, "");
     }
 
-    PreflightReport report() {
+    PreflightReport toReport() {
         return new PreflightReport(findings.stream()
                 .sorted(java.util.Comparator.comparing(PreflightFinding::check))
                 .toList());

@@ -45,7 +45,7 @@ final class HostChecks {
 
     void check(Findings findings) {
         if (survey.statuses().isEmpty()) {
-            findings.warning(
+            findings.addWarning(
                     PreflightCheck.HOSTS,
                     List.of("the hosts were not checked, because no lifecycle was given"),
                     "Plan with the lifecycle that will run the plan.");
@@ -56,7 +56,7 @@ final class HostChecks {
         for (int node : new TreeSet<>(survey.versions().keySet())) {
             addStatusProblems(node);
             if (Changes.restarts(request, node, roles.getOrDefault(node, NodeRole.CONTROLLER))) {
-                addSetupProblems(node, Changes.of(request, node, roles.getOrDefault(node, NodeRole.CONTROLLER)));
+                addSetupProblems(node, Changes.forNode(request, node, roles.getOrDefault(node, NodeRole.CONTROLLER)));
             }
             request.target().ifPresent(target -> addReleaseProblems(node, target));
         }
@@ -72,14 +72,14 @@ final class HostChecks {
             remedies.add("Change the set-up of these hosts as described.");
         }
         if (!remedies.isEmpty()) {
-            findings.failed(
+            findings.addFailed(
                     PreflightCheck.HOSTS,
                     Stream.of(releaseProblems, statusProblems, setupProblems)
                             .flatMap(List::stream)
                             .toList(),
                     String.join(" ", remedies) + " Then plan again.");
         } else {
-            findings.warningIfAny(
+            findings.addWarningOrPassed(
                     PreflightCheck.HOSTS,
                     warnings,
                     "Check these hosts manually: otherwise a problem is only noticed when its node is restarted.");
@@ -101,13 +101,16 @@ final class HostChecks {
 
     private void addSetupProblems(int node, ConfigChange change) {
         Observed<HostLimits> observedLimits = survey.hostLimits().getOrDefault(node, Observed.present(HostLimits.NONE));
-        warnings.addAll(Findings.unseen(observedLimits));
+        warnings.addAll(Findings.describeGaps(observedLimits));
         HostLimits limits = observedLimits.orElse(HostLimits.NONE);
         limits.warnings().forEach(reason -> warnings.add("node " + node + ": " + reason));
-        limits.obstacles().forEach(reason -> setupProblems.add("node " + node + " cannot be restarted safely: " + reason));
+        limits.obstacles()
+                .forEach(reason -> setupProblems.add("node " + node + " cannot be restarted safely: " + reason));
         Set<String> changedKeys = Changes.keys(change);
         if (survey.era() == Era.ZOOKEEPER
-                && request.target().filter(target -> mayChangeMinorRelease(node, target)).isPresent()) {
+                && request.target()
+                        .filter(target -> mayChangeMinorRelease(node, target))
+                        .isPresent()) {
             // With ZooKeeper, the plan itself sets and removes this key when the minor release changes.
             changedKeys.add("inter.broker.protocol.version");
         }
@@ -129,8 +132,9 @@ final class HostChecks {
             warnings.add("release " + target + " on node " + node + " was not checked");
             return;
         }
-        warnings.addAll(Findings.unseen(obstacle));
+        warnings.addAll(Findings.describeGaps(obstacle));
         obstacle.orElse(Optional.empty())
-                .ifPresent(reason -> releaseProblems.add(target + " cannot be installed on node " + node + ": " + reason));
+                .ifPresent(
+                        reason -> releaseProblems.add(target + " cannot be installed on node " + node + ": " + reason));
     }
 }

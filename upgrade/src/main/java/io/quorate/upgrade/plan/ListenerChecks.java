@@ -51,7 +51,7 @@ final class ListenerChecks {
         checkInterBrokerListenerExists();
     }
 
-    List<String> found() {
+    List<String> problems() {
         return problems;
     }
 
@@ -117,17 +117,20 @@ final class ListenerChecks {
         for (Broker broker : state.brokers().orElse(List.of())) {
             int node = broker.nodeId();
             parseListeners(currentValue(node, ADVERTISED).or(() -> currentValue(node, LISTENERS)))
-                    .filter(listener ->
-                            listener.group(3).equals(String.valueOf(broker.endpoint().port())))
+                    .filter(listener -> listener.group(3)
+                            .equals(String.valueOf(broker.endpoint().port())))
                     .filter(listener -> listener.group(2).isEmpty()
-                            || listener.group(2).equalsIgnoreCase(broker.endpoint().host()))
+                            || listener.group(2)
+                                    .equalsIgnoreCase(broker.endpoint().host()))
                     .map(listener -> listener.group(1))
                     .filter(name -> willLackListener(node, name))
-                    .forEach(name ->
-                            brokersByLostListener.computeIfAbsent(name, any -> new TreeSet<>()).add(node));
+                    .forEach(name -> brokersByLostListener
+                            .computeIfAbsent(name, any -> new TreeSet<>())
+                            .add(node));
         }
-        brokersByLostListener.forEach((name, nodes) -> problems.add(Text.named("broker", nodes) + " would lose the listener " + name
-                + ", which this Admin uses. Plan and run with an Admin on a listener that stays"));
+        brokersByLostListener.forEach(
+                (name, nodes) -> problems.add(Text.named("broker", nodes) + " would lose the listener " + name
+                        + ", which this Admin uses. Plan and run with an Admin on a listener that stays"));
     }
 
     /** Reports brokers whose {@code inter.broker.listener.name} would name a missing listener. Kafka does not start without that listener. */
@@ -139,17 +142,20 @@ final class ListenerChecks {
                 plannedValue(node, INTER_BROKER)
                         .map(String::strip)
                         .filter(name -> !name.isEmpty() && !name.contains("${") && willLackListener(node, name))
-                        .ifPresent(name -> brokersByMissingListener.computeIfAbsent(name, any -> new TreeSet<>())
+                        .ifPresent(name -> brokersByMissingListener
+                                .computeIfAbsent(name, any -> new TreeSet<>())
                                 .add(node));
             }
         });
-        brokersByMissingListener.forEach((name, nodes) -> problems.add(Text.named("broker", nodes) + " would have " + INTER_BROKER + "="
-                + name + ", but no such listener. It must be in " + LISTENERS + " and " + ADVERTISED
-                + " of every broker before any broker uses it"));
+        brokersByMissingListener.forEach(
+                (name, nodes) -> problems.add(Text.named("broker", nodes) + " would have " + INTER_BROKER + "="
+                        + name + ", but no such listener. It must be in " + LISTENERS + " and " + ADVERTISED
+                        + " of every broker before any broker uses it"));
     }
 
     private boolean willLackListener(int node, String name) {
-        return lacksListener(plannedValue(node, LISTENERS), name) || lacksListener(plannedValue(node, ADVERTISED), name);
+        return lacksListener(plannedValue(node, LISTENERS), name)
+                || lacksListener(plannedValue(node, ADVERTISED), name);
     }
 
     /** Whether a list certainly lacks the listener. That is not certain if the list is unset or blank, or refers to a config provider. */

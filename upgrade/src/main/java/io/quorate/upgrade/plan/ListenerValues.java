@@ -28,12 +28,16 @@ import java.util.regex.Pattern;
  *       must fit each other. A static store that does not fit is only a warning: it fails the first restart, without a loss.
  * </ol>
  *
- * @param changed the keys that are set or removed on this broker
+ * @param changedKeys the keys that are set or removed on this broker
  * @param refuse receives the problems that fail the {@code CONFIGS} check
  * @param warn receives the warnings
  */
 record ListenerValues(
-        RestartedSettings.Broker broker, Set<String> changed, Era era, Consumer<String> refuse, Consumer<String> warn) {
+        RestartedSettings.Broker broker,
+        Set<String> changedKeys,
+        Era era,
+        Consumer<String> refuse,
+        Consumer<String> warn) {
     private static final String KEYSTORE = "ssl.keystore.location";
     private static final String TRUSTSTORE = "ssl.truststore.location";
 
@@ -50,11 +54,12 @@ record ListenerValues(
                 new TreeSet<>(listeners.entries(BrokerListeners.LISTENERS).keySet());
         listenerNames.addAll(listeners.entries(BrokerListeners.CONTROLLERS).keySet());
         for (String listener : listenerNames) {
-            changed.stream()
+            changedKeys.stream()
                     .filter(OVERRIDABLE_KEYS.asMatchPredicate())
                     .filter(key -> !key.startsWith("ssl.") || listeners.usesTls(listener))
                     .forEach(key -> checkListenerOverrides(listener, key));
-            if (listeners.usesTls(listener) && (listeners.isForReplication(listener) || listeners.isForQuorum(listener))) {
+            if (listeners.usesTls(listener)
+                    && (listeners.isForReplication(listener) || listeners.isForQuorum(listener))) {
                 checkStorePair(listener, KEYSTORE, TRUSTSTORE);
                 checkStorePair(listener, TRUSTSTORE, KEYSTORE);
             }
@@ -63,15 +68,21 @@ record ListenerValues(
 
     /** Reports each value of this listener that overrides the changed general key. Covers case 1 of the class comment. */
     private void checkListenerOverrides(String listener, String key) {
-        String prefix = BrokerListeners.prefixed(listener, "");
+        String prefix = BrokerListeners.listenerKey(listener, "");
         for (String listenerKey : new TreeSet<>(broker.after().values().keySet())) {
-            if (listenerKey.startsWith(prefix) && BrokerKeys.withoutListener(listenerKey).contains(key) && isUnrequestedOverride(listenerKey, key)) {
-                boolean mayDropDynamicConfigs = key.equals(KEYSTORE) && era == Era.KRAFT && !usesValueInFile(broker.after(), listener, key);
+            if (listenerKey.startsWith(prefix)
+                    && BrokerKeys.withoutListener(listenerKey).contains(key)
+                    && isUnrequestedOverride(listenerKey, key)) {
+                boolean mayDropDynamicConfigs =
+                        key.equals(KEYSTORE) && era == Era.KRAFT && !usesValueInFile(broker.after(), listener, key);
                 // A dynamic path that matched the file until now is the copy that a reload leaves. One that differed
                 // already only warns.
                 (mayDropDynamicConfigs && usesValueInFile(broker.before(), listener, key) ? refuse : warn)
-                        .accept(describeValue(listenerKey) + ", so listener " + listener + " would ignore the change of " + key
-                                + (mayDropDynamicConfigs ? ", and the broker may start without its dynamic configs" : "")
+                        .accept(describeValue(listenerKey) + ", so listener " + listener
+                                + " would ignore the change of " + key
+                                + (mayDropDynamicConfigs
+                                        ? ", and the broker may start without its dynamic configs"
+                                        : "")
                                 + remedyFor(listenerKey));
             }
         }
@@ -82,16 +93,19 @@ record ListenerValues(
      * case 2 of the class comment.
      */
     private void checkStorePair(String listener, String keptStoreKey, String changedStoreKey) {
-        String listenerKey = BrokerListeners.prefixed(listener, keptStoreKey);
-        if (valueInFile(broker.before(), listener, changedStoreKey).equals(valueInFile(broker.after(), listener, changedStoreKey))) {
+        String listenerKey = BrokerListeners.listenerKey(listener, keptStoreKey);
+        if (valueInFile(broker.before(), listener, changedStoreKey)
+                .equals(valueInFile(broker.after(), listener, changedStoreKey))) {
             return;
         }
         String text = ", which listener " + listener + " would use with the new " + changedStoreKey
                 + ". If they do not fit each other, the node is cut off";
         if (!usesValueInFile(broker.after(), listener, keptStoreKey)) {
             // The kept store is dynamic, and is not the one in the file.
-            refuse.accept(describeValue(listenerKey) + text + " or starts without its dynamic configs" + remedyFor(listenerKey));
-        } else if (broker.after().strongest(keptStoreKey).isPresent() && isUnrequestedOverride(listenerKey, keptStoreKey)) {
+            refuse.accept(describeValue(listenerKey) + text + " or starts without its dynamic configs"
+                    + remedyFor(listenerKey));
+        } else if (broker.after().strongest(keptStoreKey).isPresent()
+                && isUnrequestedOverride(listenerKey, keptStoreKey)) {
             // The file itself gives this listener another store than the general one.
             warn.accept(describeValue(listenerKey) + text + remedyFor(listenerKey));
         }
@@ -102,8 +116,9 @@ record ListenerValues(
      * intended. A secret cannot be compared, so it counts as different.
      */
     private boolean isUnrequestedOverride(String listenerKey, String key) {
-        String generalValue = broker.after().strongest(key).map(ConfigValue::value).orElse("");
-        return !changed.contains(listenerKey)
+        String generalValue =
+                broker.after().strongest(key).map(ConfigValue::value).orElse("");
+        return !changedKeys.contains(listenerKey)
                 && broker.after()
                         .strongest(listenerKey)
                         .filter(value -> value.isHidden() || !BrokerSettings.same(value.value(), generalValue))
@@ -113,13 +128,13 @@ record ListenerValues(
     /** Whether the listener has no dynamic value for this key, or one that equals the value in the file. */
     private static boolean usesValueInFile(BrokerSettings settings, String listener, String key) {
         String path = valueInFile(settings, listener, key).orElse("");
-        return settings.at(Source.DYNAMIC_BROKER, BrokerListeners.prefixed(listener, key)).stream()
+        return settings.at(Source.DYNAMIC_BROKER, BrokerListeners.listenerKey(listener, key)).stream()
                 .allMatch(dynamicValue -> BrokerSettings.same(dynamicValue.value(), path));
     }
 
     /** Returns the value that the broker's file gives this listener: its own, or else the general one. */
     private static Optional<String> valueInFile(BrokerSettings settings, String listener, String key) {
-        return settings.at(Source.STATIC_BROKER, BrokerListeners.prefixed(listener, key))
+        return settings.at(Source.STATIC_BROKER, BrokerListeners.listenerKey(listener, key))
                 .or(() -> settings.at(Source.STATIC_BROKER, key))
                 .map(value -> value.value().strip());
     }

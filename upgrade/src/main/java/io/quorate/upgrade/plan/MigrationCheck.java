@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * writing to ZooKeeper, so the migration can no longer be rolled back.
  *
  * <p>{@link Preflight} runs the check for every plan. The planner also asks this class before it looks for an upgrade path, and
- * {@link Overrides} asks it before it accepts an override of the check.
+ * {@link OverrideCheck} asks it before it accepts an override of the check.
  */
 final class MigrationCheck {
     private static final String MIGRATION_ENABLE_KEY = "zookeeper.metadata.migration.enable";
@@ -44,14 +44,16 @@ final class MigrationCheck {
     /**
      * Returns a forbidden path if a KRaft cluster is to go to 4.0 or later during a migration. It takes precedence over the release table.
      */
-    Optional<UpgradePath> closed() {
-        return targetsKafka4OrLater() && survey.era() == Era.KRAFT && !describeMigratingNodes().isEmpty()
+    Optional<UpgradePath> forbiddenPath() {
+        return targetsKafka4OrLater()
+                        && survey.era() == Era.KRAFT
+                        && !describeMigratingNodes().isEmpty()
                 ? Optional.of(new UpgradePath.Forbidden(
                         "a migration from ZooKeeper to KRaft is in progress. Finalize it and plan again."))
                 : Optional.empty();
     }
 
-    boolean isInProgress() {
+    boolean isMigrationInProgress() {
         return !describeMigratingNodes().isEmpty();
     }
 
@@ -64,21 +66,22 @@ final class MigrationCheck {
         List<String> migratingNodes = describeMigratingNodes();
         if (target.isEmpty()) {
             // A restart changes no release, so a migration in progress is only a warning.
-            findings.warningIfAny(PreflightCheck.MIGRATION, migratingNodes, "Restart nodes only between migration steps.");
+            findings.addWarningOrPassed(
+                    PreflightCheck.MIGRATION, migratingNodes, "Restart nodes only between migration steps.");
         } else if (!migratingNodes.isEmpty()) {
             // An upgrade during a migration fails the check. For a target of 4.0 or later, no override is possible.
             String remedy = "Finalize the migration or roll it back first: until"
                     + " then, all nodes must stay on the same release.";
             if (targetsKafka4OrLater) {
-                findings.impossible(PreflightCheck.MIGRATION, migratingNodes, remedy);
+                findings.addImpossible(PreflightCheck.MIGRATION, migratingNodes, remedy);
             } else {
-                findings.failed(PreflightCheck.MIGRATION, migratingNodes, remedy);
+                findings.addFailed(PreflightCheck.MIGRATION, migratingNodes, remedy);
             }
         } else if (targetsKafka4OrLater && mayHaveUndetectedMigration()) {
             // Nothing shows a migration, but that is certain only if every controller has answered.
             checkControllersWereRead(findings);
         } else {
-            findings.passed(PreflightCheck.MIGRATION);
+            findings.addPassed(PreflightCheck.MIGRATION);
         }
     }
 
@@ -89,7 +92,8 @@ final class MigrationCheck {
                 new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of()));
         brokers.forEach((node, configs) -> {
             if (configs.value(MIGRATION_ENABLE_KEY).orElse("false").equals("true")) {
-                migratingNodes.add("broker " + node + " has " + MIGRATION_ENABLE_KEY + "=true: the migration to KRaft is in progress");
+                migratingNodes.add("broker " + node + " has " + MIGRATION_ENABLE_KEY
+                        + "=true: the migration to KRaft is in progress");
             }
         });
         Set<Integer> controllers = new TreeSet<>(survey.migratingControllers().orElse(Set.of()));
@@ -124,14 +128,14 @@ final class MigrationCheck {
      */
     private void checkControllersWereRead(Findings findings) {
         List<Gap> gaps = survey.migratingControllers().gaps();
-        List<String> unreadControllers = Findings.unseen(survey.migratingControllers());
+        List<String> unreadControllers = Findings.describeGaps(survey.migratingControllers());
         String remedy = "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with"
                 + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never"
                 + " used ZooKeeper, or its migration was finalized, override this check.";
         if (gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
-            findings.warningIfAny(PreflightCheck.MIGRATION, unreadControllers, remedy);
+            findings.addWarningOrPassed(PreflightCheck.MIGRATION, unreadControllers, remedy);
         } else {
-            findings.failed(PreflightCheck.MIGRATION, unreadControllers, remedy);
+            findings.addFailed(PreflightCheck.MIGRATION, unreadControllers, remedy);
         }
     }
 }

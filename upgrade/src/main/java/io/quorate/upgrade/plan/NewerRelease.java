@@ -28,33 +28,36 @@ final class NewerRelease {
     private NewerRelease() {}
 
     /** Whether the version is missing from the table, and is a later minor release of the same major release as the newest known one. */
-    static boolean is(ReleaseTable table, KafkaVersion version) {
-        ReleaseLine newest = newest(table).line();
+    static boolean isNewerMinorRelease(ReleaseTable table, KafkaVersion version) {
+        ReleaseLine newest = newestKnownRelease(table).line();
         return table.release(version.line()).isEmpty()
                 && version.line().major() == newest.major()
                 && version.line().isAtLeast(newest);
     }
 
-    static ReleaseFacts newest(ReleaseTable table) {
+    static ReleaseFacts newestKnownRelease(ReleaseTable table) {
         List<ReleaseFacts> all = List.copyOf(table.releases());
         return all.get(all.size() - 1);
     }
 
     /** The facts to plan the target with: its own, or those of the newest known release if it is a newer minor release. Otherwise empty. */
-    static Optional<ReleaseFacts> plannedLike(ReleaseTable table, KafkaVersion target) {
-        return is(table, target) ? Optional.of(newest(table)) : table.release(target.line());
+    static Optional<ReleaseFacts> factsForPlanning(ReleaseTable table, KafkaVersion target) {
+        return isNewerMinorRelease(table, target)
+                ? Optional.of(newestKnownRelease(table))
+                : table.release(target.line());
     }
 
     /**
      * Returns a copy of the table with assumed facts for the newer minor releases among the target and the releases that the nodes run. The
      * running releases are needed to plan the rollback.
      */
-    static ReleaseTable added(ReleaseTable table, UpgradeSurvey survey, Optional<KafkaVersion> target) {
+    static ReleaseTable withAssumedReleases(ReleaseTable table, UpgradeSurvey survey, Optional<KafkaVersion> target) {
         ReleaseTable.Builder extendedTable = table.toBuilder();
         Stream.concat(target.stream(), survey.versions().values().stream().flatMap(node -> node.exact().stream()))
                 .distinct()
-                .filter(version -> is(table, version))
-                .forEach(version -> assumedFacts(newest(table), survey, version.line()).ifPresent(extendedTable::release));
+                .filter(version -> isNewerMinorRelease(table, version))
+                .forEach(version -> assumedFacts(newestKnownRelease(table), survey, version.line())
+                        .ifPresent(extendedTable::release));
         return extendedTable.build();
     }
 
@@ -73,7 +76,8 @@ final class NewerRelease {
                 .map(ClusterFeatures::finalized)
                 .orElse(Map.of()));
         finalizedAboveKnown.entrySet().removeIf(level -> level.getValue() <= newest.maxLevel(level.getKey()));
-        if (!finalizedAboveKnown.isEmpty() && survey.oldestRelease().filter(line::isAtLeast).isEmpty()) {
+        if (!finalizedAboveKnown.isEmpty()
+                && survey.oldestRelease().filter(line::isAtLeast).isEmpty()) {
             return Optional.empty();
         }
         maxLevels.putAll(finalizedAboveKnown);
@@ -102,23 +106,23 @@ final class NewerRelease {
     }
 
     /** If the path leads directly to a newer minor release, adds a note that names the release whose facts were assumed. */
-    static UpgradePath noted(ReleaseTable table, UpgradePath path) {
-        if (!(path instanceof UpgradePath.Direct direct) || !is(table, direct.to())) {
+    static UpgradePath withAssumptionNote(ReleaseTable table, UpgradePath path) {
+        if (!(path instanceof UpgradePath.Direct direct) || !isNewerMinorRelease(table, direct.to())) {
             return path;
         }
         List<String> notes = new ArrayList<>(direct.notes());
         notes.add("Quorate has no data for Kafka " + direct.to().line() + "; it is planned like "
-                + newest(table).line() + ".");
+                + newestKnownRelease(table).line() + ".");
         return new UpgradePath.Direct(direct.from(), direct.to(), notes);
     }
 
     /** Warns that the known issues and the invalid settings of the target could not be checked. */
-    static void check(Findings findings, ReleaseTable table, KafkaVersion target) {
-        findings.warning(
+    static void addUnknownReleaseWarning(Findings findings, ReleaseTable table, KafkaVersion target) {
+        findings.addWarning(
                 PreflightCheck.KNOWN_ISSUES,
                 List.of("Quorate has no data for Kafka " + target.line()
                         + ", so its known issues and invalid settings were not checked; the plan uses the requirements of "
-                        + newest(table).line()),
+                        + newestKnownRelease(table).line()),
                 "Read its upgrade notes. When every node runs it, plan again: the"
                         + " brokers then report which feature levels they support.");
     }

@@ -52,10 +52,12 @@ final class NextStartChecks {
 
     /** Maps each note on what could not be checked to the nodes that it is about. */
     private final Map<String, Set<Integer>> uncheckedNotes = new LinkedHashMap<>();
+
     private final Set<String> advice = new LinkedHashSet<>();
 
     /** Whether a node that the run stops would start with a release that cannot read the cluster's metadata. */
     private boolean hasUnusableRelease;
+
     private boolean hasUnparsableValue;
 
     /** Takes the settings that include the pending edits. */
@@ -81,30 +83,30 @@ final class NextStartChecks {
                 noteUncheckedSettings(node, next);
             }
         }
-        settings.edits()
+        settings.pendingEdits()
                 .forEach((node, edit) -> addUnrequestedChange(
                         node,
                         "also starts with the pending edits of its configuration (" + edit.describe() + ")",
                         "A rollback does not undo a pending edit."));
         settings.nextStarts().forEach((node, next) -> {
-            for (String text : PendingEdits.unparsable(
+            for (String text : PendingEdits.describeUnparsableValues(
                     next,
-                    requestedSettings.change(node),
+                    requestedSettings.changeFor(node),
                     request.target(),
                     survey.versions().get(node))) {
                 hasUnparsableValue = true;
                 addUnrequestedChange(node, text, PendingEdits.UNPARSABLE_REMEDY);
             }
         });
-        storage.directories()
+        storage.discardedDirectories()
                 .forEach(
                         (node, dirs) -> addUnrequestedChange(
                                 node,
                                 "loses " + Text.and(dirs) + " in its restart, because no persistent volume holds that",
                                 "A node without its data has to copy it again, and a controller of a dynamic quorum loses its vote."));
         checkDataLoss(findings, requestedSettings);
-        List<String> lines = new ArrayList<>(EffectChecks.sentences(unrequestedChanges));
-        lines.addAll(EffectChecks.sentences(uncheckedNotes));
+        List<String> lines = new ArrayList<>(EffectChecks.describeRemarks(unrequestedChanges));
+        lines.addAll(EffectChecks.describeRemarks(uncheckedNotes));
         if (!uncheckedNotes.isEmpty()) {
             advice.add(
                     "The run notices such an edit only after the broker has started with it, which can be too late for its records.");
@@ -112,18 +114,18 @@ final class NextStartChecks {
         // An unusable release cannot be overridden. An unparsable value can, because a start script may replace it.
         // While a node is down, both only warn.
         if (hasUnusableRelease && stoppedNodes.isEmpty()) {
-            findings.impossible(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+            findings.addImpossible(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
         } else if (hasUnparsableValue && stoppedNodes.isEmpty()) {
-            findings.failed(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+            findings.addFailed(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
         } else if (!unrequestedChanges.isEmpty()) {
-            findings.warning(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+            findings.addWarning(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
         } else if (!uncheckedNotes.isEmpty()) {
-            findings.note(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+            findings.addNote(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
         }
     }
 
     private void addUnrequestedChange(int node, String text, String remedy) {
-        EffectChecks.add(unrequestedChanges, node, text);
+        EffectChecks.addRemark(unrequestedChanges, node, text);
         advice.add(remedy);
     }
 
@@ -132,8 +134,9 @@ final class NextStartChecks {
         Optional<DetectedVersion> running =
                 Optional.ofNullable(survey.versions().get(node));
         boolean isStoppedByRun = settings.nextStarts().containsKey(node);
-        boolean keepsRelease = running.flatMap(known ->
-                        known.exact().map(nextRelease::equals).or(() -> known.line().map(nextRelease.line()::equals)))
+        boolean keepsRelease = running.flatMap(
+                        known -> known.exact().map(nextRelease::equals).or(() -> known.line()
+                                .map(nextRelease.line()::equals)))
                 .orElse(true);
         // If the run stops the node for an upgrade, it installs the target, whatever the node would start with now.
         if (keepsRelease || (isStoppedByRun && request.target().isPresent())) {
@@ -167,25 +170,28 @@ final class NextStartChecks {
     /** Notes what could not be checked for pending edits: the node's next start, its running settings, or single keys. */
     private void noteUncheckedSettings(int node, Observed<NextStart> next) {
         next.gaps()
-                .forEach(gap ->
-                        EffectChecks.add(uncheckedNotes, node, "was not checked for pending edits (" + gap.cause() + ")"));
+                .forEach(gap -> EffectChecks.addRemark(
+                        uncheckedNotes, node, "was not checked for pending edits (" + gap.cause() + ")"));
         // Without a next start there are only the gaps above, and the settings of dedicated controllers are not
         // compared.
         if (next.value().isEmpty() || !settings.brokers().containsKey(node)) {
             return;
         }
         if (!survey.brokerSettings().containsKey(node)) {
-            EffectChecks.add(uncheckedNotes, node, "was not checked for pending edits (it does not report its settings)");
+            EffectChecks.addRemark(
+                    uncheckedNotes, node, "was not checked for pending edits (it does not report its settings)");
             return;
         }
         Map<String, Set<String>> keysByReason = new TreeMap<>();
-        next.value().get().unreadable().forEach((key, why) -> keysByReason.computeIfAbsent(why, any -> new TreeSet<>())
+        next.value().get().unreadable().forEach((key, why) -> keysByReason
+                .computeIfAbsent(why, any -> new TreeSet<>())
                 .add(key));
-        keysByReason.forEach((why, names) -> EffectChecks.add(
+        keysByReason.forEach((why, names) -> EffectChecks.addRemark(
                 uncheckedNotes,
                 node,
                 "was not checked for pending edits"
-                        + (names.containsAll(PendingEdits.KEYS) ? "" : " of " + Text.list(names, 3)) + " (" + why
+                        + (names.containsAll(PendingEdits.COMPARED_KEYS) ? "" : " of " + Text.list(names, 3)) + " ("
+                        + why
                         + ")"));
     }
 
@@ -194,7 +200,7 @@ final class NextStartChecks {
         Map<String, Set<String>> losses = new LinkedHashMap<>(new SettingRisks(survey, settings).losses());
         List<String> remedies = new ArrayList<>();
         if (!losses.isEmpty()) {
-            String keepValueAdvice = settings.edits().isEmpty()
+            String keepValueAdvice = settings.pendingEdits().isEmpty()
                     ? "Keep the old value"
                     : "Restore the old value in the nodes' files or manifests";
             remedies.add((settings.startBugs().isEmpty()
@@ -202,8 +208,8 @@ final class NextStartChecks {
                             : "Follow the advice of the configs check on " + Text.and(settings.startBugs()))
                     + ", or first protect these topics with their own config or by moving their replicas.");
         }
-        if (!storage.losses().isEmpty()) {
-            losses.putAll(storage.losses());
+        if (!storage.topicsByLoss().isEmpty()) {
+            losses.putAll(storage.topicsByLoss());
             remedies.add(
                     "First get this data onto a persistent volume, for example by replicating it to nodes that have one.");
         }
@@ -218,9 +224,9 @@ final class NextStartChecks {
         if (stoppedNodes.isEmpty()
                 || request.overrides().containsKey(PreflightCheck.DATA_LOSS)
                 || !new SettingRisks(survey, requestedSettings).losses().isEmpty()) {
-            findings.failed(PreflightCheck.DATA_LOSS, lines, String.join(" ", remedies));
+            findings.addFailed(PreflightCheck.DATA_LOSS, lines, String.join(" ", remedies));
         } else {
-            findings.warning(
+            findings.addWarning(
                     PreflightCheck.DATA_LOSS,
                     lines,
                     "The run is blocked before such a stop, but it starts " + Text.named("node", stoppedNodes)

@@ -49,13 +49,14 @@ final class NodeChecks {
         checkNodes(findings);
         checkVersions(findings);
         ClusterFeatures features = survey.state().features().orElse(new ClusterFeatures(Map.of(), Map.of()));
-        List<String> omittedFeatures = new FinalizationRules(table).omitted(request.optionalFeatures(), finalization, features);
+        List<String> omittedFeatures = new FinalizationRules(table)
+                .describeOmittedFeatures(request.optionalFeatures(), finalization, features);
         if (!path.isOpen()) {
-            findings.impossible(PreflightCheck.PATH, List.of(path.describe()), "");
+            findings.addImpossible(PreflightCheck.PATH, List.of(path.describe()), "");
         } else if (omittedFeatures.isEmpty()) {
-            findings.passed(PreflightCheck.PATH, path.describe());
+            findings.addPassed(PreflightCheck.PATH, path.describe());
         } else {
-            findings.warning(PreflightCheck.PATH, omittedFeatures, "");
+            findings.addWarning(PreflightCheck.PATH, omittedFeatures, "");
         }
         request.target().ifPresent(target -> checkKnownIssues(findings, table, target));
         if (survey.era() == Era.KRAFT) {
@@ -124,12 +125,12 @@ final class NodeChecks {
         }
         if (!failures.isEmpty()) {
             failures.addAll(formerControllers);
-            findings.failed(PreflightCheck.NODES, failures, String.join(" ", remedies));
+            findings.addFailed(PreflightCheck.NODES, failures, String.join(" ", remedies));
         } else if (warnings.isEmpty()) {
-            findings.note(PreflightCheck.NODES, notes, "");
+            findings.addNote(PreflightCheck.NODES, notes, "");
         } else {
             warnings.addAll(notes);
-            findings.warning(PreflightCheck.NODES, warnings, String.join(" ", remedies));
+            findings.addWarning(PreflightCheck.NODES, warnings, String.join(" ", remedies));
         }
     }
 
@@ -170,9 +171,9 @@ final class NodeChecks {
                                     "node " + version.nodeId() + " runs an unknown release: " + version.evidence()));
         }
         if (request.target().isEmpty()) {
-            findings.passed(PreflightCheck.VERSIONS, "the release is unchanged");
+            findings.addPassed(PreflightCheck.VERSIONS, "the release is unchanged");
         } else if (!unknownReleases.isEmpty()) {
-            findings.failed(
+            findings.addFailed(
                     PreflightCheck.VERSIONS,
                     unknownReleases,
                     "Have the lifecycle report the release, or set it with UpgradeRequest.Builder.source. The"
@@ -182,29 +183,29 @@ final class NodeChecks {
                     .map(version -> "node " + version.nodeId() + " runs " + version.describe())
                     .sorted()
                     .toList();
-            findings.failed(
+            findings.addFailed(
                     PreflightCheck.VERSIONS,
                     releaseOfEachNode,
                     "Resume the upgrade in progress, or override this check to start a new one from this state.");
         } else {
-            findings.passed(PreflightCheck.VERSIONS, "every node runs " + Text.and(minorReleases));
+            findings.addPassed(PreflightCheck.VERSIONS, "every node runs " + Text.and(minorReleases));
         }
     }
 
     private void checkKnownIssues(Findings findings, ReleaseTable table, KafkaVersion target) {
-        if (NewerRelease.is(table, target)) {
-            NewerRelease.check(findings, table, target);
+        if (NewerRelease.isNewerMinorRelease(table, target)) {
+            NewerRelease.addUnknownReleaseWarning(findings, table, target);
             return;
         }
         List<KnownIssue> issues = table.issues(survey.oldestRelease(), target, survey.era());
         List<String> seriousIssues = describeIssues(issues, KnownIssue.Severity.BAD);
         if (seriousIssues.isEmpty()) {
-            findings.warningIfAny(
+            findings.addWarningOrPassed(
                     PreflightCheck.KNOWN_ISSUES,
                     describeIssues(issues, KnownIssue.Severity.NOTE),
                     "Review these issues before you start.");
         } else {
-            findings.failed(PreflightCheck.KNOWN_ISSUES, seriousIssues, "Choose a target release that has the fix.");
+            findings.addFailed(PreflightCheck.KNOWN_ISSUES, seriousIssues, "Choose a target release that has the fix.");
         }
     }
 
@@ -222,7 +223,8 @@ final class NodeChecks {
      */
     private void checkQuorum(Findings findings) {
         Optional<MetadataQuorum> observedQuorum = survey.state().quorum().value();
-        List<String> failures = new ArrayList<>(Findings.unseen(survey.state().quorum()));
+        List<String> failures =
+                new ArrayList<>(Findings.describeGaps(survey.state().quorum()));
         List<String> warnings = new ArrayList<>();
         observedQuorum.ifPresent(quorum -> {
             if (quorum.leadership().leaderId() < 0) {
@@ -242,9 +244,9 @@ final class NodeChecks {
             }
         });
         if (failures.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.QUORUM, warnings, "Use an odd number of controllers.");
+            findings.addWarningOrPassed(PreflightCheck.QUORUM, warnings, "Use an odd number of controllers.");
         } else {
-            findings.failed(
+            findings.addFailed(
                     PreflightCheck.QUORUM,
                     failures,
                     "Start every controller and let it catch up. With fewer than"
@@ -256,7 +258,8 @@ final class NodeChecks {
      * Fills in the source release that the request states, for each node whose exact release was not detected. A node that was detected on
      * another minor release keeps what was detected. The planner calls this before any check.
      */
-    static Map<Integer, DetectedVersion> named(Map<Integer, DetectedVersion> detected, Optional<KafkaVersion> source) {
+    static Map<Integer, DetectedVersion> withRequestedSource(
+            Map<Integer, DetectedVersion> detected, Optional<KafkaVersion> source) {
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
         detected.forEach((node, version) -> {
             boolean sourceApplies = source.isPresent()

@@ -37,7 +37,7 @@ record OauthSettings(String who, Map<String, String> settings) {
     }
 
     /** Returns a message for each missing audience or issuer without which the target release does not start. */
-    List<String> refused(ReleaseLine from, ReleaseLine to) {
+    List<String> findMissingClaims(ReleaseLine from, ReleaseLine to) {
         List<String> problems = new ArrayList<>();
         if (from.isAtLeast(EXPECTED_CLAIMS_SINCE) || !to.isAtLeast(EXPECTED_CLAIMS_SINCE)) {
             return problems;
@@ -48,16 +48,18 @@ record OauthSettings(String who, Map<String, String> settings) {
                     && effectiveValue(keyPrefix, PREFIX + "allow.unverified." + claim)
                             .filter(value -> !value.equals("false"))
                             .isEmpty()) {
-                problems.add(who + " has " + key + " without " + keyPrefix + PREFIX + "expected." + claim + ", and " + to
-                        + " does not start without it. Set it, or set " + keyPrefix + PREFIX + "allow.unverified." + claim
-                        + "=true to accept tokens with any " + claim);
+                problems.add(
+                        who + " has " + key + " without " + keyPrefix + PREFIX + "expected." + claim + ", and " + to
+                                + " does not start without it. Set it, or set " + keyPrefix + PREFIX
+                                + "allow.unverified." + claim
+                                + "=true to accept tokens with any " + claim);
             }
         }));
         return problems;
     }
 
     /** Returns a warning for each URL that the target release accepts only if a system property lists it. */
-    List<String> different(ReleaseLine from, ReleaseLine to) {
+    List<String> findUrlsToAllow(ReleaseLine from, ReleaseLine to) {
         return from.isAtLeast(URL_ALLOW_LIST_SINCE) || !to.isAtLeast(URL_ALLOW_LIST_SINCE)
                 ? List.of()
                 : Stream.concat(keysEndingWith(JWKS_URL).stream(), keysEndingWith(TOKEN_URL).stream())

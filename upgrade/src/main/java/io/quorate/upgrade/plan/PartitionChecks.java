@@ -57,8 +57,8 @@ final class PartitionChecks {
     }
 
     void check(Findings findings) {
-        availabilityProblems.addAll(Findings.unseen(state.topics()));
-        redundancyProblems.addAll(Findings.unseen(state.topicConfigs()));
+        availabilityProblems.addAll(Findings.describeGaps(state.topics()));
+        redundancyProblems.addAll(Findings.describeGaps(state.topicConfigs()));
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             addTopicProblems(topic);
         }
@@ -73,7 +73,7 @@ final class PartitionChecks {
                     availabilityProblems,
                     "Fix these partitions first: restarts will not repair them, and make the cause harder to find.");
         }
-        findings.failedIfAny(
+        findings.addFailedOrPassed(
                 PreflightCheck.REDUNDANCY,
                 redundancyProblems,
                 state.brokers().orElse(List.of()).size() == 1
@@ -86,7 +86,7 @@ final class PartitionChecks {
                 PreflightCheck.REPLICATION,
                 replicationProblems,
                 "Wait until every replica has joined the ISR. " + LostBroker.REMOVE);
-        findings.warningIfAny(
+        findings.addWarningOrPassed(
                 PreflightCheck.UNCLEAN_ELECTION,
                 uncleanElectionWarnings,
                 "Acknowledged records can be lost if the last in-sync"
@@ -97,9 +97,9 @@ final class PartitionChecks {
     /** Fails the check if there are obstacles. Otherwise warns of its non-blocking problems, or passes it if there are none. */
     private void addFinding(Findings findings, PreflightCheck check, List<String> obstacles, String remedy) {
         if (obstacles.isEmpty()) {
-            findings.warningIfAny(check, nonBlockingProblemsOf(check), "This does not stop the run.");
+            findings.addWarningOrPassed(check, nonBlockingProblemsOf(check), "This does not stop the run.");
         } else {
-            findings.failed(check, obstacles, remedy);
+            findings.addFailed(check, obstacles, remedy);
         }
     }
 
@@ -122,15 +122,19 @@ final class PartitionChecks {
         List<String> observations = List.of(gap.cause());
         if (state.topicVisibility().status() == TopicVisibility.Status.PARTIAL) {
             // Topics are known to be hidden.
-            findings.impossible(
-                    PreflightCheck.AVAILABILITY, observations, "Then plan again: a restart could take hidden topics offline.");
+            findings.addImpossible(
+                    PreflightCheck.AVAILABILITY,
+                    observations,
+                    "Then plan again: a restart could take hidden topics offline.");
         } else if (gap.kind() == Gap.Kind.UNREACHABLE) {
             // The cluster did not answer, which may be temporary.
-            findings.warning(
-                    PreflightCheck.AVAILABILITY, observations, "The run repeats this check, and stops no node until it passes.");
+            findings.addWarning(
+                    PreflightCheck.AVAILABILITY,
+                    observations,
+                    "The run repeats this check, and stops no node until it passes.");
         } else {
             // It cannot be verified that every topic is visible, and the caller has not declared it.
-            findings.impossible(
+            findings.addImpossible(
                     PreflightCheck.AVAILABILITY,
                     observations,
                     "If UpgradeObserver, MigrationObserver or RollingUpgradeCoordinator is built from an Admin, call assumeAllTopicsVisible() on its builder. Then plan again.");
@@ -140,7 +144,8 @@ final class PartitionChecks {
     /** Adds the problems of one topic to the lists that {@link #check} reports. */
     private void addTopicProblems(Topic topic) {
         if (IntStream.range(0, topic.partitionCount()).anyMatch(index -> topic.replicationFactor(index) == 0)) {
-            availabilityProblems.add("the replicas of " + topic.name() + " are unknown: the cluster does not report them");
+            availabilityProblems.add(
+                    "the replicas of " + topic.name() + " are unknown: the cluster does not report them");
             return;
         }
         OptionalInt minIsr = state.minInSyncReplicas(topic.name());
@@ -153,7 +158,8 @@ final class PartitionChecks {
             int replicas = topic.replicationFactor(index);
             int inSync = topic.inSyncCount(index);
             boolean isProtected = isProtectedByGate(topic, index);
-            List<String> outages = isProtected ? availabilityProblems : nonBlockingProblemsOf(PreflightCheck.AVAILABILITY);
+            List<String> outages =
+                    isProtected ? availabilityProblems : nonBlockingProblemsOf(PreflightCheck.AVAILABILITY);
             if (topic.leader(index) == Partition.NO_LEADER) {
                 outages.add(topic.topicPartition(index) + " has no leader");
             } else if (minIsr.isPresent() && inSync < state.minIsr().required(topic, index, minIsr.getAsInt())) {
@@ -169,7 +175,8 @@ final class PartitionChecks {
                         .add(topic.topicPartition(index) + " has " + inSync + " of " + Text.count(replicas, "replica")
                                 + " in sync");
             }
-            minProtectedReplicationFactor = isProtected ? Math.min(minProtectedReplicationFactor, replicas) : minProtectedReplicationFactor;
+            minProtectedReplicationFactor =
+                    isProtected ? Math.min(minProtectedReplicationFactor, replicas) : minProtectedReplicationFactor;
         }
         addRedundancyProblem(topic, minProtectedReplicationFactor, minIsr.orElse(1));
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic.name());
@@ -212,7 +219,8 @@ final class PartitionChecks {
                 .toList();
         List<String> throttledTopics = new ArrayList<>();
         state.topicConfigs().orElse(Map.of()).forEach((name, configs) -> {
-            if (throttledReplicasKeys.stream().anyMatch(key -> !configs.value(key).orElse("").isBlank())
+            if (throttledReplicasKeys.stream()
+                            .anyMatch(key -> !configs.value(key).orElse("").isBlank())
                     && state.topic(name).filter(this::hasToCatchUp).isPresent()) {
                 throttledTopics.add("the replication of " + name + " is throttled");
             }
@@ -237,7 +245,8 @@ final class PartitionChecks {
         List<String> obstacles = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         for (Gap gap : state.reassignments().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? warnings : obstacles).add(Reasons.concat("could not read ", gap.describe()));
+            (gap.kind() == Gap.Kind.UNSUPPORTED ? warnings : obstacles)
+                    .add(Reasons.concat("could not read ", gap.describe()));
         }
         state.reassignments()
                 .orElse(List.of())
@@ -246,12 +255,13 @@ final class PartitionChecks {
             warnings.addAll(obstacles);
             List<String> throttles = obstacles.isEmpty() ? describeThrottledTopics() : List.of();
             warnings.addAll(throttles);
-            findings.warningIfAny(
+            findings.addWarningOrPassed(
                     PreflightCheck.REASSIGNMENTS,
                     warnings,
                     "Make sure that no reassignment is in progress." + (throttles.isEmpty() ? "" : THROTTLE_REMEDY));
         } else {
-            findings.failed(PreflightCheck.REASSIGNMENTS, obstacles, "Wait for the reassignment to finish, or cancel it.");
+            findings.addFailed(
+                    PreflightCheck.REASSIGNMENTS, obstacles, "Wait for the reassignment to finish, or cancel it.");
         }
     }
 }

@@ -2,7 +2,7 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +14,10 @@ import java.util.List;
 final class PlanText {
     private PlanText() {}
 
-    static String of(UpgradePlan plan) {
+    static String describe(UpgradePlan plan) {
         List<String> lines = new ArrayList<>();
         String title = plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
-        lines.add(title + " of cluster " + plan.clusterId() + " (" + Names.of(plan.era()) + "), "
+        lines.add(title + " of cluster " + plan.clusterId() + " (" + DisplayNames.of(plan.era()) + "), "
                 + Text.count(plan.nodeIds().size(), "node"));
         lines.add("Path: " + plan.path().describe());
         lines.add("Policy: " + plan.request().policy().describe());
@@ -27,7 +27,7 @@ final class PlanText {
         for (Roll roll : plan.rolls()) {
             lines.add("Next: " + Changes.describe(plan, roll));
             int waveNumber = 0;
-            for (Wave wave : Changes.remaining(plan, roll).waves()) {
+            for (Wave wave : Changes.withoutSkippedNodes(plan, roll).waves()) {
                 waveNumber++;
                 lines.add("  " + waveNumber + ". " + wave.describe());
             }
@@ -43,7 +43,10 @@ final class PlanText {
         lines.add("Point of no return: " + plan.pointOfNoReturn().description());
         String rollbackBeforeFinalization = Changes.describe(plan, plan.rollbackBeforeFinalization());
         String rollbackAfterFinalization = Changes.describe(plan, plan.rollbackAfterFinalization());
-        lines.add(rollbackBeforeFinalization.equals(rollbackAfterFinalization) ? "Rollback:" : "Rollback before finalization:");
+        lines.add(
+                rollbackBeforeFinalization.equals(rollbackAfterFinalization)
+                        ? "Rollback:"
+                        : "Rollback before finalization:");
         lines.add(rollbackBeforeFinalization.indent(2).stripTrailing());
         if (!rollbackBeforeFinalization.equals(rollbackAfterFinalization)) {
             lines.add("Rollback after finalization:");

@@ -42,11 +42,12 @@ public final class Preflight {
         new ConfigChecks(survey, request, settings, edited).check(findings, finalization);
         new NextStartChecks(survey, request, edited).check(findings, settings, table);
         if (!survey.changeObstacles().isEmpty()) {
-            findings.impossible(PreflightCheck.CONFIGS, survey.changeObstacles(), "");
+            findings.addImpossible(PreflightCheck.CONFIGS, survey.changeObstacles(), "");
         }
         new SurroundingsChecks(survey, request.target()).check(findings, table);
-        Overrides overrides = new Overrides(survey, request, finalization);
-        return new PreflightReport(
-                findings.report().findings().stream().map(overrides::judge).toList());
+        OverrideCheck overrides = new OverrideCheck(survey, request, finalization);
+        return new PreflightReport(findings.toReport().findings().stream()
+                .map(overrides::refuseIneffectiveOverride)
+                .toList());
     }
 }

@@ -6,7 +6,7 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Finding.Level;
-import io.quorate.upgrade.plan.internal.Victims;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -64,8 +64,8 @@ public record PreflightFinding(
             return verdict + ":\n    - " + String.join("\n    - ", saw) + (remedy.isEmpty() ? "" : "\n    " + remedy);
         }
         List<String> lines = saw.stream().map(PreflightFinding::shortened).toList();
-        String found = Victims.areNamedBy(check) && saw.size() > SHOWN
-                ? String.join(";\n    ", Victims.merged(lines))
+        String found = TopicRiskFindings.namesTopicsAtRisk(check) && saw.size() > SHOWN
+                ? String.join(";\n    ", TopicRiskFindings.mergeSimilarLines(lines))
                 : Text.clauses(lines, SHOWN);
         String text = verdict
                 + (found.isEmpty() ? "" : ": " + found)
@@ -93,8 +93,10 @@ public record PreflightFinding(
 
     private static String shortened(String line) {
         List<String> topics = topicsIn(line);
-        return topics.size() <= Victims.NAMED
+        return topics.size() <= TopicRiskFindings.MAX_NAMED_TOPICS
                 ? line
-                : line.substring(0, line.lastIndexOf(TOPICS)) + TOPICS + Text.list(topics, Victims.NAMED);
+                : line.substring(0, line.lastIndexOf(TOPICS))
+                        + TOPICS
+                        + Text.list(topics, TopicRiskFindings.MAX_NAMED_TOPICS);
     }
 }

@@ -50,11 +50,12 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
                     new TreeSet<>(brokers).stream().map(List::of).toList();
             return new RestartWaves(single, new RoundCount(single.size(), single.size(), "one node at a time"));
         }
-        PartitionTable table = PartitionTable.of(state, ids, policy);
+        WaveConstraints table = WaveConstraints.of(state, ids, policy);
         Function<Integer, Optional<String>> rackAt = position -> Optional.ofNullable(racks.get(ids[position]));
         List<Integer> byRack = positions(
                 ids, Comparator.comparing(position -> rackAt.apply(position).orElse("")));
-        List<Integer> byDegree = positions(ids, Comparator.comparing((Integer position) -> -table.degree(position)));
+        List<Integer> byDegree =
+                positions(ids, Comparator.comparing((Integer position) -> -table.conflictCount(position)));
         List<List<Integer>> best = fill(table, byRack, parallelism, rackAt);
         List<List<Integer>> other = fill(table, byDegree, parallelism, rackAt);
         List<List<Integer>> waves = (other.size() < best.size() ? other : best)
@@ -77,13 +78,13 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
     }
 
     private static List<List<Integer>> fill(
-            PartitionTable table,
+            WaveConstraints table,
             List<Integer> order,
             Parallelism parallelism,
             Function<Integer, Optional<String>> rackAt) {
         List<List<Integer>> waves = new ArrayList<>();
         List<Integer> left = order;
-        PartitionTable.Together together = table.together();
+        WaveConstraints.WaveCandidate together = table.newWaveCandidate();
         while (!left.isEmpty()) {
             together.clear();
             List<Integer> wave = new ArrayList<>();
@@ -91,7 +92,7 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
             for (int position : left) {
                 if (wave.size() < parallelism.maxNodes()
                         && (wave.isEmpty() || mayShare(rackAt, wave.get(0), position, parallelism))
-                        && together.add(position)) {
+                        && together.tryAdd(position)) {
                     wave.add(position);
                 } else {
                     later.add(position);
@@ -110,7 +111,7 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
     }
 
     private static RoundCount count(
-            int found, PartitionTable table, int[] ids, Map<Integer, String> racks, Parallelism parallelism) {
+            int found, WaveConstraints table, int[] ids, Map<Integer, String> racks, Parallelism parallelism) {
         int max = parallelism.maxNodes();
         int byCap = (ids.length + max - 1) / max;
         String cap = ids.length + " brokers, at most " + max + " at a time";
@@ -126,9 +127,9 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
                     .sum();
             cap += ", " + Text.count(sizes.size(), "rack") + " in sequence";
         }
-        return byCap > table.lowerBound()
+        return byCap > table.minWaves()
                 ? new RoundCount(found, byCap, cap)
-                : new RoundCount(found, table.lowerBound(), table.bound());
+                : new RoundCount(found, table.minWaves(), table.minWavesReason());
     }
 
     private static Map<Integer, String> racks(ClusterState state) {

@@ -54,6 +54,7 @@ final class RestartedSettings {
 
     /** For each topic that inherits a new {@code min.insync.replicas}, the highest new value on any of its brokers. */
     private final Map<String, Integer> newMinIsrByTopic = new HashMap<>();
+
     private final Map<Integer, Map<String, Long>> lostTimes = new TreeMap<>();
     private final List<PinChange> pinChanges;
     private final Set<String> startBugs = new TreeSet<>();
@@ -74,7 +75,7 @@ final class RestartedSettings {
     private RestartedSettings(
             UpgradeSurvey survey, UpgradeRequest request, Map<Integer, Observed<NextStart>> observedNextStarts) {
         this.roles = ClusterNodes.of(survey, request.controllers()).roles();
-        roles.forEach((node, role) -> changes.put(node, Changes.of(request, node, role)));
+        roles.forEach((node, role) -> changes.put(node, Changes.forNode(request, node, role)));
 
         // 1. Apply the request to each broker. Prefer the settings that were read with synonyms, because only they show
         // the values that a dynamic config hides.
@@ -93,12 +94,12 @@ final class RestartedSettings {
                             .map(BrokerSettings::of))
                     .orElseGet(() -> new BrokerSettings(Map.of()));
             ConfigChange change = changes.getOrDefault(node, request.change());
-            brokers.put(node, new Broker(before, Changes.applied(change, before)));
+            brokers.put(node, new Broker(before, Changes.settingsAfter(change, before)));
         }
         Map<Integer, BrokerSettings> withSynonyms = new TreeMap<>();
         survey.brokerSettings().forEach((node, values) -> withSynonyms.put(node, new BrokerSettings(values)));
         // 2. Find the pin changes, and only then add the pending edits, which must not change a pin.
-        this.pinChanges = pinRules().find(withSynonyms);
+        this.pinChanges = pinRules().findPinChanges(withSynonyms);
         observedNextStarts.forEach((node, next) -> next.value()
                 .filter(any -> isStoppedByRun(survey, request, node))
                 .ifPresent(known -> nextStarts.put(node, known)));
@@ -108,8 +109,9 @@ final class RestartedSettings {
         brokerIds.forEach(node -> Changes.keys(changes.getOrDefault(node, request.change())).stream()
                 .filter(key -> isJudgeable(node, key))
                 .forEach(changedKeys::add));
-        brokers.replaceAll((node, broker) ->
-                broker.isRead() ? new Broker(broker.before(), withPinChanges(node, broker.after(), pin -> true)) : broker);
+        brokers.replaceAll((node, broker) -> broker.isRead()
+                ? new Broker(broker.before(), withPinChanges(node, broker.after(), pin -> true))
+                : broker);
         // 4. Find how each broker's topic defaults change in the run, and in a rollback. A broker that could not be
         // read is assumed to be like the others, so it is left out unless none was read.
         boolean anyRead = brokers.values().stream().anyMatch(Broker::isRead);
@@ -119,20 +121,25 @@ final class RestartedSettings {
             BrokerSettings afterStart = survey.era() == Era.KRAFT && request.restarts(node)
                     ? predictStartAndRecordHazards(survey, request, node, broker)
                     : broker.after();
-            if ((broker.isRead() || !anyRead) && (!change(node).isEmpty() || !afterStart.equals(broker.before()))) {
+            if ((broker.isRead() || !anyRead) && (!changeFor(node).isEmpty() || !afterStart.equals(broker.before()))) {
                 defaultsInRun.put(node, InheritedChange.Defaults.of(broker.before(), afterStart));
                 // A rollback undoes the request, but keeps the pending edits and the raised pins.
-                BrokerSettings afterRollback = Changes.applied(pendingEdits.getOrDefault(node, ConfigChange.NONE), broker.before());
-                defaultsInRollback.put(node, InheritedChange.Defaults.of(afterStart, withPinChanges(node, afterRollback, PinChange::isRaise)));
+                BrokerSettings afterRollback =
+                        Changes.settingsAfter(pendingEdits.getOrDefault(node, ConfigChange.NONE), broker.before());
+                defaultsInRollback.put(
+                        node,
+                        InheritedChange.Defaults.of(
+                                afterStart, withPinChanges(node, afterRollback, PinChange::isRaise)));
             }
         });
         // 5. Find the topics that inherit these changes. A start bug can change the retention even if no key does.
         Set<String> topicKeys = new TreeSet<>(InheritedChange.topicKeys(changedKeys));
         Set<String> retentionKeys = new TreeSet<>(topicKeys);
-        retentionKeys.retainAll(StartHazards.RETENTION);
-        this.rollbackRetentionChanges = InheritedChange.of(survey.state(), retentionKeys, defaultsInRollback, Optional.empty());
+        retentionKeys.retainAll(StartHazards.RETENTION_KEYS);
+        this.rollbackRetentionChanges =
+                InheritedChange.of(survey.state(), retentionKeys, defaultsInRollback, Optional.empty());
         if (!startBugs.isEmpty()) {
-            topicKeys.addAll(StartHazards.RETENTION);
+            topicKeys.addAll(StartHazards.RETENTION_KEYS);
         }
         this.inheritedChanges = InheritedChange.of(survey.state(), topicKeys, defaultsInRun, Optional.empty());
         inheritedChanges.stream()
@@ -140,7 +147,8 @@ final class RestartedSettings {
                 .forEach(change -> change.after()
                         .map(value -> value.value().strip())
                         .filter(text -> text.matches("\\d{1,9}"))
-                        .ifPresent(text -> newMinIsrByTopic.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
+                        .ifPresent(text ->
+                                newMinIsrByTopic.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
     }
 
     /**
@@ -151,7 +159,7 @@ final class RestartedSettings {
         NodeRole role = roles.get(node);
         boolean isSkipped = survey.era() == Era.KRAFT
                 && request.target().isPresent()
-                && change(node).isEmpty()
+                && changeFor(node).isEmpty()
                 && request.target()
                         .equals(Optional.ofNullable(survey.statuses().get(node)).flatMap(NodeStatus::version));
         return role != null && Changes.restarts(request, node, role) && !isSkipped && !survey.isStopped(node);
@@ -162,11 +170,12 @@ final class RestartedSettings {
         NextStart next = nextStarts.get(node);
         ConfigChange edit = next == null
                 ? ConfigChange.NONE
-                : PendingEdits.between(PendingEdits.loaded(running, PendingEdits.KEYS), next, change(node));
+                : PendingEdits.between(
+                        PendingEdits.loadedValues(running, PendingEdits.COMPARED_KEYS), next, changeFor(node));
         if (!edit.isEmpty()) {
             pendingEdits.put(node, edit);
             changes.merge(node, edit, Changes::merge);
-            brokers.put(node, new Broker(running, Changes.applied(change(node), running)));
+            brokers.put(node, new Broker(running, Changes.settingsAfter(changeFor(node), running)));
         }
     }
 
@@ -176,20 +185,20 @@ final class RestartedSettings {
     }
 
     /** Returns the pending edits of the brokers that have any. They are also part of {@link #changes()}. */
-    Map<Integer, ConfigChange> edits() {
+    Map<Integer, ConfigChange> pendingEdits() {
         return pendingEdits;
     }
 
     PinRules pinRules() {
         Map<Integer, BrokerSettings> after = new TreeMap<>();
         brokers.forEach((node, broker) -> after.put(node, broker.after()));
-        return new PinRules(after, this::change);
+        return new PinRules(after, this::changeFor);
     }
 
     private BrokerSettings withPinChanges(int node, BrokerSettings broker, Predicate<PinChange> filter) {
         BrokerSettings changed = broker;
         for (PinChange pin : pinChanges) {
-            changed = filter.test(pin) ? pin.applyTo(node, changed) : changed;
+            changed = filter.test(pin) ? pin.settingsAfter(node, changed) : changed;
         }
         return changed;
     }
@@ -198,7 +207,8 @@ final class RestartedSettings {
      * Returns the settings that a KRaft broker uses after its start, in the worst case of the {@link StartHazards}. Also records the bugs
      * that it meets and the times that it may lose.
      */
-    private BrokerSettings predictStartAndRecordHazards(UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
+    private BrokerSettings predictStartAndRecordHazards(
+            UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
         Optional<DetectedVersion> running =
                 Optional.ofNullable(survey.versions().get(node));
         boolean runningReleaseResets = running.flatMap(DetectedVersion::exact)
@@ -206,16 +216,18 @@ final class RestartedSettings {
                 .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
         Optional<KafkaVersion> nextRelease = request.target()
                 .or(() -> Optional.ofNullable(nextStarts.get(node)).flatMap(NextStart::release));
-        boolean nextReleaseResets = nextRelease.map(StartHazards::resetsRetention).orElse(runningReleaseResets);
+        boolean nextReleaseResets =
+                nextRelease.map(StartHazards::resetsRetention).orElse(runningReleaseResets);
         if (nextReleaseResets) {
             lostTimes.put(node, RetentionReset.lost(broker.after()));
         }
-        Optional<ReleaseLine> line = nextRelease.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
+        Optional<ReleaseLine> line =
+                nextRelease.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
         // A rejected thread count can cost the broker all its dynamic configs.
-        if (line.flatMap(release -> StartHazards.certainRejection(broker.after(), release))
+        if (line.flatMap(release -> StartHazards.threadCountAtRiskOnEveryStart(broker.after(), release))
                 .isPresent()) {
             startBugs.add(ThreadCounts.BUG);
-            return StartHazards.afterRejection(broker.after());
+            return StartHazards.worstCaseAfterRejection(broker.after());
         }
         // The retention falls to seven days. That is no change if the running broker has already lost it.
         boolean isLostAlready =
@@ -224,17 +236,17 @@ final class RestartedSettings {
                 && !isLostAlready
                 && StartHazards.lostRetention(broker.after()).isPresent()) {
             startBugs.add(RetentionReset.BUG);
-            return StartHazards.withSevenDays(broker.after());
+            return StartHazards.withSevenDayRetention(broker.after());
         }
         return broker.after();
     }
 
     /** Returns the changes of pins that the run has to make. */
-    List<PinChange> pins() {
+    List<PinChange> pinChanges() {
         return pinChanges;
     }
 
-    /** Returns the Kafka bugs, as text for messages, whose effects are part of {@link #inherited()}. */
+    /** Returns the Kafka bugs, as text for messages, whose effects are part of {@link #inheritedChanges()}. */
     Set<String> startBugs() {
         return startBugs;
     }
@@ -249,7 +261,7 @@ final class RestartedSettings {
 
     /** Whether the effect of a key's change can be predicted: it gets no new value, or one that Kafka can parse and that has no variable. */
     boolean isJudgeable(int node, String key) {
-        String value = change(node).set().get(key);
+        String value = changeFor(node).set().get(key);
         return value == null
                 || (!BrokerKeys.hasVariable(value)
                         && BrokerKeys.complaint(key, value).isEmpty());
@@ -264,7 +276,7 @@ final class RestartedSettings {
         return changes;
     }
 
-    ConfigChange change(int node) {
+    ConfigChange changeFor(int node) {
         return changes.getOrDefault(node, ConfigChange.NONE);
     }
 
@@ -273,12 +285,12 @@ final class RestartedSettings {
     }
 
     /** Returns the topic configs that change because the topics inherit them from their brokers. */
-    List<InheritedChange> inherited() {
+    List<InheritedChange> inheritedChanges() {
         return inheritedChanges;
     }
 
     /** The changes of retention and cleanup policy that topics inherit when the request is rolled back. */
-    List<InheritedChange> retentionOfRollback() {
+    List<InheritedChange> rollbackRetentionChanges() {
         return rollbackRetentionChanges;
     }
 

@@ -2,7 +2,7 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
@@ -54,7 +54,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
 
     /** {@return the roll as human-readable text} */
     public String describe() {
-        return Names.of(purpose)
+        return DisplayNames.of(purpose)
                 + version.map(to -> " (" + to + ")").orElse("")
                 + ": " + Text.count(steps().size(), "node") + " in " + Text.count(waves.size(), "wave") + ", "
                 + (purpose == Purpose.BACK && change.isEmpty() ? "restores any changed settings" : change.describe());

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * Orders the nodes that a request restarts, and groups them into waves: first the controllers, then the combined nodes, then the brokers.
- * The planner calls it once for a plan and uses the waves for every roll; {@link Overrides} calls it to predict the first wave. The result
+ * The planner calls it once for a plan and uses the waves for every roll; {@link OverrideCheck} calls it to predict the first wave. The result
  * is a forecast: during the run, {@link NextWave} chooses each wave again from the state of the cluster.
  *
  * <p>Controllers and combined nodes restart one at a time, and so do brokers unless the request allows more. Among such nodes of one role,
@@ -42,9 +42,9 @@ final class RollOrder {
      * @param waves all waves, in order
      * @param rounds the number of waves that restart brokers or combined nodes, and its lower bound
      */
-    record Ordered(List<Wave> waves, RoundCount rounds) {}
+    record OrderedWaves(List<Wave> waves, RoundCount rounds) {}
 
-    Ordered order() {
+    OrderedWaves planWaves() {
         List<Wave> waves = new ArrayList<>();
         waves.addAll(singleNodeWaves(NodeRole.CONTROLLER, nodesToRestart(NodeRole.CONTROLLER)));
         List<Wave> combinedWaves = singleNodeWaves(NodeRole.COMBINED, nodesToRestart(NodeRole.COMBINED));
@@ -62,12 +62,12 @@ final class RollOrder {
                         ? brokerGroups.count().bound()
                         : "combined nodes restart one at a time; "
                                 + brokerGroups.count().bound());
-        return new Ordered(
+        return new OrderedWaves(
                 waves, brokers.isEmpty() && combinedWaves.isEmpty() ? new RoundCount(0, 0, "no brokers") : rounds);
     }
 
     private List<Integer> nodesToRestart(NodeRole role) {
-        return nodes.of(role).stream()
+        return nodes.nodeIdsWithRole(role).stream()
                 .filter(node -> Changes.restarts(request, node, role))
                 .toList();
     }
@@ -105,14 +105,19 @@ final class RollOrder {
     }
 
     private Wave.Kind waveKind(boolean isFirstOfRole) {
-        return isFirstOfRole && request.canaryRule() == CanaryRule.FIRST_OF_EACH_ROLE ? Wave.Kind.CANARY : Wave.Kind.REGULAR;
+        return isFirstOfRole && request.canaryRule() == CanaryRule.FIRST_OF_EACH_ROLE
+                ? Wave.Kind.CANARY
+                : Wave.Kind.REGULAR;
     }
 
     private NodeStep nodeStep(int id, NodeRole role) {
         Optional<String> rack = survey.state().broker(id).map(Broker::rack);
         DetectedVersion runningVersion = survey.versions().get(id);
         return new NodeStep(
-                id, role, rack, runningVersion == null ? DetectedVersion.unknown(id, "the node was not queried") : runningVersion);
+                id,
+                role,
+                rack,
+                runningVersion == null ? DetectedVersion.unknown(id, "the node was not queried") : runningVersion);
     }
 
     /** The id of the active controller: the controller broker with ZooKeeper, otherwise the leader of the quorum; -1 if it is unknown. */
@@ -148,7 +153,7 @@ final class RollOrder {
     }
 
     /** Returns a version for exactly the given nodes: the detected one, or an unknown version if the node was not queried. */
-    static Map<Integer, DetectedVersion> versions(ClusterNodes nodes, Map<Integer, DetectedVersion> detected) {
+    static Map<Integer, DetectedVersion> versionOfEachNode(ClusterNodes nodes, Map<Integer, DetectedVersion> detected) {
         Map<Integer, DetectedVersion> versions = new java.util.TreeMap<>();
         nodes.roles()
                 .keySet()

@@ -19,7 +19,7 @@ final class RollTerms {
     private RollTerms() {}
 
     /** Returns the plan's terms, and the rules for those differences from a ticket that do not void the approval. */
-    static Approval approval(UpgradePlan plan) {
+    static Approval approvalOf(UpgradePlan plan) {
         Approval approval = SafetyFacts.approval(plan.preflight())
                 // Earlier Quorate releases did not read the previous values for a blocked plan, so a ticket may lack
                 // them.
@@ -32,7 +32,7 @@ final class RollTerms {
                     "topics at risk of " + check.name(),
                     plan.preflight().findings().stream()
                             .filter(finding -> finding.check() == check)
-                            .flatMap(finding -> SettingRisks.topics(finding).stream())
+                            .flatMap(finding -> SettingRisks.topicsNamedIn(finding).stream())
                             .toList());
         }
         return approval.terms(rollsIncludingRollbacks(plan)
@@ -45,7 +45,7 @@ final class RollTerms {
      * Adds a fact for each roll that installs another release than the planner would choose, as in a plan that was edited. The planner's
      * own choice follows from other facts and adds none, so the fingerprints that earlier Quorate releases computed stay valid.
      */
-    static void addDeviations(UpgradePlan plan, PlanFacts facts) {
+    static void addDeviatingReleaseFacts(UpgradePlan plan, PlanFacts facts) {
         rollsIncludingRollbacks(plan)
                 .filter(roll -> !hasDerivedRelease(plan, roll))
                 .forEach(roll -> facts.put("release of roll " + roll.purpose().name(), roll.version()));
@@ -67,8 +67,11 @@ final class RollTerms {
 
     private static Stream<Roll> rollsIncludingRollbacks(UpgradePlan plan) {
         Stream<Roll> undoRolls = Stream.of(plan.rollbackBeforeFinalization(), plan.rollbackAfterFinalization())
-                .flatMap(rollback -> rollback instanceof Rollback.Possible possible ? possible.steps().stream() : Stream.empty())
-                .flatMap(step -> step instanceof RollbackStep.RollBack rollBackStep ? Stream.of(rollBackStep.roll()) : Stream.empty());
+                .flatMap(rollback ->
+                        rollback instanceof Rollback.Possible possible ? possible.steps().stream() : Stream.empty())
+                .flatMap(step -> step instanceof RollbackStep.RollBack rollBackStep
+                        ? Stream.of(rollBackStep.roll())
+                        : Stream.empty());
         return Stream.concat(plan.rolls().stream(), undoRolls);
     }
 }

@@ -36,7 +36,8 @@ final class RollbackRules {
      * @param maxLogDirs the largest number of log dirs of a broker
      * @param finalized the feature levels that are finalized when the rollback begins
      */
-    Rollback kraft(Roll undoRoll, KafkaVersion runningVersion, int maxLogDirs, Map<String, Integer> finalized) {
+    Rollback planKraftRollback(
+            Roll undoRoll, KafkaVersion runningVersion, int maxLogDirs, Map<String, Integer> finalized) {
         Optional<KafkaVersion> oldVersion = undoRoll.version();
         if (oldVersion.isEmpty()) {
             return refuseUnknownRelease();
@@ -47,7 +48,9 @@ final class RollbackRules {
             return new Rollback.Refused(List.of("Quorate has no data for Kafka " + oldLine + "."));
         }
         List<String> refusalReasons = new ArrayList<>();
-        if (runningVersion.line().isAtLeast(FIRST_LINE_WITH_DIRECTORY_IDS) && LAST_LINE_THAT_FAILS_ON_DIRECTORY_IDS.isAtLeast(oldLine) && maxLogDirs > 1) {
+        if (runningVersion.line().isAtLeast(FIRST_LINE_WITH_DIRECTORY_IDS)
+                && LAST_LINE_THAT_FAILS_ON_DIRECTORY_IDS.isAtLeast(oldLine)
+                && maxLogDirs > 1) {
             refusalReasons.add("Since 3.7, brokers write directory ids, with which " + oldLine
                     + " does not start on multiple log directories (KAFKA-18442).");
         }
@@ -66,7 +69,8 @@ final class RollbackRules {
      * Returns the steps that lower each feature to the highest level that the old release supports. For a feature that cannot be lowered
      * that far, adds a reason to {@code refusalReasons} instead.
      */
-    private List<RollbackStep> planFeatureDowngrades(Map<String, Integer> finalized, ReleaseFacts oldRelease, List<String> refusalReasons) {
+    private List<RollbackStep> planFeatureDowngrades(
+            Map<String, Integer> finalized, ReleaseFacts oldRelease, List<String> refusalReasons) {
         List<RollbackStep> steps = new ArrayList<>();
         int metadataVersion = finalized.getOrDefault(ReleaseTable.METADATA_VERSION, 0);
         int maxOldMetadataVersion = oldRelease.maxMetadataVersion().orElse(0);
@@ -77,25 +81,27 @@ final class RollbackRules {
                 return;
             }
             if (feature.equals(ReleaseTable.KRAFT_VERSION)) {
-                refusalReasons.add("kraft.version " + level + " cannot be lowered, and " + oldRelease.line() + " supports up to "
-                        + maxOldLevel + ".");
+                refusalReasons.add("kraft.version " + level + " cannot be lowered, and " + oldRelease.line()
+                        + " supports up to " + maxOldLevel + ".");
             } else {
                 steps.add(new RollbackStep.LowerFeature(feature, level, maxOldLevel));
             }
         });
         if (metadataVersion > maxOldMetadataVersion) {
             if (table.canLowerMetadataVersion(metadataVersion, maxOldMetadataVersion)) {
-                steps.add(new RollbackStep.LowerFeature(ReleaseTable.METADATA_VERSION, metadataVersion, maxOldMetadataVersion));
+                steps.add(new RollbackStep.LowerFeature(
+                        ReleaseTable.METADATA_VERSION, metadataVersion, maxOldMetadataVersion));
             } else if (new FinalizationRules(table)
-                    .formatChanges(maxOldMetadataVersion, metadataVersion)
+                    .metadataFormatChanges(maxOldMetadataVersion, metadataVersion)
                     .isEmpty()) {
                 // No level in between is known to change the format, so the table lacks one of them.
-                refusalReasons.add("Quorate has no data on whether metadata.version " + metadataVersion + " can be lowered to "
-                        + maxOldMetadataVersion + ", which " + oldRelease.line() + " needs.");
+                refusalReasons.add("Quorate has no data on whether metadata.version " + metadataVersion
+                        + " can be lowered to " + maxOldMetadataVersion + ", which " + oldRelease.line() + " needs.");
             } else {
-                refusalReasons.add("metadata.version " + metadataVersion + " uses a metadata format that " + oldRelease.line()
-                        + " cannot read (it supports up to " + maxOldMetadataVersion
-                        + "), and the controllers refuse to lower it that far.");
+                refusalReasons.add(
+                        "metadata.version " + metadataVersion + " uses a metadata format that " + oldRelease.line()
+                                + " cannot read (it supports up to " + maxOldMetadataVersion
+                                + "), and the controllers refuse to lower it that far.");
             }
         }
         return steps;
@@ -104,14 +110,14 @@ final class RollbackRules {
     /**
      * The rollback of a ZooKeeper cluster whose brokers still use the old inter-broker protocol: reinstalling the old release is enough.
      */
-    static Rollback pinned(Roll undoRoll) {
+    static Rollback planRollbackWithOldProtocol(Roll undoRoll) {
         return undoRoll.version().isEmpty()
                 ? refuseUnknownRelease()
                 : new Rollback.Possible(List.of(new RollbackStep.RollBack(undoRoll)));
     }
 
     /** Refuses the rollback of a ZooKeeper cluster after the pin of {@code inter.broker.protocol.version} was removed. */
-    static Rollback unpinned() {
+    static Rollback refuseAfterProtocolChange() {
         return new Rollback.Refused(List.of("Once a broker has started without"
                 + " inter.broker.protocol.version, it uses the new protocol. Brokers on the"
                 + " previous release do not support it: they start but never join an ISR."));

@@ -41,7 +41,7 @@ final class ScopeChecks {
     }
 
     /** Returns the problems. Each makes the plan impossible, so no override accepts it. */
-    List<String> found() {
+    List<String> problems() {
         return problems;
     }
 
@@ -59,8 +59,9 @@ final class ScopeChecks {
 
     private void checkRoleChange(NodeRole scope) {
         if (roles.entrySet().stream()
-                .noneMatch(node -> request.restarts(node.getKey()) && Changes.reaches(scope, node.getValue()))) {
-            problems.add("the change for the role " + scope + " would have no effect, because no such node is restarted");
+                .noneMatch(node -> request.restarts(node.getKey()) && Changes.appliesToRole(scope, node.getValue()))) {
+            problems.add(
+                    "the change for the role " + scope + " would have no effect, because no such node is restarted");
         }
     }
 
@@ -73,8 +74,8 @@ final class ScopeChecks {
         ConfigChange controllerChange = changeForRole(NodeRole.CONTROLLER);
         Set<String> conflictingKeys = Changes.keys(brokerChange);
         conflictingKeys.retainAll(Changes.keys(controllerChange));
-        conflictingKeys.removeIf(
-                key -> Objects.equals(brokerChange.set().get(key), controllerChange.set().get(key)));
+        conflictingKeys.removeIf(key -> Objects.equals(
+                brokerChange.set().get(key), controllerChange.set().get(key)));
         conflictingKeys.removeAll(Changes.keys(changeForRole(NodeRole.COMBINED)));
         conflictingKeys.removeAll(Changes.keys(request.nodeChanges().getOrDefault(node, ConfigChange.NONE)));
         if (!conflictingKeys.isEmpty()) {
@@ -94,7 +95,7 @@ final class ScopeChecks {
     private void checkNodeIdStays(String key) {
         Map<String, Set<Integer>> nodesByWrongId = new TreeMap<>();
         roles.forEach((node, role) -> {
-            String value = Changes.of(request, node, role)
+            String value = Changes.forNode(request, node, role)
                     .set()
                     .getOrDefault(key, "-1")
                     .strip();
@@ -102,7 +103,7 @@ final class ScopeChecks {
                 nodesByWrongId.computeIfAbsent(value, any -> new TreeSet<>()).add(node);
             }
         });
-        nodesByWrongId.forEach((value, nodes) -> problems.add(Text.named("node", nodes) + " would get " + key + "=" + value
-                + ", but each node must keep its own id. Use change(nodeId, ...) with that id"));
+        nodesByWrongId.forEach((value, nodes) -> problems.add(Text.named("node", nodes) + " would get " + key + "="
+                + value + ", but each node must keep its own id. Use change(nodeId, ...) with that id"));
     }
 }

@@ -63,6 +63,7 @@ final class SettingChecks {
 
     /** Maps each broker key whose default differs between the two releases to a description of that change. */
     private final Map<String, String> changedDefaults;
+
     private final Map<String, String> defaultsInUse = new TreeMap<>();
 
     /** Brokers are mostly configured alike, so each remark is made once, with the brokers that it is about. */
@@ -73,7 +74,8 @@ final class SettingChecks {
         this.settings = settings;
         this.from = from;
         this.to = to;
-        ReleaseLine newest = NewerRelease.newest(ReleaseTable.builtIn()).line();
+        ReleaseLine newest =
+                NewerRelease.newestKnownRelease(ReleaseTable.builtIn()).line();
         this.releaseInTables = to.isAtLeast(newest) ? newest : to;
         this.changedDefaults = TABLE.changedDefaults(Of.BROKER, from, to);
         new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of())).forEach(this::checkBroker);
@@ -93,10 +95,11 @@ final class SettingChecks {
         }
     }
 
-    List<String> found(Kind kind) {
+    List<String> describeRemarks(Kind kind) {
         return remarks.entrySet().stream()
                 .filter(remark -> remark.getKey().kind() == kind)
-                .map(remark -> describeBrokers(remark.getValue()) + remark.getKey().text())
+                .map(remark ->
+                        describeBrokers(remark.getValue()) + remark.getKey().text())
                 .toList();
     }
 
@@ -119,7 +122,7 @@ final class SettingChecks {
     }
 
     private ConfigChange changeFor(int nodeId) {
-        return settings.change(nodeId);
+        return settings.changeFor(nodeId);
     }
 
     /** Checks the new values of a dedicated controller against the target's limits. Its current settings cannot be read. */
@@ -127,8 +130,8 @@ final class SettingChecks {
         changeFor(nodeId).set().forEach((key, value) -> TABLE.unmetLimit(Of.BROKER, key, value, to)
                 .ifPresent(limit -> addRemark(
                         Kind.BREAKS,
-                        "controller " + nodeId + " would get " + key + "=" + value + ", but " + releaseInTables + " requires "
-                                + limit)));
+                        "controller " + nodeId + " would get " + key + "=" + value + ", but " + releaseInTables
+                                + " requires " + limit)));
     }
 
     private void checkBroker(int nodeId, ConfigSet configs) {
@@ -137,8 +140,8 @@ final class SettingChecks {
             TABLE.unmetLimit(Of.BROKER, key, value, to)
                     .ifPresent(limit -> addRemark(
                             Kind.BREAKS,
-                            (value.equals(changeFor(nodeId).set().get(key)) ? " would get " : " has ") + key + "=" + value
-                                    + ", but " + releaseInTables + " requires " + limit,
+                            (value.equals(changeFor(nodeId).set().get(key)) ? " would get " : " has ") + key + "="
+                                    + value + ", but " + releaseInTables + " requires " + limit,
                             nodeId));
             if (isNewlyRemoved(Of.BROKER, key)) {
                 reportRemovedBrokerKey(nodeId, key, planned);
@@ -150,8 +153,8 @@ final class SettingChecks {
             }
         });
         OauthSettings oauth = new OauthSettings("", planned);
-        oauth.refused(from, to).forEach(text -> addRemark(Kind.BREAKS, text, nodeId));
-        oauth.different(from, to).forEach(text -> addRemark(Kind.DIFFERS, text, nodeId));
+        oauth.findMissingClaims(from, to).forEach(text -> addRemark(Kind.BREAKS, text, nodeId));
+        oauth.findUrlsToAllow(from, to).forEach(text -> addRemark(Kind.DIFFERS, text, nodeId));
         String reporters = planned.get(REPORTERS);
         if (reporters != null
                 && !reporters.contains("JmxReporter")
@@ -187,8 +190,10 @@ final class SettingChecks {
         TABLE.note(Of.BROKER, key)
                 .filter(effect -> !isOldTokenKey || !planned.containsKey(TOKEN_KEY))
                 .ifPresentOrElse(
-                        effect -> addRemark(isOldTokenKey ? Kind.BREAKS : Kind.DIFFERS, ignored + ": " + effect, nodeId),
-                        () -> addRemark(Kind.OBSOLETE, ignored + ". Remove it once you no longer need to roll back", nodeId));
+                        effect ->
+                                addRemark(isOldTokenKey ? Kind.BREAKS : Kind.DIFFERS, ignored + ": " + effect, nodeId),
+                        () -> addRemark(
+                                Kind.OBSOLETE, ignored + ". Remove it once you no longer need to roll back", nodeId));
     }
 
     /**
@@ -265,7 +270,8 @@ final class SettingChecks {
         addRemark(
                 Kind.DIFFERS,
                 BROKER_TIMESTAMP_LIMIT + " is not set on every broker, and its default changes in " + to
-                        + noteSuffix(Of.BROKER, BROKER_TIMESTAMP_LIMIT) + ". To keep accepting them, set it to " + Long.MAX_VALUE);
+                        + noteSuffix(Of.BROKER, BROKER_TIMESTAMP_LIMIT) + ". To keep accepting them, set it to "
+                        + Long.MAX_VALUE);
         Map<String, ConfigSet> topics = survey.state().topicConfigs().orElse(Map.of());
         for (String name : new TreeSet<>(survey.topicsAheadOfTheClock().orElse(Set.of()))) {
             boolean hasOwnLimit = Optional.ofNullable(topics.get(name))

@@ -41,6 +41,7 @@ final class SettingRisks {
 
     /** Stands, in a list of topics, for those that this client cannot see. */
     private static final String HIDDEN_TOPICS = "(hidden)";
+
     private static final ReleaseLine MIN_ISR_CAPPED_SINCE = new ReleaseLine(3, 7);
     private static final Set<String> COMPACTION_DELAYS = Set.of("delete.retention.ms", "min.compaction.lag.ms");
 
@@ -58,17 +59,18 @@ final class SettingRisks {
         this.survey = survey;
         this.state = survey.state();
         this.settings = settings;
-        settings.inherited().forEach(change -> change.risks().forEach(risk -> classifyInheritedRisk(change, risk)));
-        settings.retentionOfRollback().forEach(this::warnOfRollback);
+        settings.inheritedChanges()
+                .forEach(change -> change.risks().forEach(risk -> classifyInheritedRisk(change, risk)));
+        settings.rollbackRetentionChanges().forEach(this::warnOfRollback);
         settings.brokers().forEach((node, broker) -> {
-            Changes.keys(settings.change(node)).forEach(key -> checkBrokerSetting(node, broker, key));
+            Changes.keys(settings.changeFor(node)).forEach(key -> checkBrokerSetting(node, broker, key));
             checkLogDirs(node, broker);
             checkTieredStorage(node, broker);
         });
     }
 
     /** Returns the topics that the lines of a finding list at their end, as those of {@code DATA_LOSS} do. */
-    static Set<String> topics(PreflightFinding finding) {
+    static Set<String> topicsNamedIn(PreflightFinding finding) {
         Set<String> topics = new TreeSet<>();
         finding.saw().forEach(line -> topics.addAll(PreflightFinding.topicsIn(line)));
         return topics;
@@ -213,7 +215,7 @@ final class SettingRisks {
     private void checkBrokerSetting(int node, RestartedSettings.Broker broker, String key) {
         if (!settings.isJudgeable(node, key)) {
             if (InheritedConfigs.topicKey(key).isPresent()
-                    && BrokerKeys.hasVariable(settings.change(node).set().getOrDefault(key, ""))) {
+                    && BrokerKeys.hasVariable(settings.changeFor(node).set().getOrDefault(key, ""))) {
                 brokerWarnings.add(key + " refers to a variable, so its effect on topics was not checked");
             }
             return;
@@ -224,7 +226,8 @@ final class SettingRisks {
                 && broker.after().effective(key).filter(ConfigValue::isHidden).isEmpty();
         if (!isUnchanged && BrokerKeys.isKnownToAnyRelease(key)) {
             ConfigRisk.ofBroker(key, from, to)
-                    .forEach(risk -> brokerWarnings.add(key + ": " + risk.warning().orElse(risk.reason())));
+                    .forEach(risk ->
+                            brokerWarnings.add(key + ": " + risk.warning().orElse(risk.reason())));
         }
     }
 
@@ -233,7 +236,7 @@ final class SettingRisks {
      * turned on again, everything before that record is deleted.
      */
     private void checkTieredStorage(int node, RestartedSettings.Broker broker) {
-        if (!Changes.keys(settings.change(node)).contains(Tiering.BROKER_KEY)) {
+        if (!Changes.keys(settings.changeFor(node)).contains(Tiering.BROKER_KEY)) {
             return;
         }
         boolean wasEnabled = broker.isRead() ? Tiering.isEnabled(broker.before()) : anyBrokerUsesTiering();
@@ -266,7 +269,7 @@ final class SettingRisks {
      * and creates those replicas again, empty.
      */
     private void checkLogDirs(int node, RestartedSettings.Broker broker) {
-        Set<String> keys = Changes.keys(settings.change(node));
+        Set<String> keys = Changes.keys(settings.changeFor(node));
         if (!keys.contains("log.dirs") && !keys.contains("log.dir")) {
             return;
         }
@@ -284,7 +287,7 @@ final class SettingRisks {
 
         currentDirs.stream()
                 .filter(dir -> !dir.topics().isEmpty())
-                .filter(dir -> !PendingEdits.isAmong(dir.path(), List.of(newDirs.split(",", -1))))
+                .filter(dir -> !PendingEdits.isConfiguredLogDir(dir.path(), List.of(newDirs.split(",", -1))))
                 .forEach(dir -> losses.put(
                         "broker " + node + " would no longer use " + dir.path() + ", and lose the replicas in it",
                         new TreeSet<>(dir.topics())));

@@ -45,7 +45,7 @@ final class SurroundingsChecks {
     }
 
     void check(Findings findings, ReleaseTable table) {
-        target.flatMap(to -> NewerRelease.plannedLike(table, to))
+        target.flatMap(to -> NewerRelease.factsForPlanning(table, to))
                 .ifPresent(facts -> checkJava(findings, facts.line(), facts.java()));
         checkDisks(findings);
         checkGroups(findings);
@@ -55,7 +55,7 @@ final class SurroundingsChecks {
         checkTraffic(findings);
         addAssumptions(findings);
         ClaimWarning.of(survey.state(), claim -> true, "The run stops no node")
-                .ifPresent(text -> findings.warning(PreflightCheck.NODES, List.of(text), ""));
+                .ifPresent(text -> findings.addWarning(PreflightCheck.NODES, List.of(text), ""));
     }
 
     /**
@@ -71,8 +71,11 @@ final class SurroundingsChecks {
                     host == null ? Optional.empty() : host.java().value();
             if (javaVersion.isEmpty()) {
                 unknown.add("the Java version of node " + node + " is unknown");
-            } else if (javaVersion.get() < requiredJava && host != null && !host.java().isComplete()) {
-                unknown.add("node " + node + " runs Java " + javaVersion.get() + ", and the Java of its next start is unknown");
+            } else if (javaVersion.get() < requiredJava
+                    && host != null
+                    && !host.java().isComplete()) {
+                unknown.add("node " + node + " runs Java " + javaVersion.get()
+                        + ", and the Java of its next start is unknown");
             } else if (javaVersion.get() < requiredJava) {
                 tooOld.add("node " + node + " starts with Java " + javaVersion.get());
             }
@@ -81,20 +84,24 @@ final class SurroundingsChecks {
                 .allMatch(version ->
                         version.line().map(line -> line.isAtLeast(KAFKA_4)).orElse(false));
         if (!tooOld.isEmpty()) {
-            findings.impossible(PreflightCheck.JAVA, tooOld, targetLine + " needs Java " + requiredJava + ". Install it first.");
+            findings.addImpossible(
+                    PreflightCheck.JAVA, tooOld, targetLine + " needs Java " + requiredJava + ". Install it first.");
         } else if (unknown.isEmpty() || allNodesRunKafka4OrLater || requiredJava < 17) {
-            findings.passed(PreflightCheck.JAVA, targetLine + " needs Java " + requiredJava);
+            findings.addPassed(PreflightCheck.JAVA, targetLine + " needs Java " + requiredJava);
         } else {
-            findings.warning(PreflightCheck.JAVA, unknown, "Make sure that Java is version " + requiredJava + " or newer.");
+            findings.addWarning(
+                    PreflightCheck.JAVA, unknown, "Make sure that Java is version " + requiredJava + " or newer.");
         }
     }
 
     private void checkDisks(Findings findings) {
         List<String> failedDirs = new ArrayList<>();
-        List<String> warnings = new ArrayList<>(Findings.unseen(survey.state().logDirs()));
+        List<String> warnings =
+                new ArrayList<>(Findings.describeGaps(survey.state().logDirs()));
         new TreeMap<>(survey.state().logDirs().orElse(Map.of())).forEach((node, dirs) -> {
             for (LogDir dir : dirs) {
-                dir.problem().ifPresent(problem -> failedDirs.add("broker " + node + ", " + dir.path() + ": " + problem));
+                dir.problem()
+                        .ifPresent(problem -> failedDirs.add("broker " + node + ", " + dir.path() + ": " + problem));
                 dir.space()
                         .filter(space -> space.usableBytes() < space.totalBytes() * MIN_FREE_FRACTION)
                         .ifPresent(space -> warnings.add("broker " + node + ", " + dir.path() + ": "
@@ -102,12 +109,12 @@ final class SurroundingsChecks {
             }
         });
         if (failedDirs.isEmpty()) {
-            findings.warningIfAny(
+            findings.addWarningOrPassed(
                     PreflightCheck.DISK,
                     warnings,
                     "A broker shuts down if its disk fills up while it catches up. Free up space first.");
         } else {
-            findings.failed(PreflightCheck.DISK, failedDirs, DiskRemedies.FAILED);
+            findings.addFailed(PreflightCheck.DISK, failedDirs, DiskRemedies.FAILED);
         }
     }
 
@@ -116,11 +123,11 @@ final class SurroundingsChecks {
      * only a note.
      */
     private void checkGroups(Findings findings) {
-        List<String> observations = new ArrayList<>(Findings.unseen(survey.groups()));
-        observations.addAll(Findings.unseen(survey.hangingTransactions()));
+        List<String> observations = new ArrayList<>(Findings.describeGaps(survey.groups()));
+        observations.addAll(Findings.describeGaps(survey.hangingTransactions()));
         observations.addAll(survey.hangingTransactions().orElse(List.of()));
         if (observations.isEmpty()) {
-            findings.passed(
+            findings.addPassed(
                     PreflightCheck.GROUPS,
                     Text.count(survey.groups().orElse(java.util.Set.of()).size(), "consumer group")
                             + ", no hanging transactions");
@@ -130,16 +137,17 @@ final class SurroundingsChecks {
         if (!survey.groups().isComplete()) {
             remedies.add("Offsets of groups that cannot be read are not verified.");
         }
-        boolean hasHangingTransactions = !survey.hangingTransactions().orElse(List.of()).isEmpty();
+        boolean hasHangingTransactions =
+                !survey.hangingTransactions().orElse(List.of()).isEmpty();
         if (hasHangingTransactions) {
             remedies.add("Abort hanging transactions with Quorate.transactionChanges().");
         } else if (!survey.hangingTransactions().isComplete()) {
             remedies.add("From Kafka 3.0 on, Quorate.transactions() can check open transactions.");
         }
         if (hasHangingTransactions || hasUnexpectedGroupGap()) {
-            findings.warning(PreflightCheck.GROUPS, observations, String.join(" ", remedies));
+            findings.addWarning(PreflightCheck.GROUPS, observations, String.join(" ", remedies));
         } else {
-            findings.note(PreflightCheck.GROUPS, observations, String.join(" ", remedies));
+            findings.addNote(PreflightCheck.GROUPS, observations, String.join(" ", remedies));
         }
     }
 
@@ -193,9 +201,9 @@ final class SurroundingsChecks {
                 + " clients. Older brokers need DEBUG, which logs every request. The metric"
                 + " kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
         if (oldClients.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.CLIENTS, unknown, remedy);
+            findings.addWarningOrPassed(PreflightCheck.CLIENTS, unknown, remedy);
         } else {
-            findings.failed(PreflightCheck.CLIENTS, oldClients, remedy);
+            findings.addFailed(PreflightCheck.CLIENTS, oldClients, remedy);
         }
     }
 
@@ -208,10 +216,12 @@ final class SurroundingsChecks {
 
     private void checkTraffic(Findings findings) {
         Observed<Traffic> observedTraffic = survey.traffic();
-        List<String> observations = new ArrayList<>(Findings.unseen(observedTraffic));
-        observedTraffic.value()
+        List<String> observations = new ArrayList<>(Findings.describeGaps(observedTraffic));
+        observedTraffic
+                .value()
                 .filter(traffic -> traffic.recordsPerSecondNow() >= 1)
-                .filter(traffic -> traffic.recordsPerSecondNow() > HIGH_TRAFFIC_FACTOR * traffic.recordsPerSecondBefore())
+                .filter(traffic ->
+                        traffic.recordsPerSecondNow() > HIGH_TRAFFIC_FACTOR * traffic.recordsPerSecondBefore())
                 .ifPresent(traffic -> observations.add(String.format(
                         java.util.Locale.ROOT,
                         "%.0f records/s over the last %d min, %.0f records/s over the %d min before",
@@ -219,7 +229,7 @@ final class SurroundingsChecks {
                         traffic.now().toMinutes(),
                         traffic.recordsPerSecondBefore(),
                         traffic.before().toMinutes())));
-        findings.warningIfAny(
+        findings.addWarningOrPassed(
                 PreflightCheck.TRAFFIC, observations, "Traffic may be higher than usual; consider a quieter time.");
     }
 
@@ -231,7 +241,8 @@ final class SurroundingsChecks {
         observations.add("producers with acks=1 or acks=0 may lose records whenever"
                 + " a leader stops, and Quorate cannot detect them");
         observations.add("make sure that clients list more than one broker in bootstrap.servers");
-        boolean needsNewerZooKeeper = survey.era() == Era.ZOOKEEPER && upgradeCrosses(FIRST_LINE_THAT_NEEDS_ZOOKEEPER_3_5);
+        boolean needsNewerZooKeeper =
+                survey.era() == Era.ZOOKEEPER && upgradeCrosses(FIRST_LINE_THAT_NEEDS_ZOOKEEPER_3_5);
         if (needsNewerZooKeeper) {
             observations.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
         }
@@ -242,9 +253,9 @@ final class SurroundingsChecks {
         }
         String remedy = "Only records acknowledged with acks=all are guaranteed to survive.";
         if (needsNewerZooKeeper || upgradeCrosses(KAFKA_4)) {
-            findings.warning(PreflightCheck.ASSUMPTIONS, observations, remedy);
+            findings.addWarning(PreflightCheck.ASSUMPTIONS, observations, remedy);
         } else {
-            findings.note(PreflightCheck.ASSUMPTIONS, observations, remedy);
+            findings.addNote(PreflightCheck.ASSUMPTIONS, observations, remedy);
         }
     }
 }

@@ -176,7 +176,7 @@ public final class UpgradePlan implements Plan {
      */
     public ConfigChange change(int nodeId) {
         NodeRole role = roles.get(nodeId);
-        return role == null ? ConfigChange.NONE : Changes.of(request, nodeId, role);
+        return role == null ? ConfigChange.NONE : Changes.forNode(request, nodeId, role);
     }
 
     /**
@@ -209,7 +209,7 @@ public final class UpgradePlan implements Plan {
     /** {@return the plan as human-readable text: preflight, rolls and their waves, finalization, point of no return and rollbacks} */
     @Override
     public String describe() {
-        return PlanText.of(this);
+        return PlanText.describe(this);
     }
 
     /**
@@ -218,7 +218,7 @@ public final class UpgradePlan implements Plan {
      */
     @Override
     public String toJson() {
-        return RollTerms.approval(this)
+        return RollTerms.approvalOf(this)
                 .write(PlanFacts.json(isExecutable(), facts())
                         .put("clusterId", clusterId())
                         .put("nodes", new TreeSet<>(nodeIds()))
@@ -242,17 +242,17 @@ public final class UpgradePlan implements Plan {
     @Override
     public void requireSameAs(String approvedJson) {
         Map<String, String> plain = new TreeMap<>(facts(settings -> settings));
-        Map<String, String> hidden = new TreeMap<>(facts(Secrets::hideWithPlugins));
+        Map<String, String> hidden = new TreeMap<>(facts(Secrets::hideSecretsAndPluginValues));
         previousSettings.forEach((key, value) -> {
             // All that brokers disclose of such a key is that it is not set. Releases differ in whether they hide that.
-            if (!BrokerKeys.isDisclosed(Changes.unqualified(key))
+            if (!BrokerKeys.isDisclosed(Changes.withoutScopePrefix(key))
                     && Set.of("not set", Secrets.HIDDEN).contains(value)) {
                 plain.put("previous value of " + key, "not set");
                 hidden.put("previous value of " + key, Secrets.HIDDEN);
             }
         });
         PlanChangedException.throwIfAny(
-                RollTerms.approval(this).toleratingEarlier(hidden).differences(facts(), plain, approvedJson));
+                RollTerms.approvalOf(this).toleratingEarlier(hidden).differences(facts(), plain, approvedJson));
     }
 
     private SortedMap<String, String> facts(UnaryOperator<Map<String, String>> hide) {
@@ -265,7 +265,7 @@ public final class UpgradePlan implements Plan {
                         "parallelism",
                         request.parallelism().maxNodes() + " "
                                 + request.parallelism().spread());
-        SafetyFacts.add(facts, request.policy(), request.overrides());
+        SafetyFacts.addTo(facts, request.policy(), request.overrides());
         versions.forEach((node, version) -> facts.put(
                 "node " + node,
                 roles.get(node) + " on "
@@ -284,10 +284,11 @@ public final class UpgradePlan implements Plan {
         preflight.findings().stream()
                 .filter(found ->
                         found.check() == PreflightCheck.DATA_LOSS || found.check() == PreflightCheck.CLIENT_BREAK)
-                .forEach(found -> facts.put("topics at risk of " + found.check().name(), SettingRisks.topics(found)));
+                .forEach(found ->
+                        facts.put("topics at risk of " + found.check().name(), SettingRisks.topicsNamedIn(found)));
         finalization.forEach(step -> facts.change("feature " + step.feature(), step.fromLevel(), step.toLevel()));
         pinChanges.forEach((name, change) -> facts.put("pin " + name, change));
-        RollTerms.addDeviations(this, facts);
+        RollTerms.addDeviatingReleaseFacts(this, facts);
         return facts.toMap();
     }
 
@@ -356,7 +357,7 @@ public final class UpgradePlan implements Plan {
         if (!request.chosenNodes().isEmpty()) {
             parts.add("only " + request.chosenNodes());
         }
-        ConfigChange all = Changes.qualified(request);
+        ConfigChange all = Changes.allWithScopePrefixes(request);
         if (!all.equals(request.change())) {
             parts.add(all.describe());
         }

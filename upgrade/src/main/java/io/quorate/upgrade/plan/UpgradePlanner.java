@@ -71,12 +71,13 @@ public final class UpgradePlanner {
     public UpgradePlan plan(UpgradeSurvey survey) {
         ClusterNodes nodes = ClusterNodes.of(survey, request.controllers());
         Map<Integer, DetectedVersion> versions =
-                NodeChecks.named(RollOrder.versions(nodes, survey.versions()), request.source());
+                NodeChecks.withRequestedSource(RollOrder.versionOfEachNode(nodes, survey.versions()), request.source());
         UpgradeSurvey named = survey.toBuilder().versions(versions).build();
-        UpgradePlanner informed = new UpgradePlanner(request, NewerRelease.added(table, named, request.target()));
-        UpgradePath path = NewerRelease.noted(table, informed.path(named));
+        UpgradePlanner informed =
+                new UpgradePlanner(request, NewerRelease.withAssumedReleases(table, named, request.target()));
+        UpgradePath path = NewerRelease.withAssumptionNote(table, informed.path(named));
         List<FinalizationStep> finalization = informed.finalization(named, path);
-        RollOrder.Ordered order = new RollOrder(named, request, nodes).order();
+        RollOrder.OrderedWaves order = new RollOrder(named, request, nodes).planWaves();
         List<Roll> rolls = path.isOpen() ? rolls(named, order.waves()) : List.of();
         PreflightReport preflight = Preflight.check(named, request, path, finalization, table);
         return UpgradePlan.builder(survey.state().clusterId(), survey.era(), request)
@@ -87,7 +88,7 @@ public final class UpgradePlanner {
                 .finalization(finalization)
                 .pointOfNoReturn(withLosses(pointOfNoReturn(rolls, finalization), preflight))
                 .preflight(preflight)
-                .pinChanges(PinChange.store(new RestartedSettings(named, request).pins()))
+                .pinChanges(PinChange.toStoredForm(new RestartedSettings(named, request).pinChanges()))
                 .rounds(order.rounds())
                 .rollback(informed.before(named, rolls), informed.after(named, rolls, finalization))
                 .build();
@@ -97,7 +98,7 @@ public final class UpgradePlanner {
         if (request.target().isEmpty()) {
             return new UpgradePath.Unchanged();
         }
-        Optional<UpgradePath> closed = new MigrationCheck(survey, request.target()).closed();
+        Optional<UpgradePath> closed = new MigrationCheck(survey, request.target()).forbiddenPath();
         if (closed.isPresent()) {
             return closed.get();
         }
@@ -125,7 +126,7 @@ public final class UpgradePlanner {
                 .anyMatch(line -> !target.line().isAtLeast(line));
         return isBack
                 ? List.of()
-                : new FinalizationRules(table).steps(finalized(survey), target, request.optionalFeatures());
+                : new FinalizationRules(table).planSteps(finalized(survey), target, request.optionalFeatures());
     }
 
     private static Map<String, Integer> finalized(UpgradeSurvey survey) {
@@ -224,7 +225,7 @@ public final class UpgradePlanner {
         return survey.era() == Era.ZOOKEEPER
                         && !rolls.isEmpty()
                         && request.target().isPresent()
-                ? RollbackRules.pinned(back(survey, rolls))
+                ? RollbackRules.planRollbackWithOldProtocol(back(survey, rolls))
                 : after(survey, rolls, List.of());
     }
 
@@ -240,12 +241,14 @@ public final class UpgradePlanner {
             return new Rollback.Refused(List.of("This plan installs no release, so there is nothing to roll back."));
         }
         if (survey.era() == Era.ZOOKEEPER) {
-            return rolls.size() == 1 ? RollbackRules.pinned(back(survey, rolls)) : RollbackRules.unpinned();
+            return rolls.size() == 1
+                    ? RollbackRules.planRollbackWithOldProtocol(back(survey, rolls))
+                    : RollbackRules.refuseAfterProtocolChange();
         }
         Map<String, Integer> levels = new HashMap<>(finalized(survey));
         done.forEach(step -> levels.put(step.feature(), step.toLevel()));
         return new RollbackRules(table)
-                .kraft(
+                .planKraftRollback(
                         back(survey, rolls),
                         request.target().get(),
                         ConfigChecks.maxLogDirs(survey).orElse(2),

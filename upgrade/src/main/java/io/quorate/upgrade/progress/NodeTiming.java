@@ -2,7 +2,7 @@
 package io.quorate.upgrade.progress;
 
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -21,7 +21,8 @@ import java.time.Instant;
 public record NodeTiming(int nodeId, String roll, Instant began, Duration stop, Duration rejoin, Duration settle) {
     /** {@return the times as human-readable text} */
     public String describe() {
-        return "node " + nodeId + " (" + Names.of(roll) + "): stopped in " + Text.elapsedTenths(stop) + ", in sync "
-                + Text.elapsedTenths(rejoin) + " later, settled " + Text.elapsedTenths(settle) + " after that";
+        return "node " + nodeId + " (" + DisplayNames.of(roll) + "): stopped in " + Text.elapsedTenths(stop)
+                + ", in sync " + Text.elapsedTenths(rejoin) + " later, settled " + Text.elapsedTenths(settle)
+                + " after that";
     }
 }

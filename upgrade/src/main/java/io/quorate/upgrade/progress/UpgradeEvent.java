@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Instant;
@@ -24,7 +24,7 @@ public sealed interface UpgradeEvent {
     record PhaseEntered(Instant at, RunPhase phase, String detail) implements UpgradeEvent {
         @Override
         public String describe() {
-            return Names.of(phase) + (detail.isEmpty() ? "" : ": " + detail);
+            return DisplayNames.of(phase) + (detail.isEmpty() ? "" : ": " + detail);
         }
     }
 

@@ -5,7 +5,7 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunControl;
@@ -38,7 +38,8 @@ public record UpgradeProgress(
 
     /** {@return the progress as human-readable text: a summary line, followed by a line for each node} */
     public String describe() {
-        return Names.of(phase) + (control == RunControl.RUNNING ? "" : " (" + Names.of(control) + ")") + ", " + done()
+        return DisplayNames.of(phase) + (control == RunControl.RUNNING ? "" : " (" + DisplayNames.of(control) + ")")
+                + ", " + done()
                 + " of " + Text.count(nodes.size(), "node") + " done"
                 + (waitingFor.isEmpty() ? "" : ", waiting for: " + waitingFor)
                 + nodes.stream().map(node -> "\n  " + node.describe()).collect(Collectors.joining());

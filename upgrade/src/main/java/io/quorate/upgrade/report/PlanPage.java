@@ -22,7 +22,7 @@ import static j2html.TagCreator.tr;
 import static j2html.TagCreator.ul;
 
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.plan.FinalizationStep;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.PointOfNoReturn.Where;
@@ -30,7 +30,7 @@ import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.Victims;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import j2html.tags.DomContent;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ final class PlanPage {
         int number = 0;
         for (Roll roll : plan.rolls()) {
             number++;
-            Roll left = Changes.remaining(plan, roll);
+            Roll left = Changes.withoutSkippedNodes(plan, roll);
             String text = Changes.describe(plan, roll);
             parts.add(section(
                             h2("Roll " + number + " of " + plan.rolls().size()),
@@ -81,7 +81,7 @@ final class PlanPage {
         boolean good = plan.isExecutable();
         int blocking = plan.preflight().blocking().size();
         return header(
-                p("Plan for cluster " + plan.clusterId() + " · " + Names.of(plan.era()) + " · "
+                p("Plan for cluster " + plan.clusterId() + " · " + DisplayNames.of(plan.era()) + " · "
                         + plan.path().describe()),
                 h1(Style.heading(plan)),
                 span(good ? "Ready to start" : "Blocked by " + Text.count(blocking, "check"))
@@ -90,7 +90,8 @@ final class PlanPage {
 
     private DomContent tiles() {
         long waves = plan.rolls().stream()
-                .mapToLong(roll -> Changes.remaining(plan, roll).waves().size())
+                .mapToLong(
+                        roll -> Changes.withoutSkippedNodes(plan, roll).waves().size())
                 .sum();
         return div(
                         tile(String.valueOf(plan.nodeIds().size()), "nodes"),
@@ -158,8 +159,8 @@ final class PlanPage {
 
     private static DomContent row(PreflightFinding found) {
         List<String> saw = new ArrayList<>(
-                Victims.areNamedBy(found.check())
-                        ? Victims.merged(found.saw())
+                TopicRiskFindings.namesTopicsAtRisk(found.check())
+                        ? TopicRiskFindings.mergeSimilarLines(found.saw())
                         : Text.lines(found.saw(), MOST_SEEN, ""));
         found.override().ifPresent(why -> saw.add("overridden: " + why));
         return tr(

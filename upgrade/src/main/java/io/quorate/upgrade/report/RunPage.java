@@ -21,7 +21,7 @@ import static j2html.TagCreator.tr;
 import static j2html.TagCreator.ul;
 
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -51,7 +51,7 @@ final class RunPage {
     private DomContent top() {
         UpgradeResult last = results.get(results.size() - 1);
         return header(
-                p("Cluster " + plan.clusterId() + " · " + Names.of(plan.era()) + " · run " + last.runId()),
+                p("Cluster " + plan.clusterId() + " · " + DisplayNames.of(plan.era()) + " · run " + last.runId()),
                 h1(Style.heading(plan)),
                 badge(last));
     }
@@ -86,7 +86,7 @@ final class RunPage {
     private static DomContent row(NodeTiming timing) {
         return tr(
                 td(String.valueOf(timing.nodeId())),
-                td(Names.of(timing.roll())),
+                td(DisplayNames.of(timing.roll())),
                 td(timing.began().toString()),
                 td(Text.elapsedTenths(timing.stop())),
                 td(Text.elapsedTenths(timing.rejoin())),

@@ -3,7 +3,7 @@ package io.quorate.upgrade.report;
 
 import io.quorate.internal.text.Svg;
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
 import j2html.tags.DomContent;
@@ -33,7 +33,7 @@ final class TurnChart {
         shapes.add(Svg.text("soft", LABELS + WIDTH - 40, 14, Text.elapsed(result.duration())));
         int y = HEAD;
         for (NodeTiming timing : result.timings()) {
-            shapes.add(Svg.text("", 0, y + 11, "node " + timing.nodeId() + " " + Names.of(timing.roll())));
+            shapes.add(Svg.text("", 0, y + 11, "node " + timing.nodeId() + " " + DisplayNames.of(timing.roll())));
             Duration from = Duration.between(result.began(), timing.began());
             shapes.add(bar("stopping", from, timing.stop(), y));
             shapes.add(bar("canary", from.plus(timing.stop()), timing.rejoin(), y));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.state;
 
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import java.util.Map;
 import java.util.Set;
 
@@ -63,6 +63,6 @@ public enum NodeStage {
 
     /** {@return the stage as human-readable text, for example {@code leaders returning}} */
     public String describe() {
-        return Names.of(this);
+        return DisplayNames.of(this);
     }
 }

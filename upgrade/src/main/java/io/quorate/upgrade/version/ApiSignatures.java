@@ -2,7 +2,7 @@
 package io.quorate.upgrade.version;
 
 import io.quorate.cluster.VersionRange;
-import io.quorate.upgrade.internal.DataFile;
+import io.quorate.upgrade.internal.CsvResource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class ApiSignatures {
 
     private static List<Signature> read() {
         List<Signature> all = new ArrayList<>();
-        for (Map<String, String> row : DataFile.rows(ApiSignatures.class, "signatures.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ApiSignatures.class, "signatures.csv")) {
             List<Test> tests = new ArrayList<>();
             for (String test : ReleaseData.text(row, "tests").split(";", -1)) {
                 int operator = test.indexOf(">=");

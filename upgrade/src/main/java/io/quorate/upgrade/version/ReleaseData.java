@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.version;
 
-import io.quorate.upgrade.internal.DataFile;
+import io.quorate.upgrade.internal.CsvResource;
 import io.quorate.upgrade.version.FeatureLevel.Handling;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,11 +14,11 @@ final class ReleaseData {
 
     static ReleaseTable read() {
         ReleaseTable.Builder table = ReleaseTable.builder();
-        for (Map<String, String> row : DataFile.rows(ReleaseData.class, "metadata-versions.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "metadata-versions.csv")) {
             table.metadataVersion(new MetadataVersion(
                     number(row, "level"), text(row, "name"), Boolean.parseBoolean(text(row, "changesMetadata"))));
         }
-        for (Map<String, String> row : DataFile.rows(ReleaseData.class, "releases.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "releases.csv")) {
             table.release(new ReleaseFacts(
                     ReleaseLine.of(text(row, "line")),
                     Optional.of(text(row, "newestProtocol")).filter(protocol -> !protocol.isEmpty()),
@@ -27,7 +27,7 @@ final class ReleaseData {
                     number(row, "java"),
                     levels(text(row, "features"))));
         }
-        for (Map<String, String> row : DataFile.rows(ReleaseData.class, "features.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "features.csv")) {
             table.feature(new FeatureLevel(
                     text(row, "feature"),
                     number(row, "level"),
@@ -36,7 +36,7 @@ final class ReleaseData {
                     handling(row),
                     text(row, "note")));
         }
-        for (Map<String, String> row : DataFile.rows(ReleaseData.class, "known-issues.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseData.class, "known-issues.csv")) {
             table.issue(new KnownIssue(
                     KafkaVersion.of(text(row, "from")),
                     KafkaVersion.of(text(row, "to")),

@@ -107,13 +107,14 @@ class AdminFaultsIT {
                 }),
                 ENOUGH);
         try (KafkaCanary canary = new KafkaCanary("payroll", Map.of())) {
-            assertThatThrownBy(() -> canary.describeOrCreate(lossy)).isInstanceOf(TimeoutException.class);
-            assertThat(canary.describeOrCreate(lossy)).isEqualTo(1);
+            assertThatThrownBy(() -> canary.describeOrCreateTopic(lossy)).isInstanceOf(TimeoutException.class);
+            assertThat(canary.describeOrCreateTopic(lossy)).isEqualTo(1);
         }
         ControllerProbe rollCall = new ControllerProbe(lossy);
-        assertThatThrownBy(() -> rollCall.missing(Set.of(1))).isInstanceOf(TimeoutException.class);
-        await(() -> rollCall.missing(Set.of(1)).isEmpty());
-        rollCall.end();
+        assertThatThrownBy(() -> rollCall.createTopicAndListBrokersWithoutIt(Set.of(1)))
+                .isInstanceOf(TimeoutException.class);
+        await(() -> rollCall.createTopicAndListBrokersWithoutIt(Set.of(1)).isEmpty());
+        rollCall.deleteTopic();
 
         assertThat(topics(admin)).containsExactly("payroll");
         assertThat(writes).hasValue(3);

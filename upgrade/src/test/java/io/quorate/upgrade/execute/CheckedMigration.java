@@ -122,7 +122,7 @@ final class CheckedMigration {
         Optional<UpgradeStatus> run = operator.coordinator().abandon("enough");
         history.add("abandon: " + run.isPresent());
         if (run.isPresent()) {
-            journal().interrupted().forEach(this::startByHand);
+            journal().interruptedNodes().forEach(this::startByHand);
         }
     }
 
@@ -141,7 +141,7 @@ final class CheckedMigration {
         SimulatedNode like = cluster.node(1);
         if (in(migration.mode(1)).equals(migration.brokers())
                 && migration.hasController()
-                && journal().interrupted().isEmpty()) {
+                && journal().interruptedNodes().isEmpty()) {
             SimulatedNode added = migration.simulation.addBroker(like.runs);
             added.files.putAll(like.loaded);
             added.loaded.putAll(like.loaded);
@@ -168,7 +168,7 @@ final class CheckedMigration {
     private String attempt(String name, Supplier<List<UpgradeResult>> call) {
         operator.calls.clear();
         operator.afterCall = this::afterCall;
-        Set<Integer> interrupted = journal().interrupted();
+        Set<Integer> interrupted = journal().interruptedNodes();
         boolean wasFinalizing = isFinalizing();
         String said;
         try {

@@ -61,7 +61,7 @@ class PendingEditsTest {
             return survey.brokerSettings(settings)
                     .oldestRecords(Observed.present(cluster.oldestRecords))
                     .statuses(byNode(simulation.lifecycle()::status))
-                    .nextStarts(byNode(node -> simulation.lifecycle().nextStart(node, PendingEdits.KEYS)));
+                    .nextStarts(byNode(node -> simulation.lifecycle().nextStart(node, PendingEdits.COMPARED_KEYS)));
         };
     }
 

@@ -84,8 +84,7 @@ class ReleasedMigrationTest {
                 .read(cluster);
 
         assertThat(records).hasSize(size);
-        assertThat(new RunJournal(records, Time.system()).isIntended(action, of))
-                .isTrue();
+        assertThat(new RunJournal(records, Time.system()).hasIntent(action, of)).isTrue();
     }
 
     @ParameterizedTest
@@ -130,10 +129,10 @@ class ReleasedMigrationTest {
         RunJournal run = new RunJournal(records, Time.system());
 
         assertThat(run.runId()).isEqualTo("aa96640c-191d-46aa-959f-770efeafee36");
-        assertThat(run.isIntended(RunJournal.Action.MIGRATION, "takeover")).isTrue();
+        assertThat(run.hasIntent(RunJournal.Action.MIGRATION, "takeover")).isTrue();
         assertThat(run.outcome()).contains(Outcome.BLOCKED);
         assertThat(run.isSettled()).isFalse();
-        assertThat(run.interrupted()).containsExactly(1);
+        assertThat(run.interruptedNodes()).containsExactly(1);
     }
 
     private static void run(SimulatedMigration migration, UpgradeJournal journal, Mode mode, Outcome expected) {

@@ -73,7 +73,7 @@ class ReleasedPinsTest {
     void anInterruptedRunKeepsTheDefaultsThatItsBrokerLacked() throws IOException {
         RunJournal run = run("upgrade-journal-defaults");
 
-        assertThat(run.interrupted()).containsExactly(1);
+        assertThat(run.interruptedNodes()).containsExactly(1);
         assertThat(run.intent(Action.IGNORED_DEFAULTS, "RESTART/1").orElseThrow())
                 .containsEntry("keys", "log.retention.ms,message.max.bytes,num.replica.fetchers");
         assertThat(RunOpening.savedPlan(run, Map.of()).isExecutable()).isTrue();

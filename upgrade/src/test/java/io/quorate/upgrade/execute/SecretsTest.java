@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.json.JsonWriter;
-import io.quorate.upgrade.internal.secret.Digests;
+import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
@@ -105,13 +105,16 @@ class SecretsTest {
         Secrets secrets = new Secrets(Map.of(KEY, VALUE));
         String corrected = VALUE.replace(SECRET, "corrected");
 
-        String digest = Digests.of(plan).get(secrets, "run");
+        String digest = PlanDigestCache.of(plan).digest(secrets, "run");
 
         assertThat(digest).isEqualTo(secrets.digest("run"));
-        assertThat(Digests.of(plan).get(new Secrets(Map.of(KEY, VALUE)), "run")).isSameAs(digest);
-        assertThat(Digests.of(plan).get(secrets, "next run")).isNotEqualTo(digest);
-        assertThat(Digests.of(plan).get(new Secrets(Map.of()), "run")).isEmpty();
-        assertThat(Digests.of(simulation.restart(KEY, corrected)).get(new Secrets(Map.of(KEY, corrected)), "run"))
+        assertThat(PlanDigestCache.of(plan).digest(new Secrets(Map.of(KEY, VALUE)), "run"))
+                .isSameAs(digest);
+        assertThat(PlanDigestCache.of(plan).digest(secrets, "next run")).isNotEqualTo(digest);
+        assertThat(PlanDigestCache.of(plan).digest(new Secrets(Map.of()), "run"))
+                .isEmpty();
+        assertThat(PlanDigestCache.of(simulation.restart(KEY, corrected))
+                        .digest(new Secrets(Map.of(KEY, corrected)), "run"))
                 .isNotEqualTo(digest);
     }
 

@@ -24,7 +24,7 @@ record SimulatedDetails(Supplier<Optional<MigrationSurvey>> surveys, IntFunction
     }
 
     @Override
-    public Optional<String> otherQuorum() {
+    public Optional<String> quorumMismatch() {
         return Optional.empty();
     }
 

@@ -199,7 +199,7 @@ class NodeScriptNextStartIT {
     /** Also sets the keys that this release does not know. */
     private String everyKey(Admin admin) throws Exception {
         Map<String, String> values = new TreeMap<>();
-        PendingEdits.KEYS.forEach(key -> values.put(key, "2000000000"));
+        PendingEdits.COMPARED_KEYS.forEach(key -> values.put(key, "2000000000"));
         admin.describeConfigs(List.of(BROKER)).all().get().values().stream()
                 .flatMap(config -> config.entries().stream())
                 .filter(entry -> entry.value() != null)

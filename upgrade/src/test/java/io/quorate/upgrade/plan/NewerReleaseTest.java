@@ -7,7 +7,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.VersionRange;
 import io.quorate.time.Time;
-import io.quorate.upgrade.internal.phase.Downgrade;
+import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
@@ -93,7 +93,7 @@ class NewerReleaseTest {
         UpgradePlan first = plan(cluster(33).survey(Era.KRAFT, "4.4.0"), NEWER);
         RunJournal journal = new RunJournal(List.of(), Time.system());
 
-        assertThat(Downgrade.available(
+        assertThat(UpgradeRollback.availableRollback(
                                 first,
                                 journal,
                                 Optional.of(cluster(33)
@@ -102,7 +102,7 @@ class NewerReleaseTest {
                                         .state()))
                         .isPossible())
                 .isTrue();
-        assertThat(Downgrade.available(
+        assertThat(UpgradeRollback.availableRollback(
                                 first,
                                 journal,
                                 Optional.of(cluster(40)
@@ -168,7 +168,7 @@ class NewerReleaseTest {
                         new VersionRange(0, 1)));
 
         assertThat(new FinalizationRules(ReleaseTable.builtIn())
-                        .omitted(features.supported().keySet(), List.of(), features))
+                        .describeOmittedFeatures(features.supported().keySet(), List.of(), features))
                 .satisfiesExactly(
                         text -> assertThat(text).startsWith("new.version will not be raised to 1"),
                         text -> assertThat(text).startsWith("share.version will not be raised to 9"));

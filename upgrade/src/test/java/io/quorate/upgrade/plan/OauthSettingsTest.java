@@ -32,7 +32,7 @@ class OauthSettingsTest {
             3.9 | 4.3 | K=u         | ''
             """)
     void demandsToKnowWhoIssuesTokensAndForWhom(String from, String to, String settings, String missing) {
-        List<String> refused = of(settings).refused(ReleaseLine.of(from), ReleaseLine.of(to));
+        List<String> refused = of(settings).findMissingClaims(ReleaseLine.of(from), ReleaseLine.of(to));
 
         assertThat(refused.stream()
                         .map(saw -> saw.replaceAll(".*expected\\.(\\w+), and.*", "$1"))
@@ -46,14 +46,14 @@ class OauthSettingsTest {
         ReleaseLine old = ReleaseLine.of("3.9");
         ReleaseLine four = ReleaseLine.of("4.0");
 
-        assertThat(settings.different(old, four))
+        assertThat(settings.findUrlsToAllow(old, four))
                 .singleElement()
                 .asString()
                 .contains("broker 1 has sasl.oauthbearer.jwks.endpoint.url")
                 .contains("-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=");
-        assertThat(settings.different(four, ReleaseLine.of("4.3"))).isEmpty();
-        assertThat(settings.different(ReleaseLine.of("3.8"), old)).isEmpty();
-        assertThat(of("A=k I=i").different(old, four)).isEmpty();
+        assertThat(settings.findUrlsToAllow(four, ReleaseLine.of("4.3"))).isEmpty();
+        assertThat(settings.findUrlsToAllow(ReleaseLine.of("3.8"), old)).isEmpty();
+        assertThat(of("A=k I=i").findUrlsToAllow(old, four)).isEmpty();
     }
 
     private static OauthSettings of(String settings) {

@@ -492,7 +492,7 @@ class SettingRisksTest {
                 Optional.empty());
 
         assertThat(finding.describe()).contains("Topics: t0, t1").endsWith("t99 and 1900 more. Keep the old value.");
-        assertThat(SettingRisks.topics(finding)).hasSize(2000);
+        assertThat(SettingRisks.topicsNamedIn(finding)).hasSize(2000);
         assertThat(new PreflightReport(List.of(finding)).toJson()).contains("t1999");
     }
 

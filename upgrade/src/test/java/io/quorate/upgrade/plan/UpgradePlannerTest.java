@@ -215,7 +215,8 @@ class UpgradePlannerTest {
                 ConfigChange.NONE,
                 plan.rolls().get(0).waves());
 
-        assertThat(rules.kraft(back, KafkaVersion.of("3.9.2"), 1, Map.of("metadata.version", 20, "kraft.version", 1))
+        assertThat(rules.planKraftRollback(
+                                back, KafkaVersion.of("3.9.2"), 1, Map.of("metadata.version", 20, "kraft.version", 1))
                         .describe())
                 .contains("kraft.version 1 cannot be lowered");
     }

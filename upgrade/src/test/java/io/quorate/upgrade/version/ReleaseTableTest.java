@@ -4,7 +4,7 @@ package io.quorate.upgrade.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.quorate.upgrade.internal.DataFile;
+import io.quorate.upgrade.internal.CsvResource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -21,7 +21,7 @@ class ReleaseTableTest {
 
     @Test
     void agreesWithTheReleasedJarsOnMetadataVersions() {
-        for (Map<String, String> row : DataFile.rows(ReleaseTableTest.class, "jars-metadata-versions.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseTableTest.class, "jars-metadata-versions.csv")) {
             int level = Integer.parseInt(cell(row, "featureLevel"));
             ReleaseFacts facts =
                     TABLE.release(KafkaVersion.of(cell(row, "release")).line()).orElseThrow();
@@ -46,7 +46,7 @@ class ReleaseTableTest {
 
     @Test
     void agreesWithTheReleasedJarsOnFeatures() {
-        for (Map<String, String> row : DataFile.rows(ReleaseTableTest.class, "jars-feature-levels.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(ReleaseTableTest.class, "jars-feature-levels.csv")) {
             ReleaseFacts facts =
                     TABLE.release(KafkaVersion.of(cell(row, "release")).line()).orElseThrow();
             assertThat(facts.maxLevel(cell(row, "feature")))
@@ -57,7 +57,8 @@ class ReleaseTableTest {
 
     @Test
     void agreesWithTheReleasedJarsOnDefaults() {
-        for (Map<String, String> row : DataFile.rows(ReleaseTableTest.class, "jars-feature-default-levels.csv")) {
+        for (Map<String, String> row :
+                CsvResource.readRows(ReleaseTableTest.class, "jars-feature-default-levels.csv")) {
             if (!cell(row, "release").equals("4.4.0")) {
                 continue;
             }

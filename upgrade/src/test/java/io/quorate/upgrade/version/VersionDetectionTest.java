@@ -9,7 +9,7 @@ import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.cluster.NodeSoftware;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.VersionRange;
-import io.quorate.upgrade.internal.DataFile;
+import io.quorate.upgrade.internal.CsvResource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,7 +43,7 @@ class VersionDetectionTest {
     /** What 24 real brokers answered, each on the protocol of its release. */
     static Stream<Arguments> realBrokers() {
         Map<String, Map<Integer, VersionRange>> answers = new TreeMap<>();
-        for (Map<String, String> row : DataFile.rows(VersionDetectionTest.class, "api-versions-observed.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(VersionDetectionTest.class, "api-versions-observed.csv")) {
             boolean featuresTell = ReleaseData.text(row, "mode").equals("kraft")
                     && ReleaseData.text(row, "release").startsWith("3.4");
             if (ReleaseData.text(row, "listener").equals("broker") && !featuresTell) {

@@ -39,7 +39,7 @@ import org.apache.kafka.common.KafkaException;
  * Between that stop and the election there is no controller either, so no broker is stopped, and an abort or a pause is deferred.
  */
 final class ControllerFailback {
-    private static final String QUORUM_EPOCH_KEY = MigrationJournal.EPOCH;
+    private static final String QUORUM_EPOCH_KEY = MigrationJournal.QUORUM_EPOCH_KEY;
 
     /** The prefix of the journal key that marks a broker which failed the {@link IsrProbe}. */
     private static final String STUCK_LEADER_KEY = "restart first";
@@ -67,7 +67,7 @@ final class ControllerFailback {
     }
 
     /** Whether {@code /controller} names a broker. */
-    boolean isDone() {
+    boolean isBrokerInCharge() {
         return activeController().stream().anyMatch(node -> !scope.controllers().contains(node));
     }
 
@@ -82,29 +82,29 @@ final class ControllerFailback {
     }
 
     /** Performs the whole failback, or the part that an earlier call left undone. Can be repeated after a crash at any point. */
-    void perform() {
-        if (!isDone()) {
+    void failBackToBroker() {
+        if (!isBrokerInCharge()) {
             if (new Controllers(context, scope).hasRunningMajority()) {
                 preparePartitionsAndQuorum();
-            } else if (!context.journal().isIntended(Action.MIGRATION, QUORUM_EPOCH_KEY)) {
+            } else if (!context.journal().hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY)) {
                 // The quorum is down, and not because an earlier call prepared the failback and stopped it.
                 prepareWithoutQuorum();
             }
-            elect();
+            stopQuorumAndElectBroker();
         }
         completeFailback();
     }
 
     /** Raises the partitions' znode versions in advance, which needs the list of all topics, and then prepares the stop of the quorum. */
     private void preparePartitionsAndQuorum() {
-        new VisibilityGuard(context).require();
-        partitionEpochs.prepare();
+        new VisibilityGuard(context).requireAllTopicsVisible();
+        partitionEpochs.raiseVersionsInAdvance();
         prepareWithQuorum();
     }
 
     /**
      * Elects a broker after a failed {@link Takeover}. The brokers have no current metadata then, so this skips the preparation that needs
-     * their list of topics. {@link #perform} must follow, which aligns the partition epochs.
+     * their list of topics. {@link #failBackToBroker} must follow, which aligns the partition epochs.
      */
     void electWithoutMetadata() {
         if (new Controllers(context, scope).hasRunningMajority()) {
@@ -112,19 +112,19 @@ final class ControllerFailback {
         } else {
             prepareWithoutQuorum();
         }
-        elect();
+        stopQuorumAndElectBroker();
     }
 
     /** Whether {@code /migration} shows that a quorum has finished copying the metadata from ZooKeeper. */
-    boolean isCopied() {
+    boolean isMetadataCopied() {
         return ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
                 .isPresent();
     }
 
     private void prepareWithQuorum() {
         // Until the copy has ended, the quorum has changed nothing, so there is nothing to wait for.
-        if (isCopied()) {
-            awaitZooKeeperHasAll();
+        if (isMetadataCopied()) {
+            awaitZooKeeperCaughtUp();
         }
         recordQuorumEpoch(String.valueOf(readQuorum().leadership().epoch()));
     }
@@ -145,19 +145,19 @@ final class ControllerFailback {
      * The journal keeps the epoch for a call that resumes after the quorum was stopped. From this intent on, the run can only roll back.
      */
     private void recordQuorumEpoch(String epoch) {
-        context.journal().intend(Action.MIGRATION, QUORUM_EPOCH_KEY, Map.of("quorum", epoch));
+        context.journal().recordIntent(Action.MIGRATION, QUORUM_EPOCH_KEY, Map.of("quorum", epoch));
     }
 
     /**
      * Stops the quorum, and lets the brokers elect a controller. An abort or a pause stays deferred until {@link #completeFailback}, which must
      * follow.
      */
-    void elect() {
+    void stopQuorumAndElectBroker() {
         context.signals().deferAbortAndPause();
         try {
-            new Controllers(context, scope).stop();
+            new Controllers(context, scope).stopAll();
             raiseControllerEpoch();
-            if (!isDone()) {
+            if (!isBrokerInCharge()) {
                 zooKeeper.delete(Place.CONTROLLER);
             }
             awaitElection();
@@ -186,8 +186,10 @@ final class ControllerFailback {
         }
         if (!stuckLeaders.isEmpty()) {
             context.tracker()
-                    .warn("Brokers " + stuckLeaders + " did not expand the ISR of a probe partition, so they restart first.");
-            stuckLeaders.forEach(node -> context.journal().intend(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, Map.of()));
+                    .warn("Brokers " + stuckLeaders
+                            + " did not expand the ISR of a probe partition, so they restart first.");
+            stuckLeaders.forEach(
+                    node -> context.journal().recordIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, Map.of()));
         }
         activeController()
                 .ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
@@ -198,9 +200,9 @@ final class ControllerFailback {
      * The brokers that the journal marks as having failed the {@link IsrProbe}. No restarted follower would get back into the ISRs of the
      * partitions that they lead. Their own restart clears the fault, so they restart first.
      */
-    Set<Integer> stuckLeaders() {
+    Set<Integer> recordedStuckLeaders() {
         return scope.brokers().stream()
-                .filter(node -> context.journal().isIntended(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node))
+                .filter(node -> context.journal().hasIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node))
                 .collect(Collectors.toSet());
     }
 
@@ -208,7 +210,7 @@ final class ControllerFailback {
         context.await(
                 "a broker to become the ZooKeeper controller",
                 context.settings().nodeTimeout(),
-                () -> isDone() ? List.of() : List.of("/controller in ZooKeeper does not name a broker"));
+                () -> isBrokerInCharge() ? List.of() : List.of("/controller in ZooKeeper does not name a broker"));
     }
 
     /**
@@ -257,24 +259,25 @@ final class ControllerFailback {
                 .intent(Action.MIGRATION, QUORUM_EPOCH_KEY)
                 .map(values -> Long.parseLong(values.getOrDefault("quorum", "0")))
                 .orElse(0L);
-        long zooKeeperEpoch = zooKeeper.read(Place.CONTROLLER_EPOCH).map(Long::parseLong).orElse(0L);
+        long zooKeeperEpoch =
+                zooKeeper.read(Place.CONTROLLER_EPOCH).map(Long::parseLong).orElse(0L);
         if (zooKeeperEpoch < quorumEpoch + EPOCH_MARGIN) {
             zooKeeper.writeControllerEpoch(quorumEpoch + EPOCH_MARGIN);
             context.tracker()
-                    .note("Raised /controller_epoch in ZooKeeper from " + zooKeeperEpoch + " to " + (quorumEpoch + EPOCH_MARGIN)
-                            + ", above the quorum's " + quorumEpoch);
+                    .note("Raised /controller_epoch in ZooKeeper from " + zooKeeperEpoch + " to "
+                            + (quorumEpoch + EPOCH_MARGIN) + ", above the quorum's " + quorumEpoch);
         }
     }
 
     private MetadataQuorum readQuorum() {
-        return new RequiredReads(context).quorum();
+        return new RequiredReads(context).readQuorum();
     }
 
     /**
      * Waits until the quorum has processed, for ZooKeeper, every change that it had made when this call began. Kafka may have dropped some
      * of them on the way: see {@link ZooKeeperSync}.
      */
-    void awaitZooKeeperHasAll() {
+    void awaitZooKeeperCaughtUp() {
         long highWatermark = readQuorum().leadership().highWatermark();
         context.await(
                 "the quorum to write its changes to ZooKeeper",
@@ -290,9 +293,12 @@ final class ControllerFailback {
         Optional<Double> lag = scope.controllers().stream()
                 .flatMap(node -> context.lifecycle().metric(node, WRITE_BEHIND_LAG_METRIC, "Value").value().stream())
                 .max(Double::compare);
-        long writtenOffset = ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
+        long writtenOffset = ZooKeeperTexts.copiedUpTo(
+                        zooKeeper.read(Place.MIGRATION).orElse(""))
                 .orElse(-1);
         boolean isBehind = lag.map(behind -> behind > 0).orElse(writtenOffset < highWatermark - 1);
-        return isBehind ? List.of("ZooKeeper has the changes up to offset " + writtenOffset + " of " + highWatermark) : List.of();
+        return isBehind
+                ? List.of("ZooKeeper has the changes up to offset " + writtenOffset + " of " + highWatermark)
+                : List.of();
     }
 }

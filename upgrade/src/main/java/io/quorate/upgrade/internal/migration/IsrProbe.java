@@ -37,7 +37,7 @@ final class IsrProbe {
     /**
      * Returns the JSON of a probe partition's state with only the leader in the ISR. The state of any other partition is returned as it is.
      */
-    static String shrink(TopicPartition partition, String json) {
+    static String shrinkIsrIfProbePartition(TopicPartition partition, String json) {
         Matcher leader = LEADER.matcher(json);
         return partition.topic().equals(ControllerProbe.TOPIC) && leader.find()
                 ? json.replaceFirst("(\"isr\"\\s*:\\s*)\\[[^]]*]", "$1[" + leader.group(1) + "]")
@@ -47,7 +47,7 @@ final class IsrProbe {
     /**
      * Waits until every probe partition has its follower in the ISR again. Returns the leaders of those that still lack it at the timeout.
      */
-    static Set<Integer> stuckLeaders(RunContext context) {
+    static Set<Integer> findStuckLeaders(RunContext context) {
         return context.poller()
                 .timeout(TIMEOUT)
                 .until("every leader to expand an ISR", () -> leadersOfShrunkIsrs(context), Set::isEmpty)

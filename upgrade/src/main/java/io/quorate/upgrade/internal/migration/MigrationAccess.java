@@ -42,7 +42,7 @@ public record MigrationAccess(
         Optional<MigrationSurvey> survey();
 
         /** Describes the mismatch if the controllers' client is connected to another cluster. */
-        Optional<String> otherQuorum();
+        Optional<String> quorumMismatch();
 
         Observed<Map<String, String>> controllerConfig(int nodeId);
 
@@ -50,7 +50,7 @@ public record MigrationAccess(
     }
 
     /** Reads the signs for a decision that rests on one read. Reads once more if a node that is not known to be stopped did not respond. */
-    MigrationSigns confirmedSigns(MigrationScope scope, BrokerLifecycle lifecycle) {
+    MigrationSigns readSignsWithRetry(MigrationScope scope, BrokerLifecycle lifecycle) {
         MigrationSigns first = signs.apply(scope.brokers());
         boolean missedRunningNode = !first.unseen().isEmpty()
                 && scope.nodes().stream()
@@ -62,7 +62,7 @@ public record MigrationAccess(
 
     /** Reads the signs for one poll of a wait. Ends the run if a node denied the read. */
     MigrationSigns pollSigns(MigrationScope scope) {
-        return unlessDenied(signs.apply(scope.brokers()));
+        return requireNotDenied(signs.apply(scope.brokers()));
     }
 
     /**
@@ -70,7 +70,9 @@ public record MigrationAccess(
      * poll, because a broker may be removed meanwhile.
      */
     MigrationSigns awaitSigns(
-            Supplier<MigrationScope> scope, RunContext context, Function<MigrationSigns, List<String>> describeMissing) {
+            Supplier<MigrationScope> scope,
+            RunContext context,
+            Function<MigrationSigns, List<String>> describeMissing) {
         AtomicReference<MigrationSigns> last = new AtomicReference<>();
         context.await(
                 "every node to report its migration state (start those that are down)",
@@ -84,10 +86,10 @@ public record MigrationAccess(
     }
 
     /** Returns the signs, or ends the run if a node denied the read. Signs carry their gaps only as text, so this matches the text. */
-    static MigrationSigns unlessDenied(MigrationSigns found) {
+    static MigrationSigns requireNotDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
             if (gap.contains(": " + Gap.Kind.DENIED + " (")) {
-                throw denied(gap);
+                throw deniedReadException(gap);
             }
         }
         return found;
@@ -96,13 +98,14 @@ public record MigrationAccess(
     /**
      * The exception that ends the run after a denied read. Unless a login failed, it adds the remedy for a controller that has no ACLs yet.
      */
-    static RunStoppedException denied(String gap) {
+    static RunStoppedException deniedReadException(String gap) {
         String superUsersAdvice = Reasons.isOfFailedLogin(gap)
                 ? ""
                 : "If a controller refused before the copy, no ACL helps. Check its super.users, and that it has the"
                         + " brokers' sasl.kerberos.principal.to.local.rules or ssl.principal.mapping.rules. To change those, stop"
                         + " the controllers, and plan again with that controllerSetting. ";
         return new RunStoppedException(
-                Outcome.BLOCKED, List.of(Reasons.concat(gap, "."), superUsersAdvice + RunStoppedException.remedy(gap)));
+                Outcome.BLOCKED,
+                List.of(Reasons.concat(gap, "."), superUsersAdvice + RunStoppedException.remedyForDenial(gap)));
     }
 }

@@ -33,7 +33,8 @@ import java.util.function.Supplier;
  */
 final class MigrationChecks {
     /** The preflight checks that {@link #replan} enforces again, because neither the gate nor another check of the run covers them. */
-    private static final Set<PreflightCheck> CHECKS_ENFORCED_ON_REPLAN = Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
+    private static final Set<PreflightCheck> CHECKS_ENFORCED_ON_REPLAN =
+            Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
 
     private final MigrationAccess access;
     private final RunContext context;
@@ -50,8 +51,8 @@ final class MigrationChecks {
      * {@code ClusterIdCheck} has compared the cluster id in their storage before the run.
      */
     void requireOwnControllers(MigrationScope scope) {
-        scope.requireLifecycle(context);
-        refuse(access.details().otherQuorum().stream().toList());
+        scope.requireLifecycleKnowsAllNodes(context);
+        refuseIfAny(access.details().quorumMismatch().stream().toList());
     }
 
     /**
@@ -62,14 +63,14 @@ final class MigrationChecks {
         // brokers report or, if that is not certain, any node of the cluster.
         Supplier<Set<Integer>> possibleControllers = () -> access.details()
                 .survey()
-                .map(survey -> ZooKeeperIdentity.candidates(survey, scope.controllers()))
+                .map(survey -> ZooKeeperIdentity.controllerCandidates(survey, scope.controllers()))
                 .filter(nodes -> nodes.size() == 1)
                 .orElseGet(() -> {
-                    Set<Integer> nodes = scope.current(context).nodes();
+                    Set<Integer> nodes = scope.withCurrentBrokers(context).nodes();
                     nodes.addAll(scope.nodes());
                     return nodes;
                 });
-        refuse(ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), possibleControllers).stream()
+        refuseIfAny(ZooKeeperIdentity.findMismatch(zooKeeper, scope.plan().clusterId(), possibleControllers).stream()
                 .toList());
     }
 
@@ -84,7 +85,7 @@ final class MigrationChecks {
         if (freshPlan.isEmpty()) {
             return scope;
         }
-        refuse(freshPlan.get().preflight().blocking().stream()
+        refuseIfAny(freshPlan.get().preflight().blocking().stream()
                 .filter(finding -> CHECKS_ENFORCED_ON_REPLAN.contains(finding.check()))
                 .map(PreflightFinding::describe)
                 .toList());
@@ -105,14 +106,16 @@ final class MigrationChecks {
             return;
         }
         if (!steps.failback().isQuorumInCharge()) {
-            refuse(List.of("/migration in ZooKeeper shows that an earlier attempt copied the"
+            refuseIfAny(List.of("/migration in ZooKeeper shows that an earlier attempt copied the"
                     + " metadata, so a new quorum would overwrite or delete the topics in"
                     + " ZooKeeper. Call rollBack to remove that attempt, then start again"));
         }
-        List<Integer> stopped = steps.controllers().stopped();
+        List<Integer> stopped = steps.controllers().stoppedIds();
         if (!stopped.isEmpty()) {
-            refuse(List.of("the metadata is already copied, and controllers " + stopped + " of " + scope.controllers()
-                    + " are down. Start them with their existing storage and repeat the call, or call rollBack"));
+            refuseIfAny(
+                    List.of(
+                            "the metadata is already copied, and controllers " + stopped + " of " + scope.controllers()
+                                    + " are down. Start them with their existing storage and repeat the call, or call rollBack"));
         }
     }
 
@@ -122,7 +125,7 @@ final class MigrationChecks {
      */
     void requireCurrentCopy(MigrationSteps steps) {
         if (!steps.failback().isQuorumInCharge()) {
-            refuse(List.of("the controllers have metadata from an earlier attempt: /controller in ZooKeeper"
+            refuseIfAny(List.of("the controllers have metadata from an earlier attempt: /controller in ZooKeeper"
                     + " does not name any of them. Call rollBack to wipe them, then start again"));
         }
     }
@@ -139,7 +142,7 @@ final class MigrationChecks {
         for (int node : scope.controllers()) {
             Observed<Map<String, String>> config = access.details().controllerConfig(node);
             // Settings that cannot be read are accepted only if this run wrote them itself.
-            if (!controllers.isConfigured(node)) {
+            if (!controllers.wasConfiguredByThisRun(node)) {
                 config.gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
             }
             problems.addAll(describeSettingDifferences(scope, node, config.orElse(Map.of())));
@@ -151,13 +154,14 @@ final class MigrationChecks {
         if (!problems.isEmpty()) {
             problems.add("stop the controllers and repeat the call, which starts them with the settings of the plan");
         }
-        refuse(problems);
+        refuseIfAny(problems);
     }
 
     /**
      * Describes the SASL and TLS settings that a controller needs to call the brokers, and has neither from the plan nor from its own file.
      */
-    private static List<String> describeMissingInterBrokerSettings(MigrationPlan plan, int node, Map<String, String> reported) {
+    private static List<String> describeMissingInterBrokerSettings(
+            MigrationPlan plan, int node, Map<String, String> reported) {
         Map<String, String> settings =
                 new TreeMap<>(plan.settings().controller(node).set());
         // If the plan's settings are not enough, add those that the controller reports. The plan cannot see its file.
@@ -177,7 +181,8 @@ final class MigrationChecks {
      */
     void warnOfInheritedSettings(MigrationScope scope) {
         for (int node : scope.controllers()) {
-            describeSettingDifferences(scope, node, access.details().controllerConfig(node).orElse(Map.of()))
+            describeSettingDifferences(
+                            scope, node, access.details().controllerConfig(node).orElse(Map.of()))
                     .forEach(difference -> context.tracker()
                             .warn("Check the controllers' settings: " + difference + ", as on the brokers."));
         }
@@ -191,7 +196,7 @@ final class MigrationChecks {
         List<String> differences = new ArrayList<>();
         scope.plan().settings().controller(node).set().forEach((key, wanted) -> {
             boolean isMechanism = key.equals("sasl.mechanism.inter.broker.protocol") && !wanted.contains("${");
-            if ((ControllerConfigs.BEHAVIOR.contains(key) || isMechanism)
+            if ((ControllerConfigs.CLUSTER_BEHAVIOR_KEYS.contains(key) || isMechanism)
                     && !actual.getOrDefault(key, wanted.strip()).equalsIgnoreCase(wanted.strip())) {
                 differences.add("controller " + node + " has " + key + "=" + actual.get(key) + ", expected " + wanted);
             }
@@ -203,18 +208,18 @@ final class MigrationChecks {
      * Before the finalization, repeats the preflight checks that the plan failed, and requires them to pass. So a plan that was made while
      * a node was down may still finalize.
      */
-    void requireExecutable(MigrationPlan plan) {
+    void requireFailedChecksToPass(MigrationPlan plan) {
         if (!plan.preflight().isPassed()) {
             access.details()
                     .survey()
-                    .ifPresent(survey -> refuse(Preconditions.stillBlocking(
+                    .ifPresent(survey -> refuseIfAny(Preconditions.describeStillBlockingFindings(
                             plan.preflight(),
                             MigrationPlan.of(survey, plan.request()).preflight())));
         }
     }
 
     /** Ends the run as {@code BLOCKED} if there are problems, and does nothing otherwise. */
-    static void refuse(List<String> problems) {
+    static void refuseIfAny(List<String> problems) {
         if (!problems.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,

@@ -32,13 +32,13 @@ public record MigrationJournal(RunJournal journal) {
     public static final String FIRST_CHANGE = Action.MIGRATION + "/step";
 
     /** The key of the current step. All steps share it, so the intent of a step replaces the record of the previous one. */
-    static final String STEP = "step";
+    static final String STEP_KEY = "step";
 
     /** The key of the quorum's epoch, which {@link ControllerFailback} records just before it stops the quorum. */
-    static final String EPOCH = "controller epoch";
+    static final String QUORUM_EPOCH_KEY = "controller epoch";
 
     /** The purpose of the step's roll. Empty for a step without a roll. */
-    static Optional<Roll.Purpose> purpose(MigrationStep step) {
+    static Optional<Roll.Purpose> rollPurposeOf(MigrationStep step) {
         return switch (step) {
             case ENTER_MIGRATION -> Optional.of(Roll.Purpose.MIGRATION_MODE);
             case ENTER_KRAFT -> Optional.of(Roll.Purpose.KRAFT_MODE);
@@ -50,33 +50,35 @@ public record MigrationJournal(RunJournal journal) {
     }
 
     private Optional<MigrationStep> lastStep() {
-        return journal.intent(Action.MIGRATION, STEP)
+        return journal.intent(Action.MIGRATION, STEP_KEY)
                 .map(values -> MigrationStep.valueOf(values.getOrDefault("name", "")));
     }
 
     /** The last step, if it has an intent and no result. */
     Optional<MigrationStep> interruptedStep() {
-        return lastStep().filter(step -> !journal.isDone(Action.MIGRATION, STEP));
+        return lastStep().filter(step -> !journal.hasResult(Action.MIGRATION, STEP_KEY));
     }
 
     /** The nodes whose restart in the interrupted step was begun and not completed. */
     Set<Integer> interruptedNodes() {
         Set<Integer> nodes = new TreeSet<>();
-        interruptedStep().flatMap(MigrationJournal::purpose).ifPresent(purpose -> journal.touched().stream()
-                .filter(node -> isIntended(Action.STOP, purpose, node) && !isDone(Action.TURN, purpose, node))
-                .forEach(nodes::add));
+        interruptedStep()
+                .flatMap(MigrationJournal::rollPurposeOf)
+                .ifPresent(purpose -> journal.nodesWithStopIntent().stream()
+                        .filter(node -> isIntended(Action.STOP, purpose, node) && !isDone(Action.TURN, purpose, node))
+                        .forEach(nodes::add));
         return nodes;
     }
 
     /** Whether the controllers may have been stopped for a failback that is not complete. */
     public boolean isInFailback() {
         return interruptedStep().equals(Optional.of(MigrationStep.HAND_OVER))
-                && journal.isIntended(Action.MIGRATION, EPOCH);
+                && journal.hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY);
     }
 
     /** Whether a rollback has begun to remove the quorum, after which it can only be completed. */
     public boolean isRollbackCommitted() {
-        return journal.isIntended(Action.MIGRATION, EPOCH)
+        return journal.hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY)
                 || lastStep()
                         .filter(step ->
                                 step == MigrationStep.BACK_TO_ZOOKEEPER || step == MigrationStep.REMOVE_CONTROLLERS)
@@ -89,7 +91,7 @@ public record MigrationJournal(RunJournal journal) {
      */
     public boolean isFinalizationCommitted() {
         Roll.Purpose purpose = Roll.Purpose.WITHOUT_ZOOKEEPER;
-        return journal.touched().stream()
+        return journal.nodesWithStopIntent().stream()
                 .filter(node -> isIntended(Action.STOP, purpose, node))
                 .anyMatch(node -> isDone(Action.TURN, purpose, node) || !isIntended(Action.BACK_OUT, purpose, node));
     }
@@ -98,24 +100,24 @@ public record MigrationJournal(RunJournal journal) {
      * The id of the run whose saved configs this run uses: its own, or that of an abandoned run that it continues. The id is part of the
      * name of each saved config, so that a later attempt does not restore what an earlier one saved.
      */
-    public String savedBy() {
-        return journal.begun(SAVED_BY).isEmpty() ? journal.runId() : journal.begun(SAVED_BY);
+    public String savedConfigsRunId() {
+        return journal.runValue(SAVED_BY).isEmpty() ? journal.runId() : journal.runValue(SAVED_BY);
     }
 
     /** The brokers when the run began. Journals of earlier releases do not record them, so the plan's brokers are the fallback. */
     Set<Integer> initialBrokers(MigrationPlan plan) {
-        String recorded = journal.begun(BROKERS);
+        String recorded = journal.runValue(BROKERS);
         return recorded.isEmpty()
                 ? plan.brokerIds()
                 : Stream.of(recorded.split(",")).map(Integer::valueOf).collect(Collectors.toSet());
     }
 
     boolean isIntended(Action action, Roll.Purpose purpose, int nodeId) {
-        return journal.isIntended(action, RunJournal.restartKey(purpose.name(), nodeId));
+        return journal.hasIntent(action, RunJournal.restartKey(purpose.name(), nodeId));
     }
 
     boolean isDone(Action action, Roll.Purpose purpose, int nodeId) {
-        return journal.isDone(action, RunJournal.restartKey(purpose.name(), nodeId));
+        return journal.hasResult(action, RunJournal.restartKey(purpose.name(), nodeId));
     }
 
     /**
@@ -124,7 +126,8 @@ public record MigrationJournal(RunJournal journal) {
      */
     void intendRestart(Roll.Purpose purpose, NodeStatus status) {
         String key = RunJournal.restartKey(purpose.name(), status.nodeId());
-        journal.intend(Action.TURN, key, Map.of());
-        journal.intend(Action.STOP, key, Map.of("startId", status.startId().orElse("")));
+        journal.recordIntent(Action.TURN, key, Map.of());
+        journal.recordIntent(
+                Action.STOP, key, Map.of("startId", status.startId().orElse("")));
     }
 }

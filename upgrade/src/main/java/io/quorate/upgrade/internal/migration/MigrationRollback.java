@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -34,20 +34,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class MigrationRollback {
     private static final String REPAIR_CONTROLLERS_ADVICE =
             "Repair the controllers and repeat the call. If they are lost, do not format new ones: see "
-                    + Controllers.LOST;
+                    + Controllers.LOST_CONTROLLERS_GUIDE;
 
     /** The journal key which records that this run has tried to start a quorum that was down. */
     private static final String QUORUM_START_ATTEMPTED_KEY = "controllers restarted";
 
     private final MigrationAccess access;
     private final RunContext context;
-    private final Verifier verifier;
+    private final BaselineVerifier verifier;
     private final MigrationJournal journal;
     private final RollbackChecks checks;
     private MigrationScope scope;
     private boolean arePartitionStatesChecked;
 
-    MigrationRollback(MigrationScope scope, MigrationAccess access, RunContext context, Verifier verifier) {
+    MigrationRollback(MigrationScope scope, MigrationAccess access, RunContext context, BaselineVerifier verifier) {
         this.scope = scope;
         this.access = access;
         this.context = context;
@@ -71,8 +71,12 @@ final class MigrationRollback {
         } catch (RunStoppedException e) {
             // A KRaft broker does not start without the quorum, so the run may end in a wait that names only the
             // broker. If the quorum was down before and still is, add that cause, unless a reason names it already.
-            boolean isLostQuorumReported = e.reasons().stream().anyMatch(reason -> reason.contains(Controllers.LOST));
-            if (e.outcome() != Outcome.BLOCKED || isLostQuorumReported || !wasQuorumDown || !isQuorumDownUnexpectedly()) {
+            boolean isLostQuorumReported =
+                    e.reasons().stream().anyMatch(reason -> reason.contains(Controllers.LOST_CONTROLLERS_GUIDE));
+            if (e.outcome() != Outcome.BLOCKED
+                    || isLostQuorumReported
+                    || !wasQuorumDown
+                    || !isQuorumDownUnexpectedly()) {
                 throw e;
             }
             List<String> reasons = new ArrayList<>(e.reasons());
@@ -87,12 +91,12 @@ final class MigrationRollback {
     }
 
     private void takeSteps() {
-        StepHistory repeatGuard = new StepHistory();
+        RepeatedStepGuard repeatGuard = new RepeatedStepGuard();
         while (true) {
             MigrationSigns signs = awaitBrokerModes();
             MigrationStep next = chooseAndPrepareNextStep(signs);
-            repeatGuard.add(next, signs);
-            steps().take(next);
+            repeatGuard.recordOrRefuseRepeat(next, signs);
+            steps().takeStep(next);
             if (next == MigrationStep.REMOVE_CONTROLLERS) {
                 return;
             }
@@ -107,48 +111,48 @@ final class MigrationRollback {
         // An interrupted failback has stopped the quorum, and no broker was elected yet.
         if (journal.isInFailback()
                 && !steps().controllers().hasRunningMajority()
-                && !steps().failback().isDone()) {
-            steps().failback().elect();
+                && !steps().failback().isBrokerInCharge()) {
+            steps().failback().stopQuorumAndElectBroker();
         }
         steps().completeControllerRestart();
         if (journal.interruptedNodes().isEmpty()) {
             return;
         }
         if (journal.interruptedStep().equals(Optional.of(MigrationStep.FINALIZE))
-                && !steps().controllers().stopped().isEmpty()) {
-            MigrationChecks.refuse(List.of("a controller was stopped for the finalization, and starting it"
+                && !steps().controllers().stoppedIds().isEmpty()) {
+            MigrationChecks.refuseIfAny(List.of("a controller was stopped for the finalization, and starting it"
                     + " could finalize the migration. Call finalizeMigration"));
         }
         boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
         // The interrupted broker needs a controller to rejoin.
         if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
-            steps().controllers().restart();
-            steps().controllers().awaitLeader();
+            steps().controllers().startStoppedWithExistingStorage();
+            steps().controllers().awaitLeaderWhileMajorityRuns();
         }
         scope = checks.withZooKeeperConnect(scope);
         switch (journal.interruptedStep().orElseThrow()) {
             case ENTER_MIGRATION -> {
                 // While a broker is the controller, the interrupted broker can go straight back to ZooKeeper mode.
                 if (!isQuorumInCharge) {
-                    steps().undoInterrupted(MigrationStep.BACK_TO_ZOOKEEPER);
+                    steps().undoInterruptedRestarts(MigrationStep.BACK_TO_ZOOKEEPER);
                 }
                 // The restart was not undone, and the quorum is in charge, perhaps only since the attempt above, which
                 // stopped it. Only a broker in migration mode can rejoin then, so complete the forward restart.
                 if (journal.interruptedStep().equals(Optional.of(MigrationStep.ENTER_MIGRATION))
                         && steps().failback().isQuorumInCharge()) {
-                    steps().controllers().restart();
-                    steps().completeInterrupted();
+                    steps().controllers().startStoppedWithExistingStorage();
+                    steps().completeInterruptedRestarts();
                 }
             }
-            case ENTER_KRAFT -> steps().undoInterrupted(MigrationStep.BACK_TO_MIGRATION);
-            case BACK_TO_MIGRATION, BACK_TO_ZOOKEEPER -> steps().completeInterrupted();
+            case ENTER_KRAFT -> steps().undoInterruptedRestarts(MigrationStep.BACK_TO_MIGRATION);
+            case BACK_TO_MIGRATION, BACK_TO_ZOOKEEPER -> steps().completeInterruptedRestarts();
             default -> {}
         }
     }
 
     private MigrationScope refreshScope() {
-        scope = scope.current(context);
-        scope.requireLifecycle(context);
+        scope = scope.withCurrentBrokers(context);
+        scope.requireLifecycleKnowsAllNodes(context);
         return scope;
     }
 
@@ -172,7 +176,7 @@ final class MigrationRollback {
         Set<Integer> kraftBrokers = signs.in(BrokerMode.KRAFT);
         if (isBrokerInChargeAfterElection()) {
             if (!kraftBrokers.isEmpty()) {
-                MigrationChecks.refuse(List.of("a broker is the ZooKeeper controller, but brokers " + kraftBrokers
+                MigrationChecks.refuseIfAny(List.of("a broker is the ZooKeeper controller, but brokers " + kraftBrokers
                         + " run in KRaft mode. Stop the controllers, restart these brokers with their ZooKeeper"
                         + " settings, then repeat the call"));
             }
@@ -188,22 +192,23 @@ final class MigrationRollback {
         boolean hasQuorum = tryStartQuorum(signs);
         if (!kraftBrokers.isEmpty()) {
             if (!hasQuorum) {
-                MigrationChecks.refuse(List.of("the phase is unknown, because a majority of the"
+                MigrationChecks.refuseIfAny(List.of("the phase is unknown, because a majority of the"
                         + " controllers is not running and cannot be started. Brokers " + kraftBrokers
-                        + " are in KRaft mode and cannot be restarted safely" + " without a controller. " + REPAIR_CONTROLLERS_ADVICE));
+                        + " are in KRaft mode and cannot be restarted safely" + " without a controller. "
+                        + REPAIR_CONTROLLERS_ADVICE));
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);
         }
         if (!arePartitionStatesChecked) {
-            checks.requirePartitionStates(steps());
+            checks.requirePartitionStateAccess(steps());
             arePartitionStatesChecked = true;
         }
         // Both steps need a current ZooKeeper: a broker reads its configs there as soon as it is in migration mode.
         // If the copy has not ended, the quorum has changed nothing, and no sync is needed.
         if (!hasQuorum) {
-            steps().sync().warnWithoutQuorum();
-        } else if (!kraftBrokers.isEmpty() || steps().failback().isCopied()) {
+            steps().zooKeeperSync().warnWithoutQuorum();
+        } else if (!kraftBrokers.isEmpty() || steps().failback().isMetadataCopied()) {
             syncZooKeeper(kraftBrokers);
         }
         return kraftBrokers.isEmpty() ? MigrationStep.HAND_OVER : MigrationStep.BACK_TO_MIGRATION;
@@ -223,13 +228,13 @@ final class MigrationRollback {
                         .equals(access.details()
                                 .controllerConfig(active)
                                 .orElse(Map.of())
-                                .get(ZooKeeperSync.IDLE_INTERVAL))) {
-            steps().failback().awaitZooKeeperHasAll();
-            steps().sync().compareOnly();
+                                .get(ZooKeeperSync.IDLE_INTERVAL_CONFIG))) {
+            steps().failback().awaitZooKeeperCaughtUp();
+            steps().zooKeeperSync().requireMatchWithoutSync();
         } else if (kraftBrokers.isEmpty()) {
-            steps().sync().perform();
+            steps().zooKeeperSync().syncAndRequireMatch();
         } else {
-            steps().sync().beforeBrokersReturn();
+            steps().zooKeeperSync().syncBeforeBrokersLeaveKraft();
         }
     }
 
@@ -250,14 +255,15 @@ final class MigrationRollback {
     private boolean tryStartQuorum(MigrationSigns signs) {
         Controllers controllers = steps().controllers();
         if (controllers.hasRunningMajority()) {
-            return controllers.awaitLeader();
+            return controllers.awaitLeaderWhileMajorityRuns();
         }
-        if (signs.in(BrokerMode.KRAFT).isEmpty() && context.journal().isIntended(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY)) {
+        if (signs.in(BrokerMode.KRAFT).isEmpty()
+                && context.journal().hasIntent(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY)) {
             return false;
         }
-        context.journal().intend(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY, Map.of());
-        controllers.restart();
-        if (!controllers.awaitLeader()) {
+        context.journal().recordIntent(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY, Map.of());
+        controllers.startStoppedWithExistingStorage();
+        if (!controllers.awaitLeaderWhileMajorityRuns()) {
             return false;
         }
         // The controllers report their flags again, so this repeats the check that the migration is not finalized.

@@ -42,19 +42,19 @@ public final class MigrationRolls {
     }
 
     /** A roll of all brokers. The broker that was the ZooKeeper controller when the plan was made restarts last, which saves elections. */
-    public Roll brokers(Roll.Purpose purpose) {
-        return brokers(purpose, plan.survey().cluster().zookeeperController());
+    public Roll brokerRoll(Roll.Purpose purpose) {
+        return brokerRoll(purpose, plan.survey().cluster().zookeeperController());
     }
 
     /** The same for a controller that was elected after the plan was made. */
-    Roll brokers(Roll.Purpose purpose, OptionalInt controller) {
-        return brokers(purpose, controller, Set.of());
+    Roll brokerRoll(Roll.Purpose purpose, OptionalInt controller) {
+        return brokerRoll(purpose, controller, Set.of());
     }
 
     /**
      * Orders the brokers: those in {@code restartFirst}, then the others. Within each group the controller is last, and the rest go by id.
      */
-    Roll brokers(Roll.Purpose purpose, OptionalInt controller, Set<Integer> restartFirst) {
+    Roll brokerRoll(Roll.Purpose purpose, OptionalInt controller, Set<Integer> restartFirst) {
         List<Integer> order = new ArrayList<>(brokers);
         order.sort(Comparator.<Integer, Boolean>comparing(node -> !restartFirst.contains(node))
                 .thenComparing(node -> controller.equals(OptionalInt.of(node))));
@@ -62,7 +62,7 @@ public final class MigrationRolls {
     }
 
     /** The roll of the finalization, which restarts each controller without the migration flag. */
-    Roll controllers() {
+    Roll controllerRoll() {
         return oneNodeAtATime(
                 Roll.Purpose.WITHOUT_ZOOKEEPER,
                 NodeRole.CONTROLLER,
@@ -89,7 +89,7 @@ public final class MigrationRolls {
      * Wraps a roll in an upgrade plan, because the gate and the checks of a roll read the nodes, the era and the policy from one. The
      * plan's upgrade path, point of no return and rollback are placeholders.
      */
-    public UpgradePlan frame(Era era, Roll roll) {
+    public UpgradePlan asUpgradePlan(Era era, Roll roll) {
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
 
         brokers.forEach(node -> versions.put(node, version(node)));
@@ -113,7 +113,7 @@ public final class MigrationRolls {
                 .versions(versions)
                 .path(new UpgradePath.Unchanged())
                 // A plan knows its brokers from its rolls, so a roll of the brokers is added. It is never run.
-                .rolls(isBrokerRoll ? List.of(roll) : List.of(roll, brokers(Roll.Purpose.KRAFT_MODE)))
+                .rolls(isBrokerRoll ? List.of(roll) : List.of(roll, brokerRoll(Roll.Purpose.KRAFT_MODE)))
                 .pointOfNoReturn(new PointOfNoReturn(PointOfNoReturn.Where.NOWHERE, "see the migration plan"))
                 .preflight(plan.preflight())
                 .rounds(new RoundCount(roll.steps().size(), roll.steps().size(), "one node at a time"))

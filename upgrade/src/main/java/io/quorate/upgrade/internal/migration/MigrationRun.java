@@ -2,7 +2,7 @@
 package io.quorate.upgrade.internal.migration;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -29,26 +29,26 @@ import java.util.function.Supplier;
 public final class MigrationRun {
     private final MigrationAccess access;
     private final RunContext context;
-    private final Verifier verifier;
+    private final BaselineVerifier verifier;
     private final MigrationChecks checks;
     private MigrationScope scope;
 
-    public MigrationRun(MigrationPlan plan, MigrationAccess access, RunContext context, Verifier verifier) {
+    public MigrationRun(MigrationPlan plan, MigrationAccess access, RunContext context, BaselineVerifier verifier) {
         this.access = access;
         this.context = context;
         this.verifier = verifier;
         this.checks = new MigrationChecks(access, context);
-        this.scope = MigrationScope.planned(plan, context);
+        this.scope = MigrationScope.fromPlan(plan, context);
     }
 
     /**
      * Repairs what would keep a start or a rollback from reading the cluster: a failed {@link Takeover} and, in a rollback, brokers whose
      * new settings refuse the run's client. Called before {@link #run}, and before the run reads the cluster for its baseline.
      */
-    public void unlock(RunJournal.Mode mode) {
+    public void makeClusterReadable(RunJournal.Mode mode) {
         endAsBlockedOnFailure(() -> {
             if (mode == RunJournal.Mode.ROLL_BACK) {
-                steps().restoreLockedBrokers();
+                steps().rollBackBrokersThatRefuseClient();
             }
             steps().endFailedTakeover(mode);
             // The caller ignores this value.
@@ -95,10 +95,10 @@ public final class MigrationRun {
     /** Completes interrupted restarts, and then takes forward steps until the cluster is in dual write. */
     private void migrateToDualWrite() {
         checks.requireOwnControllers(scope);
-        steps().completeInterrupted();
+        steps().completeInterruptedRestarts();
         checks.requireOwnZooKeeper(scope);
         steps().completeControllerRestart();
-        StepHistory repeatGuard = new StepHistory();
+        RepeatedStepGuard repeatGuard = new RepeatedStepGuard();
         boolean isReplanned = false;
         while (true) {
             MigrationSigns signs = awaitPhase();
@@ -108,7 +108,7 @@ public final class MigrationRun {
             }
             Optional<MigrationStep> next = MigrationStep.forward(signs, phase);
             if (!signs.controllersWithoutFlag().isEmpty()) {
-                MigrationChecks.refuse(List.of("controllers " + signs.controllersWithoutFlag()
+                MigrationChecks.refuseIfAny(List.of("controllers " + signs.controllersWithoutFlag()
                         + " already run without ZooKeeper, so the migration may be finalized at any moment."
                         + " Call finalizeMigration"));
             }
@@ -127,22 +127,22 @@ public final class MigrationRun {
             } else if (phase == MigrationPhase.COPIED) {
                 // No broker restarts in KRaft mode until the quorum is in charge and has reached the brokers.
                 checks.requireCurrentCopy(steps());
-                steps().takeover().await();
+                steps().takeover().awaitFirstCallToBrokers();
             }
             // A plan that was made during the takeover may lack the settings of some or all brokers.
             if (steps().takeover().wasDelayed()
                     && !scope.plan().survey().settings().keySet().containsAll(scope.brokers())) {
                 scope = checks.replan(scope);
             }
-            repeatGuard.add(next.get(), signs);
-            steps().take(next.get());
+            repeatGuard.recordOrRefuseRepeat(next.get(), signs);
+            steps().takeStep(next.get());
         }
     }
 
     /** Restarts the controllers without the migration flag. Refuses unless every broker is in KRaft mode. */
     private void finalizeMigration() {
         checks.requireOwnControllers(scope);
-        steps().completeInterrupted();
+        steps().completeInterruptedRestarts();
         MigrationSigns signs = awaitPhase();
         MigrationPhase phase = signs.phase().orElseThrow();
         if (phase.compareTo(MigrationPhase.DUAL_WRITE) < 0) {
@@ -161,11 +161,11 @@ public final class MigrationRun {
         if (phase == MigrationPhase.DUAL_WRITE && signs.controllersWithoutFlag().isEmpty()) {
             checks.requireOwnZooKeeper(scope);
             steps().completeControllerRestart();
-            checks.requireExecutable(scope.plan());
+            checks.requireFailedChecksToPass(scope.plan());
             checks.warnOfInheritedSettings(scope);
-            steps().failback().awaitZooKeeperHasAll();
+            steps().failback().awaitZooKeeperCaughtUp();
         }
-        steps().take(MigrationStep.FINALIZE);
+        steps().takeStep(MigrationStep.FINALIZE);
         MigrationSigns after = awaitPhase();
         if (!after.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
             throw new RunStoppedException(
@@ -179,8 +179,8 @@ public final class MigrationRun {
     }
 
     private MigrationScope refreshScope() {
-        scope = scope.current(context);
-        scope.requireLifecycle(context);
+        scope = scope.withCurrentBrokers(context);
+        scope.requireLifecycleKnowsAllNodes(context);
         return scope;
     }
 }

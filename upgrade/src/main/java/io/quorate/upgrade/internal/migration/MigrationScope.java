@@ -31,13 +31,13 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
      * The scope at the start of a call: the interrupted brokers, and those of the plan that the lifecycle knows and does not report as
      * stopped. Reads nothing from Kafka, so it also works while a node is down.
      */
-    static MigrationScope planned(MigrationPlan plan, RunContext context) {
+    static MigrationScope fromPlan(MigrationPlan plan, RunContext context) {
         Set<Integer> brokers = new TreeSet<>(new MigrationJournal(context.journal()).interruptedNodes());
         brokers.removeAll(plan.request().controllers().keySet());
         // A stopped broker of the plan may have been removed since. If it still has replicas, withCurrentBrokers()
         // finds it.
         plan.brokerIds().stream()
-                .filter(node -> status(context, node)
+                .filter(node -> statusIfKnown(context, node)
                         .filter(status -> !status.isStopped())
                         .isPresent())
                 .forEach(brokers::add);
@@ -45,35 +45,38 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
     }
 
     /** Reads the cluster, and returns the scope of the brokers that are registered, have a replica, or are in this scope and still run. */
-    MigrationScope current(RunContext context) {
+    MigrationScope withCurrentBrokers(RunContext context) {
         ClusterState state = new RequiredReads(context).read("the brokers", () -> {
             ClusterState observed = context.gateway().observeReplicas();
-            ClusterIdCheck.haltIfOther(context.plan(), observed);
+            ClusterIdCheck.requireClusterOfPlan(context.plan(), observed);
             // Kafka 3.9 does not list fenced brokers. That gap is accepted, because those that matter have replicas.
             return Observed.of(
                     observed,
                     Stream.concat(
-                                    observed.brokers().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED),
+                                    observed.brokers().gaps().stream()
+                                            .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED),
                                     observed.topics().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.VANISHED))
                             .toList());
         });
         Set<Integer> currentBrokers = MigrationSurvey.brokerIds(state);
         brokers.stream()
                 .filter(node -> !currentBrokers.contains(node))
-                .filter(node ->
-                        status(context, node).filter(NodeStatus::isRunning).isPresent())
+                .filter(node -> statusIfKnown(context, node)
+                        .filter(NodeStatus::isRunning)
+                        .isPresent())
                 .forEach(currentBrokers::add);
         return new MigrationScope(plan, currentBrokers, zooKeeperConnect);
     }
 
     /** Empty if the lifecycle does not know the node. */
-    static Optional<NodeStatus> status(RunContext context, int nodeId) {
-        return RunContext.ifKnown(() -> context.lifecycle().status(nodeId));
+    static Optional<NodeStatus> statusIfKnown(RunContext context, int nodeId) {
+        return RunContext.readIfLifecycleHasNode(() -> context.lifecycle().status(nodeId));
     }
 
-    void requireLifecycle(RunContext context) {
-        List<Integer> unknown =
-                nodes().stream().filter(node -> status(context, node).isEmpty()).toList();
+    void requireLifecycleKnowsAllNodes(RunContext context) {
+        List<Integer> unknown = nodes().stream()
+                .filter(node -> statusIfKnown(context, node).isEmpty())
+                .toList();
         if (!unknown.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
-import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -44,12 +44,12 @@ final class MigrationSteps {
     private final MigrationScope scope;
     private final MigrationAccess access;
     private final RunContext context;
-    private final Verifier verifier;
+    private final BaselineVerifier verifier;
     private final MigrationRolls rolls;
     private final MigrationJournal journal;
     private final ZooKeeperNodes zooKeeper;
 
-    MigrationSteps(MigrationScope scope, MigrationAccess access, RunContext context, Verifier verifier) {
+    MigrationSteps(MigrationScope scope, MigrationAccess access, RunContext context, BaselineVerifier verifier) {
         this.scope = scope;
         this.access = access;
         this.context = context;
@@ -59,13 +59,13 @@ final class MigrationSteps {
         this.zooKeeper = new RetryingZooKeeper(access.zooKeeper(), context);
     }
 
-    void take(MigrationStep step) {
-        context.signals().safePoint(context.tracker());
+    void takeStep(MigrationStep step) {
+        context.signals().pauseOrEndIfRequested(context.tracker());
         beginStep(step);
         // Record that the copy needs an approval, so that a coordinator that resumes the run asks for it, even if that
         // coordinator was built without approvals.
-        if (context.settings().needsApproval() && !context.journal().isIntended(Action.MIGRATION, COPY_APPROVAL)) {
-            context.journal().intend(Action.MIGRATION, COPY_APPROVAL, Map.of("approval", "needed"));
+        if (context.settings().needsApproval() && !context.journal().hasIntent(Action.MIGRATION, COPY_APPROVAL)) {
+            context.journal().recordIntent(Action.MIGRATION, COPY_APPROVAL, Map.of("approval", "needed"));
         }
         switch (step) {
             case START_CONTROLLERS -> startAndCheckControllers();
@@ -74,18 +74,18 @@ final class MigrationSteps {
                 enterMigration();
             }
             case AWAIT_COPY -> awaitCopy();
-            case ENTER_KRAFT -> runRoll(rolls.brokers(Roll.Purpose.KRAFT_MODE));
-            case FINALIZE -> runRoll(rolls.controllers());
-            case BACK_TO_MIGRATION -> runRoll(rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE));
-            case HAND_OVER -> failback().perform();
+            case ENTER_KRAFT -> runRoll(rolls.brokerRoll(Roll.Purpose.KRAFT_MODE));
+            case FINALIZE -> runRoll(rolls.controllerRoll());
+            case BACK_TO_MIGRATION -> runRoll(rolls.brokerRoll(Roll.Purpose.BACK_TO_MIGRATION_MODE));
+            case HAND_OVER -> failback().failBackToBroker();
             case BACK_TO_ZOOKEEPER -> restartBrokersInZooKeeperMode();
             case REMOVE_CONTROLLERS -> {
-                controllers().stop();
-                controllers().wipe();
+                controllers().stopAll();
+                controllers().wipeAllStorage();
                 zooKeeper.delete(Place.MIGRATION);
             }
         }
-        context.journal().done(Action.MIGRATION, MigrationJournal.STEP, Map.of());
+        context.journal().recordResult(Action.MIGRATION, MigrationJournal.STEP_KEY, Map.of());
     }
 
     /** Reports the step, and records its intent. That replaces the record of the previous step, and so of its interrupted restarts. */
@@ -96,27 +96,29 @@ final class MigrationSteps {
                     case FINALIZE -> RunPhase.FINALIZING;
                     case BACK_TO_MIGRATION, HAND_OVER, BACK_TO_ZOOKEEPER, REMOVE_CONTROLLERS -> RunPhase.ROLLING_BACK;
                 };
-        context.tracker().phase(phase, step.describe());
-        context.journal().intend(Action.MIGRATION, MigrationJournal.STEP, Map.of("name", step.name()));
+        context.tracker().enterPhase(phase, step.describe());
+        context.journal().recordIntent(Action.MIGRATION, MigrationJournal.STEP_KEY, Map.of("name", step.name()));
     }
 
     /**
      * Completes the interrupted restarts of an earlier call: starts the nodes that are down or, if none is, repeats the checks that follow
      * a start. It begins no other restart.
      */
-    void completeInterrupted() {
+    void completeInterruptedRestarts() {
         Set<Integer> nodes = journal.interruptedNodes();
         if (nodes.isEmpty()) {
             return;
         }
-        Roll.Purpose purpose =
-                journal.interruptedStep().flatMap(MigrationJournal::purpose).orElseThrow();
+        Roll.Purpose purpose = journal.interruptedStep()
+                .flatMap(MigrationJournal::rollPurposeOf)
+                .orElseThrow();
         if (nodes.stream().noneMatch(this::isStopped)) {
             MigrationSigns signs = readSigns();
             // Leave out the nodes whose settings were not changed, or that report their old mode. They need a whole
             // restart, which is left to the step.
             nodes.removeIf(node -> !journal.isDone(Action.SWAP, purpose, node)
-                    || (hasResponded(signs, node) && !nodesInTargetMode(purpose, signs).contains(node)));
+                    || (hasResponded(signs, node)
+                            && !nodesInTargetMode(purpose, signs).contains(node)));
         } else {
             // Start the stopped nodes without reading the signs, because that read would only time out on them.
             nodes.removeIf(node -> !isStopped(node));
@@ -128,7 +130,7 @@ final class MigrationSteps {
      * For a rollback: restarts the brokers that a forward step left down or unresponsive in their previous mode, with the roll of
      * {@code rollbackStep}. Restarts nothing if that mode is ZooKeeper mode and the quorum has just taken over.
      */
-    void undoInterrupted(MigrationStep rollbackStep) {
+    void undoInterruptedRestarts(MigrationStep rollbackStep) {
         Set<Integer> nodes = journal.interruptedNodes();
         if (nodes.stream().noneMatch(this::isStopped)) {
             // A broker that reports its mode is left to the regular steps of the rollback.
@@ -140,7 +142,7 @@ final class MigrationSteps {
         if (rollbackStep == MigrationStep.BACK_TO_ZOOKEEPER && !tryStopQuorumBeforeTakeover()) {
             return;
         }
-        Roll.Purpose purpose = MigrationJournal.purpose(rollbackStep).orElseThrow();
+        Roll.Purpose purpose = MigrationJournal.rollPurposeOf(rollbackStep).orElseThrow();
         nodes.forEach(node -> journal.intendRestart(purpose, context.lifecycle().status(node)));
         beginStep(rollbackStep);
         restartOnly(purpose, nodes);
@@ -150,24 +152,27 @@ final class MigrationSteps {
      * For a rollback: gives the brokers of an interrupted forward step their previous settings, if the new ones make them refuse the run's
      * client. It needs no read of the cluster.
      */
-    void restoreLockedBrokers() {
+    void rollBackBrokersThatRefuseClient() {
         // AWAIT_COPY stands for "no interrupted step" here: it restarts no broker, so the method returns.
         MigrationStep step = journal.interruptedStep().orElse(MigrationStep.AWAIT_COPY);
         if (journal.interruptedNodes().isEmpty()
                 || (step != MigrationStep.ENTER_MIGRATION && step != MigrationStep.ENTER_KRAFT)) {
             return;
         }
-        Roll forwardRoll = rolls.brokers(MigrationJournal.purpose(step).orElseThrow());
+        Roll forwardRoll = rolls.brokerRoll(MigrationJournal.rollPurposeOf(step).orElseThrow());
         RunContext rollContext = contextFor(forwardRoll);
         // Undoing ENTER_MIGRATION leads to ZooKeeper mode, in which no broker can rejoin if the quorum is in charge.
         if (step == MigrationStep.ENTER_KRAFT || !failback().isQuorumInCharge()) {
-            rollContext.update().revert(rollContext, forwardRoll).ifPresent(undoRoll -> NodeRoller.restoreLockedNodes(rollContext, undoRoll, verifier));
+            rollContext
+                    .nodeUpdate()
+                    .undoRollFor(rollContext, forwardRoll)
+                    .ifPresent(undoRoll -> NodeRoller.revertNodesThatRefuseClient(rollContext, undoRoll, verifier));
         }
     }
 
     private void restartOnly(Roll.Purpose purpose, Set<Integer> nodes) {
         if (!nodes.isEmpty()) {
-            Roll roll = purpose == Roll.Purpose.WITHOUT_ZOOKEEPER ? rolls.controllers() : rolls.brokers(purpose);
+            Roll roll = purpose == Roll.Purpose.WITHOUT_ZOOKEEPER ? rolls.controllerRoll() : rolls.brokerRoll(purpose);
             Set<Integer> skipped = new TreeSet<>();
             roll.steps().stream()
                     .map(NodeStep::nodeId)
@@ -214,7 +219,7 @@ final class MigrationSteps {
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
         return context.with(
-                rolls.frame(era, roll),
+                rolls.asUpgradePlan(era, roll),
                 gateway,
                 new MigrationUpdate(scope, roll.purpose(), this::finalizationObstacle, this::takeover));
     }
@@ -224,7 +229,7 @@ final class MigrationSteps {
      * the migration, and cut off the brokers that still use ZooKeeper.
      */
     private Optional<String> finalizationObstacle() {
-        MigrationSigns signs = access.confirmedSigns(scope, context.lifecycle());
+        MigrationSigns signs = access.readSignsWithRetry(scope, context.lifecycle());
         return signs.in(BrokerMode.KRAFT).containsAll(scope.brokers())
                 ? Optional.empty()
                 : Optional.of("not every broker reports KRaft mode: " + signs.describe() + ".");
@@ -232,36 +237,37 @@ final class MigrationSteps {
 
     /** Reads the signs. A denied read ends the run, unless an interrupted node is down: the run must start that node first. */
     private MigrationSigns readSigns() {
-        MigrationSigns signs = access.confirmedSigns(scope, context.lifecycle());
+        MigrationSigns signs = access.readSignsWithRetry(scope, context.lifecycle());
         return signs.unseen().isEmpty() || journal.interruptedNodes().stream().anyMatch(this::isStopped)
                 ? signs
-                : MigrationAccess.unlessDenied(signs);
+                : MigrationAccess.requireNotDenied(signs);
     }
 
     Controllers controllers() {
-        return new Controllers(contextFor(rolls.controllers()), scope);
+        return new Controllers(contextFor(rolls.controllerRoll()), scope);
     }
 
     PartitionEpochs partitionEpochs() {
-        return new PartitionEpochs(contextFor(Era.ZOOKEEPER, rolls.controllers()), zooKeeper);
+        return new PartitionEpochs(contextFor(Era.ZOOKEEPER, rolls.controllerRoll()), zooKeeper);
     }
 
     ControllerFailback failback() {
-        return new ControllerFailback(contextFor(rolls.controllers()), scope, zooKeeper, partitionEpochs());
+        return new ControllerFailback(contextFor(rolls.controllerRoll()), scope, zooKeeper, partitionEpochs());
     }
 
-    ZooKeeperSync sync() {
+    ZooKeeperSync zooKeeperSync() {
         return new ZooKeeperSync(
                 context,
                 zooKeeper,
                 controllers(),
-                new ZooKeeperComparison(contextFor(Era.ZOOKEEPER, rolls.controllers()), zooKeeper, access.details()));
+                new ZooKeeperComparison(
+                        contextFor(Era.ZOOKEEPER, rolls.controllerRoll()), zooKeeper, access.details()));
     }
 
     /** Starts the controller that an interrupted {@link ZooKeeperSync} has left down, if the quorum is still in charge. */
     void completeControllerRestart() {
-        if (controllers().isRestartPending() && failback().isQuorumInCharge()) {
-            controllers().completeRestart();
+        if (controllers().isActiveRestartInterrupted() && failback().isQuorumInCharge()) {
+            controllers().completeActiveRestart();
         }
     }
 
@@ -279,8 +285,8 @@ final class MigrationSteps {
             return;
         }
         new MigrationChecks(access, context).requireOwnControllers(scope);
-        MigrationChecks.refuse(
-                ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), scope::controllers).stream()
+        MigrationChecks.refuseIfAny(
+                ZooKeeperIdentity.findMismatch(zooKeeper, scope.plan().clusterId(), scope::controllers).stream()
                         .toList());
         if (mode == RunJournal.Mode.ROLL_BACK) {
             // Start the interrupted brokers that are down. The intent of HAND_OVER replaces the record of their
@@ -289,15 +295,15 @@ final class MigrationSteps {
                     .start(context.journal().fence(), node));
             context.tracker()
                     .warn("ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
-                            + ZooKeeperSync.CHECK);
+                            + ZooKeeperSync.MANUAL_CHECK_ADVICE);
             beginStep(MigrationStep.HAND_OVER);
             failback().electWithoutMetadata();
-        } else if (failback().isCopied()) {
+        } else if (failback().isMetadataCopied()) {
             // Record the failure first, because the restart clears the logged error that shows it.
             takeover().recordPending();
-            controllers().restartWithRequest();
-            if (context.stoppedNodes().isEmpty()) {
-                takeover().await();
+            controllers().restartAllWithRequestedSettings();
+            if (context.stoppedNodesOfRun().isEmpty()) {
+                takeover().awaitFirstCallToBrokers();
             }
         }
     }
@@ -320,13 +326,13 @@ final class MigrationSteps {
     }
 
     private void startAndCheckControllers() {
-        controllers().start();
+        controllers().formatAndStartStopped();
         new MigrationChecks(access, context).requireInheritedSettings(scope, controllers());
     }
 
     /** Restarts the brokers in migration mode. The last of these restarts starts the copy, so a required approval is awaited before it. */
     private void enterMigration() {
-        Roll fullRoll = rolls.brokers(Roll.Purpose.MIGRATION_MODE);
+        Roll fullRoll = rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE);
         if (needsCopyApproval()) {
             // Roll all brokers except the last one that is not in migration mode yet.
             Set<Integer> inMigrationMode = readSigns().in(BrokerMode.MIGRATION);
@@ -344,13 +350,13 @@ final class MigrationSteps {
     }
 
     private boolean needsCopyApproval() {
-        return context.journal().isIntended(Action.MIGRATION, COPY_APPROVAL)
+        return context.journal().hasIntent(Action.MIGRATION, COPY_APPROVAL)
                 && !context.journal().isApproved(COPY_APPROVAL);
     }
 
     private void awaitCopyApproval(String trigger) {
         context.signals().awaitApproval(context.tracker(), COPY_APPROVAL + ", which begins with " + trigger);
-        context.journal().approved(COPY_APPROVAL);
+        context.journal().recordApproval(COPY_APPROVAL);
     }
 
     /**
@@ -358,7 +364,7 @@ final class MigrationSteps {
      * begin the copy, and a required approval is awaited before that.
      */
     private void awaitCopy() {
-        if (!controllers().stopped().isEmpty()) {
+        if (!controllers().stoppedIds().isEmpty()) {
             if (needsCopyApproval()) {
                 awaitCopyApproval("the start of the controllers");
             }
@@ -383,8 +389,8 @@ final class MigrationSteps {
     private void restartBrokersInZooKeeperMode() {
         if (tryStopQuorumBeforeTakeover()) {
             ControllerFailback failback = failback();
-            runRoll(rolls.brokers(
-                    Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, failback.activeController(), failback.stuckLeaders()));
+            runRoll(rolls.brokerRoll(
+                    Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, failback.activeController(), failback.recordedStuckLeaders()));
         }
     }
 
@@ -395,7 +401,7 @@ final class MigrationSteps {
     private boolean tryStopQuorumBeforeTakeover() {
         if (controllers().hasRunningMajority()) {
             context.signals().deferAbortAndPause();
-            controllers().stop();
+            controllers().stopAll();
             if (failback().isQuorumInCharge()) {
                 return false;
             }
@@ -413,11 +419,15 @@ final class MigrationSteps {
         RunContext rollContext = contextFor(roll);
         // A node that this run has restarted also needs the request's settings, and not only the right mode.
         finishedNodes.removeIf(node -> journal.isIntended(Action.STOP, roll.purpose(), node)
-                && !rollContext.update().differences(rollContext, node, roll).isEmpty());
+                && !rollContext
+                        .nodeUpdate()
+                        .describeSettingMismatches(rollContext, node, roll)
+                        .isEmpty());
         // The roller skips a node whose restart the journal records as done. Renew the intent for each running node
         // that this run has already tried to restart, and that still lacks the result.
         for (NodeStep step : roll.steps()) {
-            if (!finishedNodes.contains(step.nodeId()) && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {
+            if (!finishedNodes.contains(step.nodeId())
+                    && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {
                 NodeStatus status = context.lifecycle().status(step.nodeId());
                 if (status.isRunning()) {
                     journal.intendRestart(roll.purpose(), status);

@@ -54,7 +54,7 @@ final class MigrationUpdate implements NodeUpdate {
 
     @Override
     public void apply(RunContext context, int nodeId, Roll roll) {
-        new HostWait(context, nodeId).update(() -> changeSettings(context, nodeId, roll));
+        new HostWait(context, nodeId).updateWithRetries(() -> changeSettings(context, nodeId, roll));
     }
 
     private void changeSettings(RunContext context, int nodeId, Roll roll) {
@@ -94,7 +94,7 @@ final class MigrationUpdate implements NodeUpdate {
     }
 
     @Override
-    public ConfigChange ownChange(RunContext context, int nodeId, Roll roll) {
+    public ConfigChange settingsChangedByRoll(RunContext context, int nodeId, Roll roll) {
         if (!context.plan().brokerIds().contains(nodeId)) {
             return ConfigChange.NONE;
         }
@@ -105,31 +105,31 @@ final class MigrationUpdate implements NodeUpdate {
     }
 
     @Override
-    public boolean givesSettings(RunContext context, int nodeId, Roll roll) {
-        return !restores(roll);
+    public boolean appliesNewSettings(RunContext context, int nodeId, Roll roll) {
+        return !isUndoRoll(roll);
     }
 
     @Override
-    public boolean givesRequestedSettings(RunContext context, int nodeId, Roll roll) {
+    public boolean appliesRequestedSettings(RunContext context, int nodeId, Roll roll) {
         return !requestedSettings(nodeId, roll).isEmpty();
     }
 
     @Override
-    public boolean restores(Roll roll) {
+    public boolean isUndoRoll(Roll roll) {
         return roll.purpose() != Roll.Purpose.MIGRATION_MODE
                 && roll.purpose() != Roll.Purpose.KRAFT_MODE
                 && roll.purpose() != Roll.Purpose.WITHOUT_ZOOKEEPER;
     }
 
     @Override
-    public boolean isApplied(RunContext context, int nodeId) {
+    public boolean mayBeApplied(RunContext context, int nodeId) {
         return new MigrationJournal(context.journal()).isIntended(Action.SWAP, stepPurpose, nodeId);
     }
 
     /** Reads back only the settings that come from the request. The run observes the node's mode itself, after each step. */
     @Override
-    public List<String> differences(RunContext context, int nodeId, Roll roll) {
-        return new ReadBack(context, roll, node -> requestedSettings(node, roll)).differences(nodeId);
+    public List<String> describeSettingMismatches(RunContext context, int nodeId, Roll roll) {
+        return new ReadBack(context, roll, node -> requestedSettings(node, roll)).describeDifferences(nodeId);
     }
 
     /** The request's broker settings, with the values that the roll writes. Only the roll into migration mode counts as writing them. */
@@ -146,7 +146,7 @@ final class MigrationUpdate implements NodeUpdate {
     }
 
     @Override
-    public String savedCopy(RunContext context, int nodeId) {
+    public String savedCopyName(RunContext context, int nodeId) {
         return savedFileName(context, Roll.Purpose.MIGRATION_MODE);
     }
 
@@ -163,13 +163,16 @@ final class MigrationUpdate implements NodeUpdate {
                     case BACK_TO_ZOOKEEPER_MODE -> "failback";
                     default -> "dual-write";
                 };
-        return name + "-" + new MigrationJournal(context.journal()).savedBy();
+        return name + "-" + new MigrationJournal(context.journal()).savedConfigsRunId();
     }
 
     private String requireZooKeeperConnect(int nodeId) {
         if (scope.zooKeeperConnect().isEmpty()) {
             throw new LifecycleException(
-                    nodeId, "Cannot restore the settings of broker " + nodeId + ": " + RollbackChecks.NO_CONNECT, null);
+                    nodeId,
+                    "Cannot restore the settings of broker " + nodeId + ": "
+                            + RollbackChecks.NO_ZOOKEEPER_CONNECT_REASON,
+                    null);
         }
         return scope.zooKeeperConnect();
     }
@@ -182,14 +185,16 @@ final class MigrationUpdate implements NodeUpdate {
         if (undone == Roll.Purpose.MIGRATION_MODE || undone == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE) {
             alwaysRestoredKeys.addAll(scope.plan().request().brokerSettings().keySet());
         }
-        return new RestoredFile(context, nodeId).restore(savedFileName(context, undone), alwaysRestoredKeys, ConfigChange.NONE);
+        return new RestoredFile(context, nodeId)
+                .restore(savedFileName(context, undone), alwaysRestoredKeys, ConfigChange.NONE);
     }
 
     /**
      * Takes back what a forward roll did to a broker's settings. Restores the saved file if there is one. Otherwise, as after a migration
      * that was started by hand, applies a derived change, with a warning.
      */
-    private void undoForwardChange(RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derivedChange) {
+    private void undoForwardChange(
+            RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derivedChange) {
         Fence fence = context.journal().fence();
         if (restoreSavedFile(context, nodeId, forward)) {
             return;
@@ -209,8 +214,8 @@ final class MigrationUpdate implements NodeUpdate {
 
     /** The last restart into migration mode starts the {@link Takeover}, during which the brokers' metadata is out of date. */
     @Override
-    public Optional<String> staleMetadata(Roll roll) {
-        return roll.purpose() == Roll.Purpose.MIGRATION_MODE ? takeover.get().missing() : Optional.empty();
+    public Optional<String> staleMetadataReason(Roll roll) {
+        return roll.purpose() == Roll.Purpose.MIGRATION_MODE ? takeover.get().pollAndDescribeWait() : Optional.empty();
     }
 
     /**
@@ -231,7 +236,7 @@ final class MigrationUpdate implements NodeUpdate {
      * file.
      */
     @Override
-    public Optional<Roll> revert(RunContext context, Roll roll) {
+    public Optional<Roll> undoRollFor(RunContext context, Roll roll) {
         Roll.Purpose opposite =
                 switch (roll.purpose()) {
                     case MIGRATION_MODE -> Roll.Purpose.BACK_TO_ZOOKEEPER_MODE;

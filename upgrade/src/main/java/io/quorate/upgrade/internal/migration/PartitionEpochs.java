@@ -27,7 +27,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Makes brokers accept the partition epochs of a ZooKeeper controller. {@link ControllerFailback} calls {@link #prepare} before it stops
+ * Makes brokers accept the partition epochs of a ZooKeeper controller. {@link ControllerFailback} calls {@link #raiseVersionsInAdvance} before it stops
  * the quorum, and {@link #align} after a broker has become the controller.
  *
  * <p>That controller uses the version of a partition's state znode as the partition epoch. KRaft raises the epoch with every record, but
@@ -43,7 +43,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class PartitionEpochs {
     /**
-     * How many versions {@link #prepare} adds. Covers the usual difference: one directory assignment for each replica of a new partition.
+     * How many versions {@link #raiseVersionsInAdvance} adds. Covers the usual difference: one directory assignment for each replica of a new partition.
      */
     private static final int VERSION_MARGIN = 4;
 
@@ -73,13 +73,14 @@ final class PartitionEpochs {
      * Raises the version of every state znode while the quorum is still active. The quorum ignores these versions, so most of the writes
      * can be made here without disturbing anything.
      */
-    void prepare() {
+    void raiseVersionsInAdvance() {
         raiseVersions(zooKeeper.readPartitionStates(readAllPartitions()), VERSION_MARGIN);
     }
 
     /** Returns whether partition states can be read. Also writes a sample back unchanged, which fails without write access. */
-    boolean isAccessible() {
-        Set<TopicPartition> sample = readAllPartitions().stream().limit(SAMPLE_SIZE).collect(Collectors.toSet());
+    boolean tryReadAndRewriteSample() {
+        Set<TopicPartition> sample =
+                readAllPartitions().stream().limit(SAMPLE_SIZE).collect(Collectors.toSet());
         Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(sample);
         raiseVersions(states, 1);
         // An empty result does not prove that reads fail: Kafka may have failed to write the sampled partitions. So
@@ -87,14 +88,14 @@ final class PartitionEpochs {
         return sample.isEmpty()
                 || !states.isEmpty()
                 || !zooKeeper.readPartitionStates(readAllPartitions()).isEmpty()
-                || areMissing(zooKeeper, sample);
+                || areAllStateZnodesAbsent(zooKeeper, sample);
     }
 
     /**
      * Whether ZooKeeper confirms that none of these partitions has a state znode. An empty result of {@code readPartitionStates} does not
      * show that, because it can also mean that the znodes cannot be read.
      */
-    static boolean areMissing(ZooKeeperNodes zooKeeper, Set<TopicPartition> partitions) {
+    static boolean areAllStateZnodesAbsent(ZooKeeperNodes zooKeeper, Set<TopicPartition> partitions) {
         Set<String> paths = partitions.stream()
                 .map(each -> "/brokers/topics/" + each.topic() + "/partitions/" + each.partition() + "/state")
                 .collect(Collectors.toSet());
@@ -122,12 +123,14 @@ final class PartitionEpochs {
         for (int attempt = 1; !states.isEmpty(); attempt++) {
             // Raise the leader epochs, because brokers ignore one that they already have. Then force an election,
             // because a controller reads the znodes only when it is elected.
-            states = rewriteStates(states, (partition, json) -> withNextLeaderEpoch(IsrProbe.shrink(partition, json)));
+            states = rewriteStates(
+                    states,
+                    (partition, json) -> withNextLeaderEpoch(IsrProbe.shrinkIsrIfProbePartition(partition, json)));
             forceElection.run();
             Set<TopicPartition> behind = awaitLeaderEpochs(states, BASE_LEADER_WAIT.multipliedBy(attempt));
             if (behind.isEmpty()) {
                 context.tracker().note("Every partition leader has accepted the partition epoch from ZooKeeper");
-                return IsrProbe.stuckLeaders(context);
+                return IsrProbe.findStuckLeaders(context);
             }
             if (attempt == MAX_ATTEMPTS) {
                 throw new RunStoppedException(
@@ -200,12 +203,17 @@ final class PartitionEpochs {
         Map<TopicPartition, Integer> awaitedEpochs = new HashMap<>();
         states.forEach((partition, state) -> {
             if (!NO_LEADER.matcher(state.json()).find()) {
-                awaitedEpochs.put(partition, Integer.valueOf(matchLeaderEpoch(state.json()).group(2)));
+                awaitedEpochs.put(
+                        partition,
+                        Integer.valueOf(matchLeaderEpoch(state.json()).group(2)));
             }
         });
         return context.poller()
                 .timeout(timeout)
-                .until("every leader to accept its partition epoch", () -> pollAndRemoveAccepted(awaitedEpochs), Set::isEmpty)
+                .until(
+                        "every leader to accept its partition epoch",
+                        () -> pollAndRemoveAccepted(awaitedEpochs),
+                        Set::isEmpty)
                 .last();
     }
 
@@ -215,7 +223,8 @@ final class PartitionEpochs {
     private Set<TopicPartition> pollAndRemoveAccepted(Map<TopicPartition, Integer> awaitedEpochs) {
         try {
             Map<TopicPartition, Integer> actual = context.gateway().leaderEpochs(Set.copyOf(awaitedEpochs.keySet()));
-            awaitedEpochs.entrySet()
+            awaitedEpochs
+                    .entrySet()
                     .removeIf(entry -> actual.getOrDefault(entry.getKey(), Integer.MAX_VALUE) >= entry.getValue());
         } catch (KafkaException e) {
             if (!AdminErrors.isTransient(e)) {

@@ -17,21 +17,21 @@ import org.apache.kafka.common.TopicPartition;
  * ZooKeeper through this class. During a rollback the cluster has no controller for a moment, and a run that ended there on one failed call
  * would leave it so. Every call is idempotent.
  */
-record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements ZooKeeperNodes {
+record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements ZooKeeperNodes {
     @Override
     public Optional<String> read(Place place) {
-        return retryUntilAnswered(() -> nodes.read(place));
+        return retryUntilAnswered(() -> delegate.read(place));
     }
 
     @Override
     public Optional<String> readClusterId() {
-        return retryUntilAnswered(nodes::readClusterId);
+        return retryUntilAnswered(delegate::readClusterId);
     }
 
     @Override
     public void writeControllerEpoch(long epoch) {
         retryUntilAnswered(() -> {
-            nodes.writeControllerEpoch(epoch);
+            delegate.writeControllerEpoch(epoch);
             return true;
         });
     }
@@ -39,24 +39,24 @@ record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements Zo
     @Override
     public void delete(Place place) {
         retryUntilAnswered(() -> {
-            nodes.delete(place);
+            delegate.delete(place);
             return true;
         });
     }
 
     @Override
     public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
-        return retryUntilAnswered(() -> nodes.readPartitionStates(partitions));
+        return retryUntilAnswered(() -> delegate.readPartitionStates(partitions));
     }
 
     @Override
     public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
-        return retryUntilAnswered(() -> nodes.writePartitionStates(states));
+        return retryUntilAnswered(() -> delegate.writePartitionStates(states));
     }
 
     @Override
     public Map<String, Optional<String>> readAll(Set<String> paths) {
-        return retryUntilAnswered(() -> nodes.readAll(paths));
+        return retryUntilAnswered(() -> delegate.readAll(paths));
     }
 
     private <T> T retryUntilAnswered(Supplier<T> call) {

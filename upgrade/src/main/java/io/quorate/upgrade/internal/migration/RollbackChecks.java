@@ -20,9 +20,10 @@ import java.util.OptionalInt;
  * would show only after brokers or the quorum had been stopped.
  */
 final class RollbackChecks {
-    static final String NO_CONNECT = "its previous settings were not saved, and zookeeper.connect is neither in"
-            + " the plan nor readable from a controller. Add it to the request with"
-            + " controllerSetting, plan again and call rollBack with the new plan.";
+    static final String NO_ZOOKEEPER_CONNECT_REASON =
+            "its previous settings were not saved, and zookeeper.connect is neither in"
+                    + " the plan nor readable from a controller. Add it to the request with"
+                    + " controllerSetting, plan again and call rollBack with the new plan.";
 
     /** The value of the active controller's {@code ZkMigrationState} metric after the finalization. */
     private static final int FINALIZED_STATE = 3;
@@ -44,11 +45,11 @@ final class RollbackChecks {
     static void requireNotFinalized(MigrationSigns signs) {
         if (signs.state().equals(OptionalInt.of(FINALIZED_STATE))
                 || signs.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
-            MigrationChecks.refuse(List.of("the migration is finalized and cannot be rolled back"));
+            MigrationChecks.refuseIfAny(List.of("the migration is finalized and cannot be rolled back"));
         }
         if (!signs.in(BrokerMode.KRAFT).isEmpty()
                 && !signs.controllersWithoutFlag().isEmpty()) {
-            MigrationChecks.refuse(List.of("controllers " + signs.controllersWithoutFlag() + " run without "
+            MigrationChecks.refuseIfAny(List.of("controllers " + signs.controllersWithoutFlag() + " run without "
                     + MigrationSettings.FLAG
                     + ", so the migration may be finalized. Call finalizeMigration; or, if none"
                     + " of them has been active, restart them with their migration settings and repeat the call"));
@@ -91,24 +92,26 @@ final class RollbackChecks {
                                 + " it (Reassignments.unregister) and repeat the call; add it again with empty storage afterwards");
             } else if (scope.zooKeeperConnect().isEmpty()) {
                 // Without a saved file, the broker's settings must be derived, which needs zookeeper.connect.
-                problems.add("broker " + node + " cannot be rolled back: " + NO_CONNECT);
+                problems.add("broker " + node + " cannot be rolled back: " + NO_ZOOKEEPER_CONNECT_REASON);
             }
         }
-        MigrationChecks.refuse(problems);
+        MigrationChecks.refuseIfAny(problems);
     }
 
     /**
      * Requires the access to partition states that {@link PartitionEpochs} needs. A {@code ZooKeeperNodes} that was written before those
      * methods existed must keep working, so it only causes a warning. It is recognized by not returning the cluster id either.
      */
-    void requirePartitionStates(MigrationSteps steps) {
-        if (steps.partitionEpochs().isAccessible()) {
+    void requirePartitionStateAccess(MigrationSteps steps) {
+        if (steps.partitionEpochs().tryReadAndRewriteSample()) {
             return;
         }
         if (new RetryingZooKeeper(access.zooKeeper(), context).readClusterId().isPresent()) {
-            MigrationChecks.refuse(List.of("no partition state could be read from ZooKeeper, so the partition epochs"
-                    + " cannot be aligned. Let the ZooKeeper shell read its standard input (docker exec and kubectl exec"
-                    + " need -i), or implement readPartitionStates and writePartitionStates, then repeat the call"));
+            MigrationChecks.refuseIfAny(
+                    List.of(
+                            "no partition state could be read from ZooKeeper, so the partition epochs"
+                                    + " cannot be aligned. Let the ZooKeeper shell read its standard input (docker exec and kubectl exec"
+                                    + " need -i), or implement readPartitionStates and writePartitionStates, then repeat the call"));
         }
         context.tracker()
                 .warn(

@@ -38,10 +38,10 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
      * beginning and the end of the wait in the journal. Ends the run if a controller logs that it cannot call the brokers, because waiting
      * cannot help then.
      */
-    Optional<String> missing() {
+    Optional<String> pollAndDescribeWait() {
         if (brokersReachAController()) {
             if (isPending()) {
-                context.journal().done(Action.MIGRATION, JOURNAL_KEY, Map.of());
+                context.journal().recordResult(Action.MIGRATION, JOURNAL_KEY, Map.of());
             }
             return Optional.empty();
         }
@@ -66,9 +66,11 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
                 + REMEDY);
     }
 
-    void await() {
-        context.await("the controllers to call the brokers", context.settings().gateTimeout(), () -> missing().stream()
-                .toList());
+    void awaitFirstCallToBrokers() {
+        context.await(
+                "the controllers to call the brokers",
+                context.settings().gateTimeout(),
+                () -> pollAndDescribeWait().stream().toList());
     }
 
     /**
@@ -86,17 +88,17 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
      */
     void recordPending() {
         if (!isPending()) {
-            context.journal().intend(Action.MIGRATION, JOURNAL_KEY, Map.of());
+            context.journal().recordIntent(Action.MIGRATION, JOURNAL_KEY, Map.of());
         }
     }
 
     /** Whether this run has ever found the brokers waiting for the quorum, even if that wait is over. */
     boolean wasDelayed() {
-        return context.journal().isIntended(Action.MIGRATION, JOURNAL_KEY);
+        return context.journal().hasIntent(Action.MIGRATION, JOURNAL_KEY);
     }
 
     private boolean isPending() {
-        return wasDelayed() && !context.journal().isDone(Action.MIGRATION, JOURNAL_KEY);
+        return wasDelayed() && !context.journal().hasResult(Action.MIGRATION, JOURNAL_KEY);
     }
 
     /** Tests the connection with a read of the reassignments, because only the active controller can list them. */

@@ -33,15 +33,15 @@ import org.apache.kafka.common.config.ConfigResource;
  * <p>The topics are read from the brokers, and the configs from the controllers. Znodes that cannot be read or compared only cause a
  * warning.
  */
-record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, MigrationAccess.Details controllers) {
+record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, MigrationAccess.Details details) {
     /**
      * One difference between ZooKeeper and KRaft.
      *
      * @param text the sentence that describes it to the operator
-     * @param repair the commands for the ZooKeeper shell without which Kafka's sync would fail, or delete the topic; empty if the sync
+     * @param repairCommands the commands for the ZooKeeper shell without which Kafka's sync would fail, or delete the topic; empty if the sync
      *     needs no help
      */
-    record Difference(String text, List<String> repair) {}
+    record Difference(String text, List<String> repairCommands) {}
 
     private static final String TOPICS_PATH = "/brokers/topics/";
     private static final String TOPIC_CONFIGS_PATH = "/config/topics/";
@@ -74,7 +74,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
      * Returns the differences in topics and configs that last. If the first read finds some, it reads again for a while, and keeps only
      * those that every read shows. So a cluster that keeps changing is not refused.
      */
-    List<Difference> differences() {
+    List<Difference> lastingDifferences() {
         List<Difference> lasting = readAndCompare(this::configDifferences);
         return lasting.isEmpty()
                 ? lasting
@@ -109,11 +109,13 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
         Set<TopicPartition> allPartitions = topics.values().stream()
                 .flatMap(topic -> knownPartitions(topic, znodes))
                 .collect(Collectors.toSet());
-        Set<TopicPartition> partitionsWithState = zooKeeper.readPartitionStates(allPartitions).keySet();
+        Set<TopicPartition> partitionsWithState =
+                zooKeeper.readPartitionStates(allPartitions).keySet();
         List<Difference> found = new ArrayList<>();
         // If the states exist but cannot be read, skip the topics: every one would look missing.
-        if (!partitionsWithState.isEmpty() || PartitionEpochs.areMissing(zooKeeper, allPartitions)) {
-            topics.values().forEach(topic -> compareTopic(topic, znodes, partitionsWithState).ifPresent(found::add));
+        if (!partitionsWithState.isEmpty() || PartitionEpochs.areAllStateZnodesAbsent(zooKeeper, allPartitions)) {
+            topics.values().forEach(topic -> compareTopic(topic, znodes, partitionsWithState)
+                    .ifPresent(found::add));
         }
         found.addAll(compareConfigs.apply(znodes));
         return found;
@@ -124,14 +126,15 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
      * that ZooKeeper misses, whereas a sync that fails on added partitions leaves them in the topic's znode.
      */
     private static Stream<TopicPartition> knownPartitions(Topic topic, Map<String, Optional<String>> znodes) {
-        int countInZnode = countAssignedPartitions(
-                znodes.getOrDefault(TOPICS_PATH + topic.name(), Optional.empty()).orElse(""));
+        int countInZnode = countAssignedPartitions(znodes.getOrDefault(TOPICS_PATH + topic.name(), Optional.empty())
+                .orElse(""));
         return IntStream.range(0, Math.max(topic.partitionCount(), countInZnode))
                 .mapToObj(index -> new TopicPartition(topic.name(), index));
     }
 
     private static int countAssignedPartitions(String json) {
-        return (int) ASSIGNED_PARTITION.matcher(json)
+        return (int) ASSIGNED_PARTITION
+                .matcher(json)
                 .results()
                 .map(match -> match.group(1))
                 .distinct()
@@ -171,7 +174,8 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
             }
         } else if (json.isPresent() && countAssignedPartitions(json.get()) < topic.partitionCount()) {
             // Every state znode exists, and only the topic's own znode is out of date. That needs no commands.
-            text = "has " + topic.partitionCount() + " partitions, but " + countAssignedPartitions(json.get()) + " in ZooKeeper";
+            text = "has " + topic.partitionCount() + " partitions, but " + countAssignedPartitions(json.get())
+                    + " in ZooKeeper";
         } else {
             return Optional.empty();
         }
@@ -187,7 +191,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
                                 ? new ConfigResource(ConfigResource.Type.BROKER, "")
                                 : ConfigCalls.topic(path.substring(TOPIC_CONFIGS_PATH.length())),
                         path -> path));
-        var inKraft = controllers.dynamicConfigs(Set.copyOf(paths.keySet()));
+        var inKraft = details.dynamicConfigs(Set.copyOf(paths.keySet()));
         List<Difference> found = new ArrayList<>();
         inKraft.orElse(Map.of()).forEach((resource, values) -> {
             String json = znodes.getOrDefault(paths.remove(resource), Optional.empty())

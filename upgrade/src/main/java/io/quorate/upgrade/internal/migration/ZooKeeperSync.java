@@ -28,8 +28,8 @@ import org.apache.kafka.common.KafkaException;
  */
 record ZooKeeperSync(
         RunContext context, ZooKeeperNodes zooKeeper, Controllers controllers, ZooKeeperComparison comparison) {
-    static final String IDLE_INTERVAL = "metadata.max.idle.interval.ms";
-    static final String CHECK =
+    static final String IDLE_INTERVAL_CONFIG = "metadata.max.idle.interval.ms";
+    static final String MANUAL_CHECK_ADVICE =
             "Check the topics, configs, ACLs, quotas and SCRAM users that were changed during the migration.";
 
     /** If the offset in {@code /migration} does not advance for this long, the writes to ZooKeeper are taken to have stalled. */
@@ -39,11 +39,11 @@ record ZooKeeperSync(
      * Syncs ZooKeeper before the KRaft brokers restart in migration mode, unless that would needlessly endanger the quorum. Either way it
      * sees the quorum write to ZooKeeper, which proves that the migration is not finalized, whatever flag the controllers have.
      */
-    void beforeBrokersReturn() {
+    void syncBeforeBrokersLeaveKraft() {
         List<String> subscriptions =
                 new RequiredReads(context).read("the client metrics subscriptions", this::readMetricsSubscriptions);
         if (!subscriptions.isEmpty()) {
-            MigrationChecks.refuse(
+            MigrationChecks.refuseIfAny(
                     List.of(
                             "ZooKeeper cannot store client metrics subscriptions, and Kafka's sync fails on them. Delete "
                                     + Text.and(subscriptions)
@@ -51,15 +51,15 @@ record ZooKeeperSync(
         }
         // KRaft brokers cannot be rolled back without the quorum. So if a weakened quorum still writes to ZooKeeper,
         // and nothing differs, do not restart one of its controllers.
-        if (controllers.isAtRisk()
+        if (controllers.isDegradedWithoutSpare()
                 && awaitOffsetAbove(readWrittenOffset())
-                && comparison.differences().isEmpty()) {
+                && comparison.lastingDifferences().isEmpty()) {
             context.tracker()
                     .warn(
                             "The quorum cannot spare a controller, so ZooKeeper is synced only before the handover. Until then,"
                                     + " brokers may use outdated configs, ACLs, quotas and SCRAM users: only topics and their retention were compared.");
         } else {
-            perform();
+            syncAndRequireMatch();
         }
     }
 
@@ -81,8 +81,8 @@ record ZooKeeperSync(
      * Syncs ZooKeeper, a second time if differences remain. Ends the run if a difference needs commands from the operator, or outlasts both
      * syncs.
      */
-    void perform() {
-        requireSyncable(comparison.differences());
+    void syncAndRequireMatch() {
+        requireSyncable(comparison.lastingDifferences());
         List<Difference> remaining = syncOnceAndCompare();
         // If a topic was recreated and the brokers had not heard of it, the first sync only deletes it from ZooKeeper.
         if (!remaining.isEmpty()) {
@@ -99,37 +99,39 @@ record ZooKeeperSync(
     }
 
     /** Replaces the sync if the controllers append no no-op records, without which its end would not show. Any difference ends the run. */
-    void compareOnly() {
-        List<Difference> found = comparison.differences();
+    void requireMatchWithoutSync() {
+        List<Difference> found = comparison.lastingDifferences();
         if (!found.isEmpty()) {
             throw blockedByDifferences(
                     found,
-                    "Run any commands below in the ZooKeeper shell, restart the controllers without " + IDLE_INTERVAL
-                            + "=0, then repeat the call.");
+                    "Run any commands below in the ZooKeeper shell, restart the controllers without "
+                            + IDLE_INTERVAL_CONFIG + "=0, then repeat the call.");
         }
         context.tracker()
-                .warn("With " + IDLE_INTERVAL
-                        + "=0, ZooKeeper is not synced, and only topics and their retention were compared. " + CHECK);
+                .warn("With " + IDLE_INTERVAL_CONFIG
+                        + "=0, ZooKeeper is not synced, and only topics and their retention were compared. "
+                        + MANUAL_CHECK_ADVICE);
     }
 
     /** Replaces the sync if the quorum is down. Compares ZooKeeper with the brokers' topics, and only warns of the differences. */
     void warnWithoutQuorum() {
         context.tracker()
-                .warn("ZooKeeper was compared only with the brokers' topics, because the quorum is down. " + CHECK);
+                .warn("ZooKeeper was compared only with the brokers' topics, because the quorum is down. "
+                        + MANUAL_CHECK_ADVICE);
         comparison.topicDifferences().forEach(difference -> context.tracker().warn(difference.text()));
     }
 
     /** Restarts the active controller, waits until the quorum writes to ZooKeeper again, and returns the differences that remain. */
     private List<Difference> syncOnceAndCompare() {
-        context.signals().safePoint(context.tracker());
+        context.signals().pauseOrEndIfRequested(context.tracker());
         context.tracker().note("Restarting the active controller, so that it writes all metadata to ZooKeeper");
-        if (!controllers.restartActive()) {
+        if (!controllers.tryRestartActiveController()) {
             context.tracker()
                     .warn("The active controller could not be restarted to sync ZooKeeper, and only topics and their"
-                            + " retention were compared. " + CHECK);
+                            + " retention were compared. " + MANUAL_CHECK_ADVICE);
         }
         long offsetBeforeSync = readWrittenOffset();
-        if (!controllers.awaitLeader()) {
+        if (!controllers.awaitLeaderWhileMajorityRuns()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "The quorum is down after the restart of its leader, so the cluster may have no controller."
@@ -137,7 +139,7 @@ record ZooKeeperSync(
         }
         // If the sync stalls, first look for a difference that Kafka cannot repair, and otherwise wait longer.
         if (!awaitOffsetAbove(offsetBeforeSync)) {
-            requireSyncable(comparison.differences());
+            requireSyncable(comparison.lastingDifferences());
             context.await(
                     "the quorum to write its changes to ZooKeeper",
                     context.settings().nodeTimeout(),
@@ -148,7 +150,7 @@ record ZooKeeperSync(
                                             + ", so brokers in migration mode may get no leader changes",
                                     "Fix any error of KRaftMigrationDriver in the active controller's log, then repeat the call, which restarts it"));
         }
-        return comparison.differences();
+        return comparison.lastingDifferences();
     }
 
     private long readWrittenOffset() {
@@ -169,7 +171,8 @@ record ZooKeeperSync(
 
     /** Ends the run if a difference needs commands in the ZooKeeper shell, and prints them. */
     private static void requireSyncable(List<Difference> differences) {
-        if (differences.stream().anyMatch(difference -> !difference.repair().isEmpty())) {
+        if (differences.stream()
+                .anyMatch(difference -> !difference.repairCommands().isEmpty())) {
             throw blockedByDifferences(
                     differences,
                     "Kafka cannot repair this by itself, and brokers in migration mode may get no leader changes."
@@ -182,7 +185,7 @@ record ZooKeeperSync(
         List<String> reasons = new ArrayList<>(List.of("The rollback stopped, because ZooKeeper differs from KRaft."));
         differences.forEach(difference -> reasons.add(difference.text()));
         reasons.add(remedy);
-        differences.forEach(difference -> reasons.addAll(difference.repair()));
+        differences.forEach(difference -> reasons.addAll(difference.repairCommands()));
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 }

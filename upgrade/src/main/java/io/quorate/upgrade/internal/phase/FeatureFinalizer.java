@@ -13,8 +13,8 @@ import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.upgrade.internal.FormerControllers;
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
-import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
@@ -53,43 +53,44 @@ import org.apache.kafka.common.KafkaException;
  */
 public final class FeatureFinalizer {
     /** The key under which the run's first journal record lists the purposes of its rolls, separated by commas, if there are several. */
-    public static final String ROLLS = "rolls";
+    public static final String ROLL_PURPOSES_KEY = "rolls";
 
     /** Finds the role and the id of the node that Kafka names when it refuses a feature level. */
     private static final Pattern REFUSING_NODE =
             Pattern.compile("(Controller|Broker) (\\d{1,9}) (only|does not) support");
 
     private final RunContext context;
-    private final Verifier verifier;
+    private final BaselineVerifier verifier;
 
-    FeatureFinalizer(RunContext context, Verifier verifier) {
+    FeatureFinalizer(RunContext context, BaselineVerifier verifier) {
         this.context = context;
         this.verifier = verifier;
     }
 
     void run() {
         context.tracker()
-                .phase(RunPhase.FINALIZING, context.plan().pointOfNoReturn().description());
+                .enterPhase(
+                        RunPhase.FINALIZING, context.plan().pointOfNoReturn().description());
         if (context.plan().era() == Era.ZOOKEEPER) {
             rollWithoutSetting(Roll.Purpose.PROTOCOL, "inter.broker.protocol.version");
             rollWithoutSetting(Roll.Purpose.MESSAGE_FORMAT, "log.message.format.version");
         }
         for (FinalizationStep step : context.plan().finalization()) {
             // Nodes can join or leave between two steps, so the checks are repeated before each step.
-            new RunClaims(context).onCluster(this::requireReadyToRaise, () -> raiseFeatureLevel(step));
+            new RunClaims(context).changeClusterWithClaim(this::requireReadyToRaise, () -> raiseFeatureLevel(step));
         }
     }
 
     private void requireReadyToRaise() {
-        new VersionCheck(context).require();
+        new VersionCheck(context).requireTargetOnEveryNode();
         awaitHealthy();
-        new VisibilityGuard(context).require();
+        new VisibilityGuard(context).requireAllTopicsVisible();
         requireExecutableUnlessBegun();
     }
 
     /** Repeats the checks that the plan failed, unless the finalization has begun: from then on it can only be completed. */
     private void requireExecutableUnlessBegun() {
-        if (!Downgrade.hasBegunFinalization(context.journal())) {
+        if (!UpgradeRollback.hasBegunFinalization(context.journal())) {
             new Preconditions(context).requireExecutable();
         }
     }
@@ -103,19 +104,20 @@ public final class FeatureFinalizer {
     private void rollWithoutSetting(Roll.Purpose purpose, String key) {
         RunJournal journal = context.journal();
         List<Roll> rolls = context.plan().rolls();
-        boolean hasRollBegun = journal.touched().stream()
-                .anyMatch(node -> journal.isIntended(Action.STOP, RunJournal.restartKey(purpose.name(), node)));
+        boolean hasRollBegun = journal.nodesWithStopIntent().stream()
+                .anyMatch(node -> journal.hasIntent(Action.STOP, RunJournal.restartKey(purpose.name(), node)));
         Optional<Roll> plannedRoll =
                 rolls.stream().filter(roll -> roll.purpose() == purpose).findFirst();
-        boolean isJournaled = Downgrade.hasBegunFinalization(journal)
-                && (hasRollBegun || journal.begun(ROLLS).contains(purpose.name()));
+        boolean isJournaled = UpgradeRollback.hasBegunFinalization(journal)
+                && (hasRollBegun || journal.runValue(ROLL_PURPOSES_KEY).contains(purpose.name()));
         if (plannedRoll.isEmpty() && !isJournaled) {
             return;
         }
         // The check is skipped when the finalization resumes an interrupted restart. That node has passed the check
         // before, and may be down, in which case it cannot pass again until the roll has started it.
-        if (!Downgrade.hasBegunFinalization(journal) || journal.interrupted().isEmpty()) {
-            new VersionCheck(context).require();
+        if (!UpgradeRollback.hasBegunFinalization(journal)
+                || journal.interruptedNodes().isEmpty()) {
+            new VersionCheck(context).requireTargetOnEveryNode();
         }
         requireExecutableUnlessBegun();
         Roll roll = plannedRoll.orElseGet(() -> new Roll(
@@ -123,7 +125,7 @@ public final class FeatureFinalizer {
                 Optional.empty(),
                 ConfigChange.unsetting(key),
                 rolls.get(0).waves()));
-        context.tracker().phase(RunPhase.FINALIZING, roll.describe());
+        context.tracker().enterPhase(RunPhase.FINALIZING, roll.describe());
         new NodeRoller(context, roll, verifier).run(Set.of());
     }
 
@@ -138,8 +140,8 @@ public final class FeatureFinalizer {
                         || finding.check() == PreflightCheck.REASSIGNMENTS);
         await("every replica to be in sync before a feature level is raised", () -> {
             ClusterState state = context.gateway().observe();
-            RunStoppedException.ifDenied(state.topics().gaps());
-            RunStoppedException.ifDenied(state.quorum().gaps());
+            RunStoppedException.throwIfDenied(state.topics().gaps());
+            RunStoppedException.throwIfDenied(state.quorum().gaps());
             List<String> missing = new ArrayList<>(
                     ClusterConditions.everyIsrFull(topic -> !acceptsLag).missing(state));
             Set<Integer> unplannedBrokers = new TreeSet<>();
@@ -173,14 +175,14 @@ public final class FeatureFinalizer {
             return;
         }
         if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
-            new MinIsrGuard(context).fix();
+            new MinIsrGuard(context).ensureClusterWideValue();
         }
         // A dry run comes before the intent, so that a refusal by the controller does not count as the beginning of the
         // finalization, which would restrict the rollback.
         try {
             requestFeatureChange(step, FeatureChange.TRY);
         } catch (KafkaException e) {
-            RunStoppedException.ifDenied(List.of(AdminErrors.gap("update of " + step.feature(), e)));
+            RunStoppedException.throwIfDenied(List.of(AdminErrors.gap("update of " + step.feature(), e)));
             if (AdminErrors.isTransient(e)) {
                 throw e;
             }
@@ -195,18 +197,18 @@ public final class FeatureFinalizer {
                                     + " Then finalize again."));
         }
         context.journal()
-                .intend(
+                .recordIntent(
                         Action.FEATURE,
                         step.feature(),
                         Map.of("from", String.valueOf(level), "to", String.valueOf(step.toLevel())));
         requestFeatureChange(step, FeatureChange.RAISE);
         awaitLevelOnEveryBroker(step);
-        context.journal().done(Action.FEATURE, step.feature(), Map.of());
+        context.journal().recordResult(Action.FEATURE, step.feature(), Map.of());
         context.tracker().note("Raised " + step.feature() + " from " + level + " to " + step.toLevel());
         if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
             // Enabling ELR can change the topics' effective min.insync.replicas, which the verification compares.
-            verifier.verify();
-            context.tracker().phase(RunPhase.FINALIZING, "");
+            verifier.verifyAll();
+            context.tracker().enterPhase(RunPhase.FINALIZING, "");
         }
     }
 
@@ -235,19 +237,24 @@ public final class FeatureFinalizer {
     }
 
     private int readFinalizedLevel(String feature) {
-        return new RequiredReads(context).level(feature);
+        return new RequiredReads(context).readFeatureLevel(feature);
     }
 
     private void awaitLevelOnEveryBroker(FinalizationStep step) {
         await("every broker to report " + step.feature() + "=" + step.toLevel(), () -> {
             List<String> missing = new ArrayList<>();
             for (int node : context.plan().brokerIds()) {
-                Observed<Map<String, Integer>> reportedLevels = context.gateway().finalizedFeatures(node);
-                RunStoppedException.ifDenied(reportedLevels.gaps());
+                Observed<Map<String, Integer>> reportedLevels =
+                        context.gateway().finalizedFeatures(node);
+                RunStoppedException.throwIfDenied(reportedLevels.gaps());
                 // If this version of kafka-clients cannot ask a particular broker, the answer of any broker has to do.
                 boolean mustAskAnyBroker = reportedLevels.gaps().stream().anyMatch(Gap::needsNewerClient);
-                int level = mustAskAnyBroker ? readFinalizedLevel(step.feature()) : reportedLevels.orElse(Map.of()).getOrDefault(step.feature(), 0);
-                reportedLevels.gaps().stream().filter(gap -> !gap.needsNewerClient()).forEach(gap -> missing.add(gap.describe()));
+                int level = mustAskAnyBroker
+                        ? readFinalizedLevel(step.feature())
+                        : reportedLevels.orElse(Map.of()).getOrDefault(step.feature(), 0);
+                reportedLevels.gaps().stream()
+                        .filter(gap -> !gap.needsNewerClient())
+                        .forEach(gap -> missing.add(gap.describe()));
                 if ((mustAskAnyBroker || reportedLevels.isComplete()) && level < step.toLevel()) {
                     missing.add("broker " + node + " reports level " + level);
                 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
-import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -24,28 +24,28 @@ import java.util.TreeSet;
  * <p>The journal shows only that a node was restarted. Without the checks after the rolls, a call could succeed although a node has since
  * died or lost its new settings.
  */
-record ForwardRolls(RunContext context, Verifier verifier) {
+record ForwardRolls(RunContext context, BaselineVerifier verifier) {
     void run() {
         // The preconditions describe the cluster before the run, so a call that resumes the restarts skips them.
-        if (context.journal().touched().isEmpty()) {
-            new Preconditions(context).require();
+        if (context.journal().nodesWithStopIntent().isEmpty()) {
+            new Preconditions(context).requirePlanStillHolds();
         }
         PinUpdates pins = new PinUpdates(context);
-        pins.beforeRolls();
+        pins.recordAndRaiseBeforeRolls();
         for (Roll roll : context.plan().rolls()) {
             if (UpgradeRun.isReversible(roll)) {
-                context.tracker().phase(RunPhase.ROLLING, Changes.describe(context.plan(), roll));
+                context.tracker().enterPhase(RunPhase.ROLLING, Changes.describe(context.plan(), roll));
                 new NodeRoller(context, roll, verifier).run(findAlreadyUpgradedNodes(roll));
             }
         }
         Membership membership = new Membership(context);
         membership.awaitAllUp();
-        membership.requireAddedBrokersRun(
+        membership.requireAddedBrokersRunRelease(
                 context.plan().request().target(),
                 "Plan again with the same request and start that plan: it continues this run.");
-        pins.afterRolls();
-        reversibleRolls().forEach(roll -> new ReadBack(context, roll).require());
-        pins.checkEffect();
+        pins.applyPendingAfterRolls();
+        reversibleRolls().forEach(roll -> new ReadBack(context, roll).requireRollInEffect());
+        pins.checkNewTimesInEffect();
     }
 
     /**
@@ -53,14 +53,14 @@ record ForwardRolls(RunContext context, Verifier verifier) {
      * and {@code start} can repair such a node only until the finalization has begun.
      */
     void requireSettingsKept() {
-        if (Downgrade.hasBegunFinalization(context.journal())) {
+        if (UpgradeRollback.hasBegunFinalization(context.journal())) {
             return;
         }
         List<String> reasons = new ArrayList<>();
         for (Roll roll : reversibleRolls()) {
-            context.journal().touched().stream()
+            context.journal().nodesWithStopIntent().stream()
                     .filter(node -> !context.plan().change(node).isEmpty())
-                    .forEach(node -> reasons.addAll(new ReadBack(context, roll).differences(node)));
+                    .forEach(node -> reasons.addAll(new ReadBack(context, roll).describeDifferences(node)));
         }
         if (!reasons.isEmpty()) {
             reasons.add(
@@ -88,7 +88,7 @@ record ForwardRolls(RunContext context, Verifier verifier) {
             }
             NodeStatus status = context.lifecycle().status(step.nodeId());
             boolean hasRestartBegun = context.journal()
-                    .isIntended(
+                    .hasIntent(
                             RunJournal.Action.STOP,
                             RunJournal.restartKey(roll.purpose().name(), step.nodeId()));
             if (status.isRunning() && status.version().equals(roll.version()) && !hasRestartBegun) {

@@ -43,23 +43,25 @@ record Membership(RunContext context) {
      * that have joined, because they concern the whole cluster. A start does not, because it restarts only what was reviewed. Every call
      * takes in interrupted nodes.
      */
-    RunContext adjust(Mode mode) {
+    RunContext fitPlanToCluster(Mode mode) {
         // The cluster may be unable to respond without a node that this run left down, so the read is then tried only
         // once. Without a complete list of topics, no broker is taken for decommissioned.
-        Optional<ClusterState> observed = context.stoppedNodes().isEmpty()
-                ? Optional.of(new RequiredReads(context).state("the brokers", state -> List.of(state.topics())))
-                : RequiredReads.attempt(() -> Observed.present(context.gateway().observe()))
+        Optional<ClusterState> observed = context.stoppedNodesOfRun().isEmpty()
+                ? Optional.of(new RequiredReads(context).readState("the brokers", state -> List.of(state.topics())))
+                : RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
                         .value()
                         .filter(state -> state.topics().isComplete());
-        observed.ifPresent(state -> ClusterIdCheck.haltIfOther(context.plan(), state));
+        observed.ifPresent(state -> ClusterIdCheck.requireClusterOfPlan(context.plan(), state));
         Set<Integer> removed = observed.map(this::decommissionedBrokers).orElse(Set.of());
         // A broker that an earlier call left down may be missing from both Kafka and the plan, but not the journal.
-        Set<Integer> unplanned = context.journal().interrupted();
+        Set<Integer> unplanned = context.journal().interruptedNodes();
         observed.filter(state -> mode != Mode.ROLL).ifPresent(state -> unplanned.addAll(state.onlineBrokers()));
         unplanned.removeAll(context.plan().nodeIds());
         // A request for chosen nodes does not extend to other brokers.
         unplanned.removeIf(node -> !context.plan().request().restarts(node));
-        List<NodeStep> added = unplanned.stream().map(node -> stepForAddedBroker(observed, node)).toList();
+        List<NodeStep> added = unplanned.stream()
+                .map(node -> stepForAddedBroker(observed, node))
+                .toList();
         removed.forEach(
                 node -> context.tracker()
                         .warn(
@@ -67,7 +69,7 @@ record Membership(RunContext context) {
                                         + " is no longer in the cluster (not listed, not running and without replicas), so it was skipped."));
         return removed.isEmpty() && added.isEmpty()
                 ? context
-                : context.with(rebuildPlan(removed, added), context.gateway(), context.update());
+                : context.with(rebuildPlan(removed, added), context.gateway(), context.nodeUpdate());
     }
 
     /**
@@ -93,7 +95,7 @@ record Membership(RunContext context) {
      * Ends the run if a broker that joined after the plan was made is not known to run the release, because the roll is then incomplete.
      * Otherwise, and if there is no release to compare, only warns of each such broker.
      */
-    void requireAddedBrokersRun(Optional<KafkaVersion> release, String remedy) {
+    void requireAddedBrokersRunRelease(Optional<KafkaVersion> release, String remedy) {
         Set<Integer> added = addedBrokers(new RequiredReads(context)
                 .read("the brokers", () -> Observed.present(context.gateway().observeBrokers())));
         if (added.isEmpty()) {
@@ -139,7 +141,7 @@ record Membership(RunContext context) {
                 removed.add(node);
             }
         });
-        removed.removeAll(context.journal().interrupted());
+        removed.removeAll(context.journal().interruptedNodes());
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount() && !removed.isEmpty(); index++) {
                 topic.partition(index).replicas().forEach(removed::remove);
@@ -154,7 +156,7 @@ record Membership(RunContext context) {
      */
     private NodeStep stepForAddedBroker(Optional<ClusterState> state, int nodeId) {
         NodeStatus status = context.status(nodeId);
-        if (!status.isRunning() && !context.journal().interrupted().contains(nodeId)) {
+        if (!status.isRunning() && !context.journal().interruptedNodes().contains(nodeId)) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Broker " + nodeId
@@ -186,7 +188,9 @@ record Membership(RunContext context) {
                 .preflight(plan.preflight())
                 .pinChanges(plan.pinChanges())
                 .rounds(plan.rounds())
-                .rollback(fitRollback(plan.rollbackBeforeFinalization(), rollFitter), fitRollback(plan.rollbackAfterFinalization(), rollFitter))
+                .rollback(
+                        fitRollback(plan.rollbackBeforeFinalization(), rollFitter),
+                        fitRollback(plan.rollbackAfterFinalization(), rollFitter))
                 .build();
     }
 

@@ -32,7 +32,7 @@ final class MinIsrGuard {
     }
 
     /** Sets the brokers' common value cluster-wide, unless a cluster-wide value exists. Ends the run if they report none, or disagree. */
-    void fix() {
+    void ensureClusterWideValue() {
         Map<Integer, Integer> values = readMinIsrValues();
         if (values.containsKey(CLUSTER_WIDE)) {
             return;
@@ -52,12 +52,12 @@ final class MinIsrGuard {
                             + " quorate.configs() and Configs.cluster(), then finalize again.");
         }
         int value = distinctValues.iterator().next();
-        context.journal().intend(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
+        context.journal().recordIntent(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
         AdminCalls.writeAndRecheck(() -> context.gateway().setClusterMinIsr(value), () -> {
             Integer clusterWideValue = readMinIsrValues().get(CLUSTER_WIDE);
             return Recheck.of(Objects.equals(clusterWideValue, value), clusterWideValue == null);
         });
-        context.journal().done(Action.MIN_ISR, "", Map.of());
+        context.journal().recordResult(Action.MIN_ISR, "", Map.of());
         context.tracker()
                 .note("Set min.insync.replicas=" + value
                         + " cluster-wide to match the brokers' static value, so that ELR does not change it");

@@ -45,7 +45,7 @@ import org.apache.kafka.common.KafkaException;
  */
 record PinUpdates(RunContext context) {
     /** Journals the plan's changes of pins. If the run has not begun a restart yet, also writes the raises and drops obsolete changes. */
-    void beforeRolls() {
+    void recordAndRaiseBeforeRolls() {
         RunJournal journal = context.journal();
         List<PinChange> planned = plannedChanges();
         Map<String, String> changesToRecord = journaledChanges();
@@ -53,13 +53,13 @@ record PinUpdates(RunContext context) {
         // are journaled only if no finding of data loss blocks it.
         if (context.plan().preflight().blocking().stream()
                 .noneMatch(finding -> finding.check() == PreflightCheck.DATA_LOSS)) {
-            changesToRecord.putAll(PinChange.store(planned));
+            changesToRecord.putAll(PinChange.toStoredForm(planned));
         }
         if (!changesToRecord.equals(journaledChanges())) {
-            journal.intend(Action.PINS, "", changesToRecord);
+            journal.recordIntent(Action.PINS, "", changesToRecord);
         }
         // Once the restarts have begun, every pending change waits until they are complete.
-        if (!journal.touched().isEmpty()) {
+        if (!journal.nodesWithStopIntent().isEmpty()) {
             return;
         }
         for (PinChange pin : pendingChanges()) {
@@ -69,7 +69,7 @@ record PinUpdates(RunContext context) {
             } else if (pin.isRaise()) {
                 writeIfUnchanged(pin);
                 recordDone(pin);
-            } else if (!readTimes(pin, PinChange::inFile).contains(pin.from())) {
+            } else if (!readTimes(pin, PinChange::millisInFile).contains(pin.from())) {
                 // No file has the old time any more, so the dynamic value is no longer a pin, and the preconditions
                 // have not judged what shortening it would delete. Any other shortening stays pending.
                 recordDone(pin);
@@ -78,7 +78,7 @@ record PinUpdates(RunContext context) {
     }
 
     /** Writes the pending changes, normally the shortenings, if {@link PinRules} allows them for the files that the brokers have loaded. */
-    void afterRolls() {
+    void applyPendingAfterRolls() {
         for (PinChange pin : pendingChanges()) {
             // A corrected plan may have given the files another time, and an earlier release of Quorate planned its
             // changes by other rules.
@@ -93,16 +93,16 @@ record PinUpdates(RunContext context) {
      * Warns of each retention or roll time that the request has set or removed without effect. Ends the run if a pin holds back a longer
      * time, unless the request overrides the {@code CONFIGS} check.
      */
-    void checkEffect() {
+    void checkNewTimesInEffect() {
         UpgradeRequest request = context.plan().request();
-        if (Changes.keys(Changes.qualified(request)).stream()
-                .map(Changes::unqualified)
-                .noneMatch(PinRules::isTime)) {
+        if (Changes.keys(Changes.allWithScopePrefixes(request)).stream()
+                .map(Changes::withoutScopePrefix)
+                .noneMatch(PinRules::isRetentionOrRollTime)) {
             return;
         }
         // One attempt is enough: ReadBack has just waited for these brokers, and has warned of those it may not read.
         PinRules rules = new PinRules(context.gateway().brokerSettings().orElse(Map.of()), context.plan()::change);
-        rules.withoutEffect().forEach(text -> context.tracker().warn(text + "."));
+        rules.describeIneffectiveTimes().forEach(text -> context.tracker().warn(text + "."));
         if (!request.overrides().containsKey(PreflightCheck.CONFIGS)) {
             requireRaisesInEffect(rules);
         }
@@ -113,18 +113,19 @@ record PinUpdates(RunContext context) {
         // First case: an earlier release of Quorate began the run without journaling the pin. It can be recognized only
         // by comparing it with the files as they were before the run.
         Map<Integer, BrokerSettings> settingsBeforeRun = new TreeMap<>(rules.brokers());
-        settingsBeforeRun.replaceAll((node, broker) -> Changes.applied(new PreviousSettings(context, node).known(), broker));
-        List<PinChange> missedChanges = new ArrayList<>(rules.find(settingsBeforeRun));
+        settingsBeforeRun.replaceAll(
+                (node, broker) -> Changes.settingsAfter(new PreviousSettings(context, node).knownValues(), broker));
+        List<PinChange> missedChanges = new ArrayList<>(rules.findPinChanges(settingsBeforeRun));
         // Second case: the run has changed the pin already, and a corrected plan asks for a longer time still.
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (distinctTimes(rules.brokers(), pin, PinChange::dynamic).contains(pin.to())) {
-                rules.toStatedTime(pin.scope(), pin.key(), pin.to()).ifPresent(missedChanges::add);
+            if (distinctTimes(rules.brokers(), pin, PinChange::dynamicMillis).contains(pin.to())) {
+                rules.changeToStatedTime(pin.scope(), pin.key(), pin.to()).ifPresent(missedChanges::add);
             }
         }
         List<String> reasons = missedChanges.stream()
                 .filter(PinChange::isRaise)
                 .distinct()
-                .map(PinUpdates::unplanned)
+                .map(PinUpdates::describeUnplannedRaise)
                 .toList();
         if (!reasons.isEmpty()) {
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
@@ -134,10 +135,11 @@ record PinUpdates(RunContext context) {
     /** Warns, for a call that ends early, which of the run's changes of pins are in effect and which are not. */
     void warnOfEarlyEnd(Supplier<Observed<Map<Integer, BrokerSettings>>> readBrokerSettings) {
         List<PinChange> pins = PinChange.parse(journaledChanges());
-        Map<Integer, BrokerSettings> brokers =
-                pins.isEmpty() ? Map.of() : RequiredReads.attempt(readBrokerSettings).orElse(Map.of());
+        Map<Integer, BrokerSettings> brokers = pins.isEmpty()
+                ? Map.of()
+                : RequiredReads.tryOnce(readBrokerSettings).orElse(Map.of());
         for (PinChange pin : pins) {
-            Set<Long> dynamicTimes = distinctTimes(brokers, pin, PinChange::dynamic);
+            Set<Long> dynamicTimes = distinctTimes(brokers, pin, PinChange::dynamicMillis);
             // If no broker reports a time, the journal decides: a change that was attempted may be in effect.
             if (dynamicTimes.contains(pin.to()) || (dynamicTimes.isEmpty() && wasAttempted(pin))) {
                 context.tracker()
@@ -151,18 +153,18 @@ record PinUpdates(RunContext context) {
     }
 
     /** Returns the reason for ending a run whose plan lacks a necessary raise, with the call that makes the change by hand. */
-    static String unplanned(PinChange pin) {
+    static String describeUnplannedRaise(PinChange pin) {
         return "The plan does not change " + pin.describe() + ", so the new time in the files has no effect. Call "
-                + pin.call() + ", then repeat the call.";
+                + pin.describeCall() + ", then repeat the call.";
     }
 
     /**
      * Raises the pins that the run has shortened to their previous times. A pin that the run has raised stays, with a warning, because
      * shortening it could delete records. Can be repeated.
      */
-    void rollBack() {
+    void rollBackShortenedPins() {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (!readTimes(pin, PinChange::dynamic).contains(pin.to())) {
+            if (!readTimes(pin, PinChange::dynamicMillis).contains(pin.to())) {
                 // The change is not in effect: it was never made, or was undone or replaced since.
                 continue;
             }
@@ -182,20 +184,23 @@ record PinUpdates(RunContext context) {
      * value which somebody else has changed or removed is left alone. See {@link #blockOrWarnOfUnwrittenChange} for a change that cannot be made.
      */
     private void writeIfUnchanged(PinChange pin) {
-        context.signals().safePoint(context.tracker());
-        Set<Long> dynamicTimes = readTimes(pin, PinChange::dynamic);
+        context.signals().pauseOrEndIfRequested(context.tracker());
+        Set<Long> dynamicTimes = readTimes(pin, PinChange::dynamicMillis);
         if (!dynamicTimes.equals(Set.of(pin.from()))) {
             // The skipped change is reported only if the pin still exists and is shorter than the new time.
-            if (dynamicTimes.stream().anyMatch(time -> new PinChange(pin.scope(), pin.key(), time, pin.to()).isRaise())) {
-                blockOrWarnOfUnwrittenChange(pin, "it was changed to " + Text.and(dynamicTimes) + " after the plan was made");
+            if (dynamicTimes.stream()
+                    .anyMatch(time -> new PinChange(pin.scope(), pin.key(), time, pin.to()).isRaise())) {
+                blockOrWarnOfUnwrittenChange(
+                        pin, "it was changed to " + Text.and(dynamicTimes) + " after the plan was made");
             }
             return;
         }
         if (readBrokerSettings().values().stream().anyMatch(broker -> BrokerRelease.mayRun(broker, "2.1", "2.4"))) {
-            blockOrWarnOfUnwrittenChange(pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
+            blockOrWarnOfUnwrittenChange(
+                    pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
             return;
         }
-        context.journal().intend(Action.PINS, journalKey(pin), Map.of());
+        context.journal().recordIntent(Action.PINS, journalKey(pin), Map.of());
         try {
             AdminCalls.writeAndRecheck(() -> context.gateway().changePin(pin), () -> Recheck.appliedIf(isApplied(pin)));
         } catch (KafkaException e) {
@@ -218,15 +223,16 @@ record PinUpdates(RunContext context) {
      */
     private void blockOrWarnOfUnwrittenChange(PinChange pin, String reason) {
         String text = "Could not change " + pin.describe() + ": " + reason.replaceFirst("\\.$", "")
-                + ". The time in the files has no effect until you call " + pin.call() + ".";
+                + ". The time in the files has no effect until you call " + pin.describeCall() + ".";
         if (pin.isRaise()) {
-            throw new RunStoppedException(Outcome.BLOCKED, List.of(Reasons.from(text, reason), "Then repeat the call."));
+            throw new RunStoppedException(
+                    Outcome.BLOCKED, List.of(Reasons.from(text, reason), "Then repeat the call."));
         }
         context.tracker().warn(text);
     }
 
     private boolean isApplied(PinChange pin) {
-        return readTimes(pin, PinChange::dynamic).equals(Set.of(pin.to()));
+        return readTimes(pin, PinChange::dynamicMillis).equals(Set.of(pin.to()));
     }
 
     /** Reads the online brokers, and returns the distinct times (dynamic, or in the file) of those to which the pin applies. */
@@ -240,7 +246,7 @@ record PinUpdates(RunContext context) {
             BiFunction<BrokerSettings, String, Optional<Long>> time) {
         Set<Long> times = new TreeSet<>();
         brokers.forEach((node, broker) -> time.apply(broker, pin.key())
-                .filter(any -> pin.reaches(node, broker))
+                .filter(any -> pin.appliesTo(node, broker))
                 .ifPresent(times::add));
         return times;
     }
@@ -249,7 +255,7 @@ record PinUpdates(RunContext context) {
         return new RequiredReads(context).read("the brokers' retention", context.gateway()::brokerSettings);
     }
 
-    /** Returns the run's changes of pins from the journal, in the format of {@link PinChange#store}. */
+    /** Returns the run's changes of pins from the journal, in the format of {@link PinChange#toStoredForm}. */
     private Map<String, String> journaledChanges() {
         Map<String, String> pins =
                 new TreeMap<>(context.journal().intent(Action.PINS, "").orElse(Map.of()));
@@ -273,15 +279,15 @@ record PinUpdates(RunContext context) {
      */
     private List<PinChange> pendingChanges() {
         return PinChange.parse(journaledChanges()).stream()
-                .filter(pin -> !context.journal().isDone(Action.PINS, journalKey(pin))
+                .filter(pin -> !context.journal().hasResult(Action.PINS, journalKey(pin))
                         || (pin.isRaise()
                                 && plannedChanges().contains(pin)
-                                && readTimes(pin, PinChange::dynamic).equals(Set.of(pin.from()))))
+                                && readTimes(pin, PinChange::dynamicMillis).equals(Set.of(pin.from()))))
                 .toList();
     }
 
     private void recordDone(PinChange pin) {
-        context.journal().done(Action.PINS, journalKey(pin), Map.of());
+        context.journal().recordResult(Action.PINS, journalKey(pin), Map.of());
     }
 
     private static String journalKey(PinChange pin) {

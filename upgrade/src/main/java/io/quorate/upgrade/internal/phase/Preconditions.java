@@ -5,7 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -54,7 +54,7 @@ public record Preconditions(RunContext context) {
             PreflightCheck.TRAFFIC);
 
     /** Ends the run if the cluster no longer matches the plan, or if the same request would be blocked now. */
-    void require() {
+    void requirePlanStillHolds() {
         requireNoViolations("The plan's preconditions no longer hold, so no node was stopped.", this::findViolations);
     }
 
@@ -67,14 +67,16 @@ public record Preconditions(RunContext context) {
         if (!plan.isExecutable()) {
             requireNoViolations(
                     "The plan is not executable, so nothing was finalized.",
-                    () -> stillBlocking(plan.preflight(), replan(surveyCluster()).preflight()));
+                    () -> describeStillBlockingFindings(
+                            plan.preflight(), replan(surveyCluster()).preflight()));
         }
     }
 
     /** Describes the blocking findings of the fresh report whose checks also blocked the plan. */
-    public static List<String> stillBlocking(PreflightReport planned, PreflightReport fresh) {
+    public static List<String> describeStillBlockingFindings(PreflightReport planned, PreflightReport fresh) {
         return fresh.blocking().stream()
-                .filter(freshFinding -> planned.blocking().stream().anyMatch(plannedFinding -> plannedFinding.check() == freshFinding.check()))
+                .filter(freshFinding -> planned.blocking().stream()
+                        .anyMatch(plannedFinding -> plannedFinding.check() == freshFinding.check()))
                 .map(PreflightFinding::describe)
                 .toList();
     }
@@ -108,10 +110,11 @@ public record Preconditions(RunContext context) {
     private List<String> findViolations() {
         UpgradePlan plan = context.plan();
         UpgradeSurvey survey = surveyCluster();
-        ClusterIdCheck.haltIfOther(plan, survey.state());
+        ClusterIdCheck.requireClusterOfPlan(plan, survey.state());
         List<String> violations = new ArrayList<>();
         if (survey.era() != plan.era()) {
-            violations.add("Expected metadata in " + Names.of(plan.era()) + ", found " + Names.of(survey.era()) + ".");
+            violations.add("Expected metadata in " + DisplayNames.of(plan.era()) + ", found "
+                    + DisplayNames.of(survey.era()) + ".");
         }
         Set<Integer> added = new TreeSet<>(survey.state().onlineBrokers());
         survey.state().quorum().value().ifPresent(quorum -> quorum.voters()
@@ -121,7 +124,9 @@ public record Preconditions(RunContext context) {
             violations.add("The plan does not include " + Text.named("node", added) + ".");
         }
         for (int node : plan.nodeIds()) {
-            describeUnexpectedRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);
+            describeUnexpectedRelease(
+                            plan.versions().get(node), survey.versions().get(node))
+                    .ifPresent(violations::add);
         }
         // The run lacks the sockets and endpoints with which the plan's observer asked the controllers, so a controller
         // that cannot be read counts as not migrating. A migration cannot have begun since the plan was made, because
@@ -135,7 +140,7 @@ public record Preconditions(RunContext context) {
             List<PinChange> plannedPinChanges = PinChange.parse(plan.pinChanges());
             PinChange.parse(freshPlan.pinChanges()).stream()
                     .filter(pin -> pin.isRaise() && !plannedPinChanges.contains(pin))
-                    .forEach(pin -> violations.add(PinUpdates.unplanned(pin)));
+                    .forEach(pin -> violations.add(PinUpdates.describeUnplannedRaise(pin)));
         }
         freshPlan.preflight().blocking().stream()
                 .filter(finding -> !CHECKS_NOT_REPEATED.contains(finding.check()))
@@ -147,12 +152,14 @@ public record Preconditions(RunContext context) {
      * Describes a node of an upgrade that runs neither the release that the plan found nor the target. The plan's upgrade path and its
      * rollback hold only for the release that it found.
      */
-    private Optional<String> describeUnexpectedRelease(@Nullable DetectedVersion planned, @Nullable DetectedVersion found) {
+    private Optional<String> describeUnexpectedRelease(
+            @Nullable DetectedVersion planned, @Nullable DetectedVersion found) {
         KafkaVersion target = context.plan().request().target().orElse(null);
         if (target == null || planned == null || found == null) {
             return Optional.empty();
         }
-        return areKnownToDiffer(planned, found) && areKnownToDiffer(DetectedVersion.ofExact(found.nodeId(), target, "the target"), found)
+        return areKnownToDiffer(planned, found)
+                        && areKnownToDiffer(DetectedVersion.ofExact(found.nodeId(), target, "the target"), found)
                 ? Optional.of("Expected node " + found.nodeId() + " to run " + planned.describe() + ", found "
                         + found.describe() + ".")
                 : Optional.empty();

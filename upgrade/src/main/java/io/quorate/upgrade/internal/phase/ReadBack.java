@@ -28,8 +28,8 @@ import org.apache.kafka.common.KafkaException;
 
 /**
  * Compares the settings and the release that nodes report with those that a roll should have given them. The run asks for one node's
- * {@link #differences}, for example after its restart or to decide whether it needs one. At the end of a start or a rollback, it checks all
- * nodes with {@link #require}. Without this, a run would succeed although the lifecycle edited a file that Kafka does not read, or
+ * {@link #describeDifferences}, for example after its restart or to decide whether it needs one. At the end of a start or a rollback, it checks all
+ * nodes with {@link #requireRollInEffect}. Without this, a run would succeed although the lifecycle edited a file that Kafka does not read, or
  * something undid the change.
  *
  * <p>Beside the value in effect, a broker reports the text that it read from its file when it started. That text is compared, so neither
@@ -57,7 +57,7 @@ public final class ReadBack {
                 context,
                 roll,
                 node -> roll.purpose() == Roll.Purpose.BACK
-                        ? new PreviousSettings(context, node).known()
+                        ? new PreviousSettings(context, node).knownValues()
                         : context.plan().change(roll, node));
     }
 
@@ -69,9 +69,11 @@ public final class ReadBack {
     }
 
     /** Describes the settings that are proven to differ. A node that cannot be asked now has none, so an empty list proves nothing. */
-    public List<String> differences(int nodeId) {
+    public List<String> describeDifferences(int nodeId) {
         try {
-            return hasSettingsToCompare(nodeId) && context.gateway().answers(nodeId, PROBE_TIMEOUT) ? compareSettings(nodeId) : List.of();
+            return hasSettingsToCompare(nodeId) && context.gateway().answers(nodeId, PROBE_TIMEOUT)
+                    ? compareSettings(nodeId)
+                    : List.of();
         } catch (KafkaException e) {
             return List.of();
         }
@@ -81,7 +83,7 @@ public final class ReadBack {
      * Ends the run if a node of the roll reports another release or other settings than expected, or cannot be read in time. Otherwise
      * warns of new settings that are overridden, and of everything that could not be verified.
      */
-    void require() {
+    void requireRollInEffect() {
         Map<Integer, List<String>> differencesByNode = new TreeMap<>();
         context.await("every node to report its settings", context.settings().gateTimeout(), () -> roll.steps().stream()
                 .filter(step -> !differencesByNode.containsKey(step.nodeId()))
@@ -97,7 +99,7 @@ public final class ReadBack {
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
         if (roll.purpose() != Roll.Purpose.BACK) {
-            new UnverifiedListeners(context, roll).report(this::noteUnverified);
+            new UnverifiedListeners(context, roll).reportTo(this::noteUnverified);
         }
         nodesByOverrideWarning.forEach(
                 (text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
@@ -113,7 +115,8 @@ public final class ReadBack {
             if (context.plan().brokerIds().contains(nodeId)) {
                 noteOverrides(nodeId);
             } else if (!keys.isEmpty()) {
-                noteUnverified(nodeId, Text.and(keys) + ", because a dedicated controller cannot be asked for its settings");
+                noteUnverified(
+                        nodeId, Text.and(keys) + ", because a dedicated controller cannot be asked for its settings");
             }
             noteUnknownPreviousValues(nodeId);
             differencesByNode.put(nodeId, differences);
@@ -132,7 +135,8 @@ public final class ReadBack {
     }
 
     private boolean hasSettingsToCompare(int nodeId) {
-        return context.plan().brokerIds().contains(nodeId) && !expectedChange(nodeId).isEmpty();
+        return context.plan().brokerIds().contains(nodeId)
+                && !expectedChange(nodeId).isEmpty();
     }
 
     private ConfigChange expectedChange(int nodeId) {
@@ -156,7 +160,8 @@ public final class ReadBack {
                         + describeSetting(key, Optional.ofNullable(expected)) + ".");
             }
         }
-        unverifiedKeysByReason.forEach((reason, keys) -> noteUnverified(nodeId, "the value of " + eachOf(keys) + ", which is set but " + reason));
+        unverifiedKeysByReason.forEach((reason, keys) ->
+                noteUnverified(nodeId, "the value of " + eachOf(keys) + ", which is set but " + reason));
         return differences;
     }
 
@@ -168,12 +173,15 @@ public final class ReadBack {
      * Whether the values are proven to differ. If they cannot be compared, because one is hidden or the expected one refers to a variable,
      * returns false and adds the key to the map, under that reason.
      */
-    private static boolean differsOrNoteUnverified(String key, String expected, String found, Map<String, Set<String>> unverifiedKeysByReason) {
+    private static boolean differsOrNoteUnverified(
+            String key, String expected, String found, Map<String, Set<String>> unverifiedKeysByReason) {
         if (normalize(expected).equals(normalize(found)) && !found.equals(Secrets.HIDDEN)) {
             return false;
         }
         if (found.equals(Secrets.HIDDEN) || expected.equals(Secrets.HIDDEN)) {
-            unverifiedKeysByReason.computeIfAbsent("not disclosed", reason -> new TreeSet<>()).add(key);
+            unverifiedKeysByReason
+                    .computeIfAbsent("not disclosed", reason -> new TreeSet<>())
+                    .add(key);
         } else if (BrokerKeys.hasVariable(expected)) {
             unverifiedKeysByReason
                     .computeIfAbsent("refers to a variable", reason -> new TreeSet<>())
@@ -198,7 +206,7 @@ public final class ReadBack {
     private void noteOverrides(int nodeId) {
         Set<String> keys = new TreeSet<>(expectedChange(nodeId).set().keySet());
         // PinUpdates reports the retention and roll times that have no effect.
-        keys.removeIf(PinRules::isTime);
+        keys.removeIf(PinRules::isRetentionOrRollTime);
         if (roll.purpose() != Roll.Purpose.BACK && !keys.isEmpty()) {
             context.gateway().overriddenSettings(nodeId, keys).forEach((key, other) -> nodesByOverrideWarning
                     .computeIfAbsent(
@@ -209,8 +217,9 @@ public final class ReadBack {
 
     /** After an undo roll, collects a warning for the keys whose previous values are unknown and so could not be compared. */
     private void noteUnknownPreviousValues(int nodeId) {
-        if (roll.purpose() == Roll.Purpose.BACK && context.journal().touched().contains(nodeId)) {
-            Collection<String> keys = new PreviousSettings(context, nodeId).unknown();
+        if (roll.purpose() == Roll.Purpose.BACK
+                && context.journal().nodesWithStopIntent().contains(nodeId)) {
+            Collection<String> keys = new PreviousSettings(context, nodeId).unknownKeys();
             if (!keys.isEmpty()) {
                 noteUnverified(nodeId, "the restored value of " + eachOf(keys) + ", which the node does not disclose");
             }

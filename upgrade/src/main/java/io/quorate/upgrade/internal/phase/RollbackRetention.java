@@ -36,9 +36,9 @@ import java.util.TreeSet;
  * <p>The rollback calls this before its undo roll, and before it rolls back controllers to regain a quorum. The plan cannot decide it,
  * because dynamic configs may have changed since the plan was made.
  */
-record RollbackRetention(RunContext context, Roll back) {
+record RollbackRetention(RunContext context, Roll undoRoll) {
     /** Ends the run if a topic would lose records. If a broker would meet a bug but no records would be deleted, only warns. */
-    void require() {
+    void requireNoRecordsLost() {
         if (context.plan().era() != Era.KRAFT) {
             return;
         }
@@ -51,7 +51,8 @@ record RollbackRetention(RunContext context, Roll back) {
             Optional.ofNullable(brokers.get(node))
                     .or(() -> brokers.values().stream()
                             .findFirst()
-                            .map(other -> StartHazards.without(other, Source.DYNAMIC_BROKER, ThreadCounts.KEYS)))
+                            .map(other ->
+                                    StartHazards.withoutValuesAt(other, Source.DYNAMIC_BROKER, ThreadCounts.KEYS)))
                     .flatMap(broker -> predictDefaultsAndAddCause(node, broker, causes))
                     .ifPresent(found -> defaultsByBroker.put(node, found));
         }
@@ -72,11 +73,11 @@ record RollbackRetention(RunContext context, Roll back) {
      * settings.
      */
     private Map<Integer, BrokerSettings> readBrokerSettings() {
-        Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.attempt(context.gateway()::brokerSettings);
+        Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.tryOnce(context.gateway()::brokerSettings);
         if (brokers.orElse(Map.of()).isEmpty() && !brokers.isComplete()) {
-            if (context.journal().interrupted().isEmpty()
-                    && context.stoppedNodes().isEmpty()
-                    && RunStoppedException.denial(brokers.gaps()).isEmpty()) {
+            if (context.journal().interruptedNodes().isEmpty()
+                    && context.stoppedNodesOfRun().isEmpty()
+                    && RunStoppedException.firstDenial(brokers.gaps()).isEmpty()) {
                 return new RequiredReads(context).read("the brokers' retention", context.gateway()::brokerSettings);
             }
             context.tracker()
@@ -90,42 +91,50 @@ record RollbackRetention(RunContext context, Roll back) {
      * Predicts how a broker starts after its rollback. If it would meet a bug, adds the cause and its remedy to {@code causes}, and returns
      * the defaults that topics should inherit from it together with those that they would inherit. Otherwise returns empty.
      */
-    private Optional<InheritedChange.Defaults> predictDefaultsAndAddCause(int node, BrokerSettings currentSettings, Set<String> causes) {
+    private Optional<InheritedChange.Defaults> predictDefaultsAndAddCause(
+            int node, BrokerSettings currentSettings, Set<String> causes) {
         Optional<KafkaVersion> runningRelease = context.status(node).version();
-        if (!context.journal().isUpdated(node) && (back.version().isEmpty() || runningRelease.equals(back.version()))) {
+        if (!context.journal().mayBeUpdated(node)
+                && (undoRoll.version().isEmpty() || runningRelease.equals(undoRoll.version()))) {
             // The rollback has nothing to undo on this broker.
             return Optional.empty();
         }
-        BrokerSettings restoredSettings = Changes.applied(new PreviousSettings(context, node).known(), currentSettings);
-        Optional<KafkaVersion> release = back.version().or(() -> runningRelease);
+        BrokerSettings restoredSettings =
+                Changes.settingsAfter(new PreviousSettings(context, node).knownValues(), currentSettings);
+        Optional<KafkaVersion> release = undoRoll.version().or(() -> runningRelease);
         // First bug: a dynamic thread count is more than twice or less than half the one in the restored file, so the
         // broker rejects it, and its other dynamic configs with it.
         Optional<ThreadCounts.Jump> rejectedCount =
-                release.flatMap(known -> StartHazards.certainRejection(restoredSettings, known.line()));
+                release.flatMap(known -> StartHazards.threadCountAtRiskOnEveryStart(restoredSettings, known.line()));
         if (rejectedCount.isPresent()) {
             boolean isPerBroker = rejectedCount.get().perBroker();
-            causes.add("After the rollback, " + (isPerBroker ? "broker " + node + " rejects its" : "brokers reject their")
-                    + " dynamic configs (" + ThreadCounts.BUG
-                    + "). Set " + (isPerBroker ? "that broker's" : "the cluster's") + " dynamic "
-                    + rejectedCount.get().key() + " to between half and twice its static value of "
-                    + rejectedCount.get().file() + " with quorate.configs().");
-            return Optional.of(InheritedChange.Defaults.of(restoredSettings, StartHazards.afterRejection(restoredSettings)));
+            causes.add(
+                    "After the rollback, " + (isPerBroker ? "broker " + node + " rejects its" : "brokers reject their")
+                            + " dynamic configs (" + ThreadCounts.BUG
+                            + "). Set " + (isPerBroker ? "that broker's" : "the cluster's") + " dynamic "
+                            + rejectedCount.get().key() + " to between half and twice its static value of "
+                            + rejectedCount.get().file() + " with quorate.configs().");
+            return Optional.of(InheritedChange.Defaults.of(
+                    restoredSettings, StartHazards.worstCaseAfterRejection(restoredSettings)));
         }
         // Second bug: with any dynamic log config, a retention in hours or minutes becomes seven days.
-        boolean mayResetRetention = release.map(StartHazards::resetsRetention).orElseGet(() -> RetentionReset.mayAffect(currentSettings));
-        Optional<Long> lostRetention = StartHazards.lostRetention(restoredSettings).filter(time -> mayResetRetention);
+        boolean mayResetRetention =
+                release.map(StartHazards::resetsRetention).orElseGet(() -> RetentionReset.mayAffect(currentSettings));
+        Optional<Long> lostRetention =
+                StartHazards.lostRetention(restoredSettings).filter(time -> mayResetRetention);
         lostRetention.ifPresent(time -> causes.add(
                 "After the rollback, brokers with a dynamic log setting use seven days instead of their retention in hours or minutes ("
                         + RetentionReset.BUG + "). Pin the longest retention of any broker: "
-                        + PinChange.call(PinChange.CLUSTER, RetentionReset.RETENTION, time) + "."));
-        return lostRetention.map(time -> InheritedChange.Defaults.of(restoredSettings, StartHazards.withSevenDays(restoredSettings)));
+                        + PinChange.describeCall(PinChange.CLUSTER, RetentionReset.RETENTION, time) + "."));
+        return lostRetention.map(time ->
+                InheritedChange.Defaults.of(restoredSettings, StartHazards.withSevenDayRetention(restoredSettings)));
     }
 
     /** Returns the topics that hold records which they would lose under the predicted defaults. */
     private Set<String> topicsThatLoseRecords(Map<Integer, InheritedChange.Defaults> defaultsByBroker) {
-        ClusterState state = new RequiredReads(context).state("the topics", observed -> List.of(observed.topics()));
+        ClusterState state = new RequiredReads(context).readState("the topics", observed -> List.of(observed.topics()));
         List<InheritedChange> changes =
-                InheritedChange.of(state, StartHazards.RETENTION, defaultsByBroker, Optional.empty()).stream()
+                InheritedChange.of(state, StartHazards.RETENTION_KEYS, defaultsByBroker, Optional.empty()).stream()
                         .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS))
                         .toList();
         Map<String, Instant> oldestRecordByTopic = context.gateway()

@@ -32,18 +32,19 @@ record UnverifiedListeners(RunContext context, Roll roll) {
             Set.of(BrokerListeners.LISTENERS, BrokerListeners.ADVERTISED, BrokerListeners.PROTOCOLS);
 
     /** Passes each unverified listener to the consumer, as the broker's id and the text for a warning. */
-    void report(BiConsumer<Integer, String> noteUnverified) {
+    void reportTo(BiConsumer<Integer, String> noteUnverified) {
         List<Integer> nodes = roll.steps().stream()
                 .filter(step -> step.role().isBroker())
                 .map(NodeStep::nodeId)
-                .filter(node -> changedKeys(node).stream().anyMatch(key -> key.contains("ssl.") || LISTENER_LIST_KEYS.contains(key)))
+                .filter(node -> changedKeys(node).stream()
+                        .anyMatch(key -> key.contains("ssl.") || LISTENER_LIST_KEYS.contains(key)))
                 .toList();
         if (nodes.isEmpty()) {
             return;
         }
         Map<Integer, BrokerSettings> brokers =
-                RequiredReads.attempt(context.gateway()::brokerSettings).orElse(Map.of());
-        Optional<ClusterState> state = RequiredReads.attempt(
+                RequiredReads.tryOnce(context.gateway()::brokerSettings).orElse(Map.of());
+        Optional<ClusterState> state = RequiredReads.tryOnce(
                         () -> Observed.present(context.gateway().observeReplicas()))
                 .value();
         for (int node : nodes) {
@@ -55,7 +56,8 @@ record UnverifiedListeners(RunContext context, Roll roll) {
             BrokerListeners listeners = new BrokerListeners(settings);
             listeners.entries(BrokerListeners.LISTENERS).keySet().stream()
                     .filter(listenerName -> listeners.usesTls(listenerName) && isChanged(node, listeners, listenerName))
-                    .filter(listenerName -> state.filter(observed -> wasConnectionObserved(observed, node, listeners, listenerName))
+                    .filter(listenerName -> state.filter(
+                                    observed -> wasConnectionObserved(observed, node, listeners, listenerName))
                             .isEmpty())
                     .forEach(listenerName -> noteUnverified.accept(
                             node,
@@ -72,12 +74,13 @@ record UnverifiedListeners(RunContext context, Roll roll) {
     private boolean isChanged(int node, BrokerListeners listeners, String listenerName) {
         return changedKeys(node).stream().anyMatch(key -> {
             if (LISTENER_LIST_KEYS.contains(key)) {
-                String previousList = context.plan().previousSettings().getOrDefault(Changes.prefix(node) + key, "");
+                String previousList =
+                        context.plan().previousSettings().getOrDefault(Changes.scopePrefix(node) + key, "");
                 return !Objects.equals(
                         BrokerListeners.parse(previousList).get(listenerName),
                         listeners.entries(key).get(listenerName));
             }
-            return key.startsWith("ssl.") || key.startsWith(BrokerListeners.prefixed(listenerName, "ssl."));
+            return key.startsWith("ssl.") || key.startsWith(BrokerListeners.listenerKey(listenerName, "ssl."));
         });
     }
 
@@ -85,12 +88,13 @@ record UnverifiedListeners(RunContext context, Roll roll) {
      * Whether a connection to the listener is evident. It is the one that the run's client uses, or it serves replication and the followers
      * were observed to fetch, or it serves the quorum and this node is the active controller.
      */
-    private boolean wasConnectionObserved(ClusterState state, int node, BrokerListeners listeners, String listenerName) {
+    private boolean wasConnectionObserved(
+            ClusterState state, int node, BrokerListeners listeners, String listenerName) {
         return state.broker(node)
                         .filter(broker -> listeners.isAdvertisedAt(listenerName, broker.endpoint()))
                         .isPresent()
                 || (listeners.isForReplication(listenerName)
-                        && context.journal().isDone(Action.FOLLOWERS, String.valueOf(node)))
+                        && context.journal().hasResult(Action.FOLLOWERS, String.valueOf(node)))
                 || (listeners.isForQuorum(listenerName)
                         && state.quorum()
                                 .value()

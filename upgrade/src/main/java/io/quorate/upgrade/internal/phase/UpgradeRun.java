@@ -8,7 +8,7 @@ import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
-import io.quorate.upgrade.internal.roll.Verifier;
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
@@ -44,30 +44,31 @@ import org.apache.kafka.common.KafkaException;
  * learn which nodes are down, which changes remain in effect, and how to continue.
  */
 public final class UpgradeRun {
-    private static final String LOST_TOKEN_REMEDY = "If no other coordinator is running, the nodes hold a higher fencing"
-            + " token than this journal. Use the journal of the earlier runs, or"
-            + " write the higher number into the file 'token' of this journal.";
+    private static final String LOST_TOKEN_REMEDY =
+            "If no other coordinator is running, the nodes hold a higher fencing"
+                    + " token than this journal. Use the journal of the earlier runs, or"
+                    + " write the higher number into the file 'token' of this journal.";
 
     private final RunContext context;
     private final Canary canary;
-    private final Verifier verifier;
+    private final BaselineVerifier verifier;
     private final Work work;
 
     /** The part of a call that differs between an upgrade or restart and a migration. */
     public interface Work {
         /** Runs the phases of the call once the baseline is known, and returns the outcome of a call that succeeds. */
-        Outcome apply(Verifier verifier);
+        Outcome run(BaselineVerifier verifier);
 
         /**
          * Undoes the change on nodes that keep the run from reading the cluster. Called before the baseline, which may need such a read.
          */
-        default void unlock(Verifier verifier) {}
+        default void regainClusterAccess(BaselineVerifier verifier) {}
     }
 
     public UpgradeRun(RunContext context, Canary canary, Work work) {
         this.context = context;
         this.canary = canary;
-        this.verifier = new Verifier(context, canary);
+        this.verifier = new BaselineVerifier(context, canary);
         this.work = work;
     }
 
@@ -77,19 +78,19 @@ public final class UpgradeRun {
     }
 
     /** Whether the plan leaves work for {@code finalizeUpgrade}: feature levels to raise, or rolls that cannot be rolled back. */
-    public static boolean hasMore(UpgradePlan plan) {
+    public static boolean needsFinalization(UpgradePlan plan) {
         return !plan.finalization().isEmpty() || !plan.rolls().stream().allMatch(UpgradeRun::isReversible);
     }
 
     /** Runs the call to its end, closes the journal session, and completes the future with the result or with an unexpected failure. */
-    public void complete(JournalSession session, CompletableFuture<UpgradeResult> completion) {
+    public void runAndComplete(JournalSession session, CompletableFuture<UpgradeResult> completion) {
         UpgradeResult result = null;
         Throwable failure = null;
         try {
             result = run();
         } catch (RuntimeException | Error e) {
             failure = e;
-            context.journal().interrupted().forEach(node -> context.tracker()
+            context.journal().interruptedNodes().forEach(node -> context.tracker()
                     .warn("The run failed during the restart of node " + node
                             + ", which may be down. Repeat the call."));
         }
@@ -111,7 +112,7 @@ public final class UpgradeRun {
         Instant began = context.time().now();
         Outcome outcome;
         List<String> reasons = List.of();
-        new RunLogins(context).allowWaits();
+        new RunLogins(context).enableLoginWait();
         try (canary) {
             outcome = runWorkAndVerify();
         } catch (RunStoppedException stopped) {
@@ -136,14 +137,15 @@ public final class UpgradeRun {
                     AdminErrors.reason(e),
                     AdminErrors.classify(e) == AdminErrors.Kind.DENIED
                                     || LoginWait.failureIn(e).isPresent()
-                            ? RunStoppedException.remedy(AdminErrors.reason(e))
+                            ? RunStoppedException.remedyForDenial(AdminErrors.reason(e))
                             : "Repeat the call to continue.");
         }
         // If an abort or a detach has cut the wait for a login short, that signal decides the outcome.
-        if (outcome == Outcome.BLOCKED && context.signals().logins().givenUp().isPresent()) {
-            outcome = context.signals().withoutLogin();
+        if (outcome == Outcome.BLOCKED
+                && context.signals().loginWait().givenUp().isPresent()) {
+            outcome = context.signals().outcomeOfFailedLoginWait();
         }
-        context.signals().logins().end();
+        context.signals().loginWait().end();
         reasons = new ArrayList<>(reasons);
         if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
             // A result without reasons is a success, which names stopped nodes only in its warnings.
@@ -173,16 +175,18 @@ public final class UpgradeRun {
             return;
         }
         List<Integer> updatedNodes = context.plan().nodeIds().stream()
-                .filter(node -> context.journal().isUpdated(node)
+                .filter(node -> context.journal().mayBeUpdated(node)
                         && !context.plan().change(node).isEmpty())
                 .toList();
         if (!updatedNodes.isEmpty()) {
             Set<String> changedKeys = new TreeSet<>();
-            updatedNodes.forEach(node -> changedKeys.addAll(Changes.keys(context.plan().change(node))));
-            boolean isCertain = Collections.disjoint(updatedNodes, context.journal().interrupted());
+            updatedNodes.forEach(
+                    node -> changedKeys.addAll(Changes.keys(context.plan().change(node))));
+            boolean isCertain =
+                    Collections.disjoint(updatedNodes, context.journal().interruptedNodes());
             context.tracker()
-                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of " + Text.and(changedKeys)
-                            + " on " + Text.named("node", updatedNodes) + ".");
+                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of "
+                            + Text.and(changedKeys) + " on " + Text.named("node", updatedNodes) + ".");
         }
         // A detached run does not ask the brokers, because that would delay close(), which waits for the run.
         new PinUpdates(context)
@@ -193,7 +197,7 @@ public final class UpgradeRun {
 
     /** Warns of each node that the run has begun to restart and that is down, and returns those warnings. */
     private List<String> warnOfStoppedNodes() {
-        List<String> stoppedNodeWarnings = context.stoppedNodes().stream()
+        List<String> stoppedNodeWarnings = context.stoppedNodesOfRun().stream()
                 .map(node -> "Node " + node + " is down.")
                 .toList();
         stoppedNodeWarnings.forEach(context.tracker()::warn);
@@ -205,31 +209,31 @@ public final class UpgradeRun {
         try {
             // A fenced run no longer owns the journal. A detached run leaves it as a killed process would.
             if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
-                context.journal().ended(outcome, reasons);
+                context.journal().recordEnd(outcome, reasons);
             }
         } catch (JournalException | JournalOwnershipException e) {
             context.tracker().warn(String.valueOf(e.getMessage()));
         }
-        context.tracker().phase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.get(0)));
+        context.tracker().enterPhase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.get(0)));
     }
 
     private Outcome runWorkAndVerify() {
-        context.tracker().phase(RunPhase.PREPARING, "");
-        new Downgrade(context, verifier).restoreLockedNodes();
-        work.unlock(verifier);
-        verifier.prepare();
-        Outcome outcome = work.apply(verifier);
-        verifier.verify();
+        context.tracker().enterPhase(RunPhase.PREPARING, "");
+        new UpgradeRollback(context, verifier).rollBackNodesThatBlockReads();
+        work.regainClusterAccess(verifier);
+        verifier.prepareBaselineAndCanary();
+        Outcome outcome = work.run(verifier);
+        verifier.verifyAll();
         return outcome;
     }
 
     /** Runs the phases of an upgrade or a restart for this kind of call. A migration has a {@link Work} of its own. */
-    public static Outcome work(RunContext plannedContext, Mode mode, Verifier verifier) {
-        RunContext context = new Membership(plannedContext).adjust(mode);
+    public static Outcome runPhases(RunContext plannedContext, Mode mode, BaselineVerifier verifier) {
+        RunContext context = new Membership(plannedContext).fitPlanToCluster(mode);
         return switch (mode) {
             case ROLL -> {
                 new ForwardRolls(context, verifier).run();
-                yield hasMore(context.plan()) ? Outcome.ROLLED : Outcome.FINISHED;
+                yield needsFinalization(context.plan()) ? Outcome.ROLLED : Outcome.FINISHED;
             }
             case FINALIZE -> {
                 new ForwardRolls(context, verifier).requireSettingsKept();
@@ -237,7 +241,7 @@ public final class UpgradeRun {
                 yield Outcome.FINISHED;
             }
             case ROLL_BACK -> {
-                new Downgrade(context, verifier).run();
+                new UpgradeRollback(context, verifier).run();
                 yield Outcome.ROLLED_BACK;
             }
         };

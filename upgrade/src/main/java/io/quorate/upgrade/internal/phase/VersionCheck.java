@@ -32,7 +32,7 @@ final class VersionCheck {
     }
 
     /** Ends the run unless the release of every node is proven. An unknown release is no proof. */
-    void require() {
+    void requireTargetOnEveryNode() {
         // A single probe that times out leaves a release unknown, so only a failure in two consecutive polls counts.
         List<String> unprovenNodes = context.poller()
                 .maxPolls(2)
@@ -59,15 +59,16 @@ final class VersionCheck {
         plan.finalization().forEach(step -> levels.merge(step.feature(), step.toLevel(), Math::max));
         List<String> reasons = new ArrayList<>();
         for (int node : plan.nodeIds()) {
-            Optional<KafkaVersion> otherNextRelease = context.nextStart(node)
+            Optional<KafkaVersion> otherNextRelease = context.readNextStart(node)
                     .flatMap(NextStart::release)
                     .filter(next -> !plan.request().target().equals(Optional.of(next)));
-            otherNextRelease.flatMap(next -> plan.era() == Era.KRAFT
+            otherNextRelease
+                    .flatMap(next -> plan.era() == Era.KRAFT
                             ? MetadataSupport.kraftObstacle(next, levels, ReleaseTable.builtIn())
                             : MetadataSupport.zooKeeperObstacle(
                                     next, plan.request().target().map(KafkaVersion::line)))
-                    .ifPresent(obstacle -> reasons.add(
-                            "Node " + node + " would start with " + otherNextRelease.orElseThrow() + ", which " + obstacle + "."));
+                    .ifPresent(obstacle -> reasons.add("Node " + node + " would start with "
+                            + otherNextRelease.orElseThrow() + ", which " + obstacle + "."));
         }
         if (!reasons.isEmpty()) {
             reasons.add("The finalization was stopped. " + MetadataSupport.REMEDY + " Then finalize again.");
@@ -101,12 +102,13 @@ final class VersionCheck {
         NodeStatus status = context.lifecycle().status(node);
         String description = "Node " + node + ": Kafka reports " + detected.describe() + " (" + detected.evidence()
                 + "), the lifecycle reports " + status.describe() + ".";
-        boolean isContradicted = (detected.line().isPresent() && !detected.line().get().equals(target.line()))
+        boolean isContradicted = (detected.line().isPresent()
+                        && !detected.line().get().equals(target.line()))
                 || status.version().filter(found -> !found.equals(target)).isPresent()
                 || !status.isRunning();
         // If the request overrides the VERSIONS check, a node that this run has updated counts as confirmed.
         boolean isAcceptedByOverride = context.plan().request().overrides().containsKey(PreflightCheck.VERSIONS)
-                && context.journal().isUpdated(node);
+                && context.journal().mayBeUpdated(node);
         boolean isConfirmed = detected.line().isPresent() || status.version().isPresent() || isAcceptedByOverride;
         return isContradicted || !isConfirmed ? Optional.of(description) : Optional.empty();
     }

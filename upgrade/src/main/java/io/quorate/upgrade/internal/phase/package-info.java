@@ -31,7 +31,7 @@
  *       by one, and {@link MinIsrGuard} preserves {@code min.insync.replicas} before eligible leader replicas are enabled.
  * </ol>
  *
- * <p><b>Rollback</b> ({@link Downgrade}):
+ * <p><b>Rollback</b> ({@link UpgradeRollback}):
  *
  * <ol>
  *   <li>Even before the baseline, nodes whose change broke the quorum or locked the run's client out are rolled back.

@@ -33,14 +33,14 @@ record CanaryPauses(RunContext context, Roll roll) {
     private static final String SOAK = "soak";
 
     /** Journals the pauses that this coordinator asks for, if they add to those that are recorded. A later call cannot shorten them. */
-    void record() {
+    void recordInJournal() {
         Map<String, String> values = new TreeMap<>();
         if (needsApproval()) {
             values.put(APPROVAL, "needed");
         }
         requestedSoak().ifPresent(soak -> values.put(SOAK, soak.toString()));
         if (!values.equals(recordedPauses())) {
-            context.journal().intend(Action.PAUSES, roll.purpose().name(), values);
+            context.journal().recordIntent(Action.PAUSES, roll.purpose().name(), values);
         }
     }
 
@@ -48,10 +48,10 @@ record CanaryPauses(RunContext context, Roll roll) {
      * Returns the soak for these nodes, which has a length of zero unless they are the canary. Call it before the stop.
      * {@code stateBeforeStop} is empty for a resumed restart.
      */
-    Soak soak(List<NodeStep> steps, Optional<ClusterState> stateBeforeStop) {
+    Soak prepareSoak(List<NodeStep> steps, Optional<ClusterState> stateBeforeStop) {
         NodeRole role = steps.get(0).role();
         Optional<Duration> length = hasCanary(role) && restartedNodes(role).isEmpty()
-                ? requestedSoak().or(() -> Soak.byRisk(roll, steps))
+                ? requestedSoak().or(() -> Soak.fixedLengthByRisk(roll, steps))
                 : Optional.of(Duration.ZERO);
         return new Soak(context, NodeSteps.ids(steps), length, stateBeforeStop);
     }
@@ -64,7 +64,7 @@ record CanaryPauses(RunContext context, Roll roll) {
         return restartedNodes(NodeRole.BROKER).isEmpty()
                 && restartedNodes(NodeRole.COMBINED).isEmpty()
                 && requestedSoak().filter(Duration::isZero).isEmpty()
-                && !context.update().restores(roll);
+                && !context.nodeUpdate().isUndoRoll(roll);
     }
 
     /** If approvals are required, waits for one for each role whose canary is done and not approved yet, and journals it. */
@@ -82,7 +82,7 @@ record CanaryPauses(RunContext context, Roll roll) {
                                 context.tracker(),
                                 "the first " + role.name().toLowerCase(Locale.ROOT) + " restart ("
                                         + Text.named("node", restartedNodes(role)) + ")");
-                context.journal().approved(approvalKey);
+                context.journal().recordApproval(approvalKey);
             }
         }
     }
@@ -103,7 +103,7 @@ record CanaryPauses(RunContext context, Roll roll) {
                 .filter(step -> step.role() == role)
                 .map(NodeStep::nodeId)
                 .filter(node -> context.journal()
-                        .isDone(
+                        .hasResult(
                                 Action.TURN,
                                 RunJournal.restartKey(roll.purpose().name(), node)))
                 .toList();

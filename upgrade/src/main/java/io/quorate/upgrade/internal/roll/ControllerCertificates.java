@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 /**
  * Checks the TLS certificate of a restarted KRaft controller, and reorders the roll so that an election tests a new certificate authority.
  *
- * <p>{@link NodeRoller} keeps one instance for the roll, and calls {@link #afterStart} for each node that has rejoined. A follower of the
+ * <p>{@link NodeRoller} keeps one instance for the roll, and calls {@link #checkAfterStart} for each node that has rejoined. A follower of the
  * quorum only calls the leader, and nobody calls it until the next election. So it rejoins even with a certificate that the others reject,
  * and without this class the fault would show only when the leader restarts, by which time the quorum cannot elect another.
  *
@@ -55,6 +55,7 @@ final class ControllerCertificates {
 
     /** Once the leader's certificate could not be read, the rest of the roll skips the check. */
     private boolean isLeaderCertificateUnreadable;
+
     private Set<Integer> deferredFollowers = Set.of();
 
     ControllerCertificates(RunContext context, Roll roll) {
@@ -63,7 +64,7 @@ final class ControllerCertificates {
     }
 
     /** The followers of the quorum that the next wave must leave out, so that the leader's stop tests a new authority. Usually none. */
-    Set<Integer> deferred() {
+    Set<Integer> deferredFollowers() {
         return deferredFollowers;
     }
 
@@ -74,15 +75,16 @@ final class ControllerCertificates {
      * <p>A successful election is not enough proof. A leader that shuts down still votes, so an unchanged follower can win without the
      * changed ones. It then logs that it cannot call them.
      */
-    Supplier<Optional<String>> rejectionFromNow() {
+    Supplier<Optional<String>> watchForNewRejection() {
         Map<Integer, List<String>> earlierErrors = new TreeMap<>();
-        deferredFollowers.forEach(
-                node -> context.lifecycle().loggedErrors(node).value().ifPresent(lines -> earlierErrors.put(node, lines)));
+        deferredFollowers.forEach(node ->
+                context.lifecycle().loggedErrors(node).value().ifPresent(lines -> earlierErrors.put(node, lines)));
         return () -> earlierErrors.entrySet().stream()
                 .flatMap(log -> context.lifecycle().loggedErrors(log.getKey()).orElse(List.of()).stream()
                         .filter(line -> !log.getValue().contains(line))
                         .map(FAILED_AUTHENTICATION_LINE::matcher)
-                        .filter(found -> found.find() && context.journal().isUpdated(Integer.parseInt(found.group(1))))
+                        .filter(found ->
+                                found.find() && context.journal().mayBeUpdated(Integer.parseInt(found.group(1))))
                         .map(found -> "controller " + log.getKey() + " rejects the new certificate of controller "
                                 + found.group(1)))
                 .findFirst();
@@ -93,7 +95,7 @@ final class ControllerCertificates {
      * outside the reversible pass of an upgrade or a restart, if the quorum does not report the node's endpoint (a plain broker, or Kafka
      * before 3.9), or if the controllers' listener has no TLS.
      */
-    void afterStart(NodeStep step, ClusterState state) {
+    void checkAfterStart(NodeStep step, ClusterState state) {
         deferredFollowers = Set.of();
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         int node = step.nodeId();
@@ -108,43 +110,49 @@ final class ControllerCertificates {
         int broker = Collections.min(state.onlineBrokers());
         int leader = quorum.leadership().leaderId();
         controllerListenerIfTls(broker).ifPresent(listener -> readCertificate(quorum, leader, listener)
-                .ifPresent(leaderCertificate -> readCertificate(quorum, node, listener).ifPresent(nodeCertificate -> {
-                    // A fault counts only if the leader's certificate has none, and the nodes do verify certificates.
-                    if (describeFault(leaderCertificate).isEmpty() && describeFault(nodeCertificate).isPresent() && usesDefaultVerification(broker, listener)) {
-                        throw failForCertificate(
-                                step,
-                                "Other nodes cannot connect to controller " + node
-                                        + ": the certificate of its listener " + listener + " "
-                                        + describeFault(nodeCertificate).orElseThrow() + ".");
-                    }
-                    // The plan changed the keystore, and the certificate has another authority than the leader's.
-                    if (!nodeCertificate.authority().equals(leaderCertificate.authority())
-                            && Changes.keys(context.plan().change(node)).stream()
-                                    .anyMatch(key -> key.contains("ssl.keystore."))) {
-                        deferFollowersIfLeaderIsDue(quorum, step.role());
-                    }
-                })));
+                .ifPresent(leaderCertificate -> readCertificate(quorum, node, listener)
+                        .ifPresent(nodeCertificate -> {
+                            // A fault counts only if the leader's certificate has none, and the nodes do verify
+                            // certificates.
+                            if (describeFault(leaderCertificate).isEmpty()
+                                    && describeFault(nodeCertificate).isPresent()
+                                    && usesDefaultVerification(broker, listener)) {
+                                throw failForCertificate(
+                                        step,
+                                        "Other nodes cannot connect to controller " + node
+                                                + ": the certificate of its listener " + listener + " "
+                                                + describeFault(nodeCertificate).orElseThrow() + ".");
+                            }
+                            // The plan changed the keystore, and the certificate has another authority than the
+                            // leader's.
+                            if (!nodeCertificate.authority().equals(leaderCertificate.authority())
+                                    && Changes.keys(context.plan().change(node)).stream()
+                                            .anyMatch(key -> key.contains("ssl.keystore."))) {
+                                deferFollowersIfLeaderIsDue(quorum, step.role());
+                            }
+                        })));
     }
 
     /** The name of the first controller listener, if it uses TLS. A plaintext listener would take a handshake for a huge request. */
     private Optional<String> controllerListenerIfTls(int broker) {
         Map<String, String> file = readNormalizedSettings(broker, Set.of(CONTROLLER_LISTENER_NAMES, PROTOCOL_MAP));
         String listener = file.getOrDefault(CONTROLLER_LISTENER_NAMES, "").split(",", -1)[0];
-        return BrokerListeners.protocol(file.getOrDefault(PROTOCOL_MAP, ""), listener)
+        return BrokerListeners.protocolOfFirst(file.getOrDefault(PROTOCOL_MAP, ""), listener)
                 .filter(protocol -> protocol.endsWith("SSL"))
                 .map(any -> listener);
     }
 
     private boolean usesDefaultVerification(int broker, String listener) {
         Set<String> keys = new TreeSet<>(CUSTOM_VERIFICATION_KEYS);
-        CUSTOM_VERIFICATION_KEYS.forEach(key -> keys.add("listener.name." + listener.toLowerCase(Locale.ROOT) + "." + key));
+        CUSTOM_VERIFICATION_KEYS.forEach(
+                key -> keys.add("listener.name." + listener.toLowerCase(Locale.ROOT) + "." + key));
         return readNormalizedSettings(broker, keys).values().stream().allMatch("HTTPS"::equals);
     }
 
     /** The values that the broker's file sets for these keys, in upper case and without spaces. */
     private Map<String, String> readNormalizedSettings(int broker, Set<String> keys) {
         Map<String, String> found = new TreeMap<>();
-        NextStartCheck.loaded(context, broker, keys)
+        NextStartCheck.readLoadedSettings(context, broker, keys)
                 .forEach((key, value) -> value.ifPresent(
                         text -> found.put(key, text.replace(" ", "").toUpperCase(Locale.ROOT))));
         return found;
@@ -175,10 +183,10 @@ final class ControllerCertificates {
      * running.
      */
     private RuntimeException failForCertificate(NodeStep step, String reason) {
-        if (context.update().givesRequestedSettings(context, step.nodeId(), roll)) {
-            return FailedRestart.REVERT.end(context, roll, step, reason, List.of(reason));
+        if (context.nodeUpdate().appliesRequestedSettings(context, step.nodeId(), roll)) {
+            return FailedRestart.REVERT.prepareEndOfRoll(context, roll, step, reason, List.of(reason));
         }
-        return FailedRestart.CHECK_AGAIN.end(
+        return FailedRestart.CHECK_AGAIN.prepareEndOfRoll(
                 context,
                 roll,
                 step,
@@ -198,7 +206,7 @@ final class ControllerCertificates {
                 .filter(step -> step.role() == role && quorum.isVoter(step.nodeId()))
                 .toList());
         int voterCountOfRole = pendingVoters.size();
-        pendingVoters.removeIf(context.journal()::isUpdated);
+        pendingVoters.removeIf(context.journal()::mayBeUpdated);
         if (voterCountOfRole - pendingVoters.size() == (quorum.voters().size() - 1) / 2
                 && pendingVoters.remove(quorum.leadership().leaderId())) {
             deferredFollowers = pendingVoters;

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * The ways in which a roll ends at a node that has rejoined the cluster, and then failed a check. The check that failed chooses one, and
- * throws what {@link #end} returns. In each case the restart is not recorded as done, so the next call does not skip the node.
+ * throws what {@link #prepareEndOfRoll} returns. In each case the restart is not recorded as done, so the next call does not skip the node.
  */
 enum FailedRestart {
     /** {@link NodeRevert} gives the node its previous release and settings back, if that is safe. */
@@ -23,14 +23,15 @@ enum FailedRestart {
     CHECK_AGAIN;
 
     /** Returns the exception to throw. Unless the node is to be reverted, it first marks the node as failed with {@code summary}. */
-    RuntimeException end(RunContext context, Roll roll, NodeStep step, String summary, List<String> reasons) {
+    RuntimeException prepareEndOfRoll(
+            RunContext context, Roll roll, NodeStep step, String summary, List<String> reasons) {
         if (this == REVERT) {
             return new NodeFailedException(List.of(step), reasons);
         }
-        context.tracker().failed(step.nodeId(), summary);
+        context.tracker().markFailed(step.nodeId(), summary);
         if (this == RESTART_ON_NEXT_CALL) {
             // A new stop intent names the running process, so the next call takes it for the one to stop.
-            new NodeRestart(context, roll, step.nodeId()).intend();
+            new NodeRestart(context, roll, step.nodeId()).recordStopIntent();
         }
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }

@@ -38,40 +38,41 @@ record LostFollowers(RunContext context, int leader) {
      * A key in the journal's intent to stop a broker: the stop is needed only while its followers stay away. The text is stored in
      * journals.
      */
-    static final String IF_STILL_LOST = "ifFollowersLost";
+    static final String STOP_ONLY_IF_STILL_LOST = "ifFollowersLost";
 
-    static final String REPAIR_DISCARDS =
+    static final String REPAIR_DATA_LOSS_WARNING =
             "With eligible leader replicas, such a restart discards the records that it accepted with acks=1 without its followers.";
 
     static void warnOfRepair(RunContext context, Set<Integer> brokers) {
         context.tracker()
                 .warn("The run restarts " + Text.named("broker", brokers)
-                        + " although followers are out of sync with it. " + REPAIR_DISCARDS);
+                        + " although followers are out of sync with it. " + REPAIR_DATA_LOSS_WARNING);
     }
 
     /** Reads the cluster, and returns whether the broker has no lost followers. False if the topics cannot be read. */
     boolean haveReturned() {
-        return RequiredReads.attempt(() -> Observed.present(context.gateway().observeReplicas()))
+        return RequiredReads.tryOnce(() -> Observed.present(context.gateway().observeReplicas()))
                 .value()
-                .filter(state -> state.topics().value().isPresent() && in(state).isEmpty())
+                .filter(state -> state.topics().value().isPresent()
+                        && findLostFollowers(state).isEmpty())
                 .isPresent();
     }
 
     /** Whether the run has had a reason to doubt that followers can fetch from this broker, and has not verified since that they can. */
     boolean isInDoubt() {
-        return context.journal().isIntended(Action.FOLLOWERS, journalKey())
-                && !context.journal().isDone(Action.FOLLOWERS, journalKey());
+        return context.journal().hasIntent(Action.FOLLOWERS, journalKey())
+                && !context.journal().hasResult(Action.FOLLOWERS, journalKey());
     }
 
-    void doubt() {
+    void recordDoubt() {
         if (!isInDoubt()) {
-            context.journal().intend(Action.FOLLOWERS, journalKey(), Map.of());
+            context.journal().recordIntent(Action.FOLLOWERS, journalKey(), Map.of());
         }
     }
 
-    void endDoubt() {
+    void recordDoubtResolved() {
         if (isInDoubt()) {
-            context.journal().done(Action.FOLLOWERS, journalKey(), Map.of());
+            context.journal().recordResult(Action.FOLLOWERS, journalKey(), Map.of());
         }
     }
 
@@ -83,15 +84,15 @@ record LostFollowers(RunContext context, int leader) {
      * Returns the followers that have dropped out of this leader's ISRs since the run began, are in none of them now, and respond to a
      * probe. Returns none unless the leader is in doubt.
      */
-    Set<Integer> in(ClusterState state) {
+    Set<Integer> findLostFollowers(ClusterState state) {
         if (!isInDoubt()) {
             return Set.of();
         }
         Set<Integer> lost = newlyOutOfSyncFollowers(state, node -> node == leader);
-        led(state).values().forEach(partition -> partition.isr().forEach(lost::remove));
+        ledPartitions(state).values().forEach(partition -> partition.isr().forEach(lost::remove));
         // A broker that is down or frozen leaves an ISR through no fault of the leader.
         lost.removeIf(node ->
-                !state.onlineBrokers().contains(node) || !context.gateway().answers(node, SignsOfLife.PROBE));
+                !state.onlineBrokers().contains(node) || !context.gateway().answers(node, SignsOfLife.PROBE_TIMEOUT));
         return lost;
     }
 
@@ -106,10 +107,11 @@ record LostFollowers(RunContext context, int leader) {
                 .map(Partition::isr)
                 .filter(isr -> isr.size() > 1)
                 .forEach(inSync::addAll);
-        return inSync.containsAll(followers) && Collections.disjoint(followers, newlyOutOfSyncFollowers(state, isOtherLeader));
+        return inSync.containsAll(followers)
+                && Collections.disjoint(followers, newlyOutOfSyncFollowers(state, isOtherLeader));
     }
 
-    Map<TopicPartition, Partition> led(ClusterState state) {
+    Map<TopicPartition, Partition> ledPartitions(ClusterState state) {
         return partitionsLedBy(state, node -> node == leader);
     }
 
@@ -118,12 +120,12 @@ record LostFollowers(RunContext context, int leader) {
      * began.
      */
     private Set<Integer> newlyOutOfSyncFollowers(ClusterState state, IntPredicate isSelectedLeader) {
-        Set<String> outOfSyncBefore = Verifier.outOfSyncBefore(context);
+        Set<String> outOfSyncBefore = BaselineVerifier.replicasOutOfSyncBeforeRun(context);
         Set<Integer> outOfSync = new TreeSet<>();
         partitionsLedBy(state, isSelectedLeader).forEach((name, partition) -> partition.replicas().stream()
                 .filter(node -> !partition.isr().contains(node)
                         && !partition.isReassigning()
-                        && !outOfSyncBefore.contains(ReadinessCriteria.replica(name, node)))
+                        && !outOfSyncBefore.contains(ReadinessCriteria.replicaKey(name, node)))
                 .forEach(outOfSync::add));
         return outOfSync;
     }
@@ -147,13 +149,14 @@ record LostFollowers(RunContext context, int leader) {
      * <p>The stop takes those partitions offline, but they keep their committed records if the storage persists. A topic that allows
      * unclean elections could lose them, so it keeps its real ISRs, and the gate judges those.
      */
-    Optional<ClusterState> forRepair(ClusterState state) {
-        Set<Integer> lost = in(state);
+    Optional<ClusterState> stateForRepair(ClusterState state) {
+        Set<Integer> lost = findLostFollowers(state);
         if (lost.isEmpty() || !areInSyncElsewhere(state, lost)) {
             return Optional.empty();
         }
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));
-        topics.replaceAll((name, topic) -> allowsUncleanElection(state, name) ? topic : withLostFollowersInIsr(topic, lost));
+        topics.replaceAll(
+                (name, topic) -> allowsUncleanElection(state, name) ? topic : withLostFollowersInIsr(topic, lost));
         return Optional.of(state.toBuilder()
                 .topics(Observed.of(topics, state.topics().gaps()))
                 .build());

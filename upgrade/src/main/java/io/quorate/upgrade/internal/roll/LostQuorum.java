@@ -43,14 +43,14 @@ record LostQuorum(RunContext context) {
      * The controllers that may have the run's new settings, have not been reverted, and can be. A combined node still serves clients
      * without a quorum, so it is suspected only if its change concerns connections or security.
      */
-    List<NodeStep> suspects(Roll roll) {
+    List<NodeStep> suspectedControllers(Roll roll) {
         return roll.steps().stream()
-                .filter(step -> step.role().isController() && context.journal().isUpdated(step.nodeId()))
+                .filter(step -> step.role().isController() && context.journal().mayBeUpdated(step.nodeId()))
                 .filter(step -> Changes.keys(context.plan().change(step.nodeId())).stream()
                         .anyMatch(key -> !step.role().isBroker()
                                 || CONNECTION_KEY.matcher(key).find()))
                 .filter(step -> !wasRestartedByUndoRoll(step.nodeId())
-                        && context.update()
+                        && context.nodeUpdate()
                                 .revertObstacle(context, step.nodeId())
                                 .isEmpty())
                 .toList();
@@ -60,7 +60,7 @@ record LostQuorum(RunContext context) {
     private boolean wasRestartedByUndoRoll(int node) {
         String key = RunJournal.restartKey(Roll.Purpose.BACK.name(), node);
         return Stream.of(Action.STOP, Action.SWAP, Action.START)
-                .allMatch(action -> context.journal().isDone(action, key));
+                .allMatch(action -> context.journal().hasResult(action, key));
     }
 
     /**
@@ -68,20 +68,20 @@ record LostQuorum(RunContext context) {
      * {@code restarting}. {@link NodeRoller} then has the controllers reverted. A quorum of one or two is exempt, because it is expected to
      * be lost while a voter restarts.
      */
-    void endIfLost(Roll roll, List<NodeStep> restarting) {
+    void endRunIfLost(Roll roll, List<NodeStep> restarting) {
         if (NodeUpdate.isForward(roll)
-                && controllers().size() > 2
-                && !restarting.containsAll(suspects(roll))
-                && persists()) {
+                && controllerIds().size() > 2
+                && !restarting.containsAll(suspectedControllers(roll))
+                && isLossConfirmedAfterWait()) {
             throw new RunStoppedException(Outcome.BLOCKED, REASON);
         }
     }
 
     /** Waits up to {@link #QUORUM_RETURN_TIMEOUT} for an active controller. Returns true if none appears and nothing else explains that. */
-    boolean persists() {
+    boolean isLossConfirmedAfterWait() {
         return !context.poller()
                         .timeout(QUORUM_RETURN_TIMEOUT)
-                        .until("an active controller", this::isSeen, lost -> !lost)
+                        .until("an active controller", this::appearsLost, lost -> !lost)
                         .isMet()
                 && hasNoOtherCause();
     }
@@ -90,7 +90,7 @@ record LostQuorum(RunContext context) {
      * Polls once. The quorum appears lost if the brokers respond, and either report no leader or fail to describe the quorum. A denied
      * request and a cluster that cannot be read at all are no evidence.
      */
-    boolean isSeen() {
+    boolean appearsLost() {
         try {
             Observed<MetadataQuorum> quorum =
                     context.gateway().observeReplicas().quorum();
@@ -108,18 +108,18 @@ record LostQuorum(RunContext context) {
      * returns false if a broker is silent that is neither stopped nor interrupted: the run may be on the small side of a network partition.
      */
     boolean hasNoOtherCause() {
-        Set<Integer> interruptedNodes = context.journal().interrupted();
-        return controllers().stream()
+        Set<Integer> interruptedNodes = context.journal().interruptedNodes();
+        return controllerIds().stream()
                         .allMatch(node -> context.status(node).isRunning()
                                 || (interruptedNodes.contains(node)
                                         && context.status(node).isStopped()))
                 && context.plan().brokerIds().stream()
                         .allMatch(node -> interruptedNodes.contains(node)
-                                || context.gateway().answers(node, SignsOfLife.PROBE)
+                                || context.gateway().answers(node, SignsOfLife.PROBE_TIMEOUT)
                                 || context.status(node).isStopped());
     }
 
-    List<Integer> controllers() {
+    List<Integer> controllerIds() {
         return context.plan().nodeIds().stream()
                 .filter(node -> context.plan()
                         .roles()

@@ -32,11 +32,13 @@ final class NodeLiveness {
     }
 
     /** Returns why the node is not yet proven alive, or empty if it is. A proof is remembered, so the cluster is not asked again. */
-    Optional<String> missing(NodeStep step) {
+    Optional<String> whyNotProvenAlive(NodeStep step) {
         if (provenAlive.contains(step.nodeId())) {
             return Optional.empty();
         }
-        Optional<String> reason = step.role().isBroker() ? whyBrokerIsNotProvenAlive(step.nodeId()) : whyControllerIsNotProvenAlive(step.nodeId());
+        Optional<String> reason = step.role().isBroker()
+                ? whyBrokerIsNotProvenAlive(step.nodeId())
+                : whyControllerIsNotProvenAlive(step.nodeId());
         if (reason.isEmpty()) {
             provenAlive.add(step.nodeId());
         }
@@ -51,21 +53,21 @@ final class NodeLiveness {
         if (!context.gateway().observeBrokers().onlineBrokers().contains(nodeId)) {
             return Optional.of("broker " + nodeId + " is not registered or is fenced");
         }
-        return context.gateway().answers(nodeId) ? Optional.empty() : Optional.of(silent(nodeId));
+        return context.gateway().answers(nodeId) ? Optional.empty() : Optional.of(noResponseReason(nodeId));
     }
 
     /** The reason for a broker that is online but does not answer. {@link NodeReadiness} looks for this text to choose whose login to test. */
-    static String silent(int nodeId) {
+    static String noResponseReason(int nodeId) {
         return "broker " + nodeId + " does not respond";
     }
 
     /** Probes the brokers among these nodes, and returns a clause for each that refuses the login of the run's client. */
-    static List<String> refusedLogins(RunContext context, List<NodeStep> steps) {
+    static List<String> describeRefusedLogins(RunContext context, List<NodeStep> steps) {
         return steps.stream()
                 .filter(step -> step.role().isBroker())
                 .flatMap(step -> context
                         .gateway()
-                        .loginFailure(step.nodeId(), SignsOfLife.PROBE)
+                        .loginFailure(step.nodeId(), SignsOfLife.PROBE_TIMEOUT)
                         .map(error -> Reasons.concat(
                                 "broker " + step.nodeId() + " refuses the login of this client: ", error))
                         .stream())
@@ -78,7 +80,7 @@ final class NodeLiveness {
      */
     private Optional<String> whyControllerIsNotProvenAlive(int nodeId) {
         Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
-        RunStoppedException.ifDenied(quorum.gaps());
+        RunStoppedException.throwIfDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
             return Optional.of("could not read " + quorum.gaps().get(0).describe());
         }

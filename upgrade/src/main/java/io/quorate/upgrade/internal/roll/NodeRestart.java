@@ -50,7 +50,7 @@ final class NodeRestart {
 
     /** For a restart without a check after the stop and without a claim to verify, or only to record an intent or to start the node. */
     NodeRestart(RunContext context, Roll roll, int nodeId) {
-        this(context, roll, nodeId, PostStopCheck.open(context), HeldClaim.none());
+        this(context, roll, nodeId, PostStopCheck.disabled(context), HeldClaim.none());
     }
 
     NodeRestart(RunContext context, Roll roll, int nodeId, PostStopCheck postStopCheck, HeldClaim claim) {
@@ -68,9 +68,9 @@ final class NodeRestart {
      * Returns the node's status, and ends the run if it is still unknown after a few attempts. Starting a node that may be running is not
      * an option, because two processes on one log dir destroy it.
      */
-    static NodeStatus knownStatus(RunContext context, int nodeId) {
+    static NodeStatus requireKnownStatus(RunContext context, int nodeId) {
         NodeStatus status = context.signals()
-                .poller((polls, elapsed) -> context.settings().polling().longest())
+                .poller((polls, elapsed) -> context.settings().polling().longestPause())
                 .maxPolls(STATUS_ATTEMPTS)
                 .until(
                         "the status of a node",
@@ -90,31 +90,31 @@ final class NodeRestart {
      * Saves what a revert would need, and journals the intent to stop the node's current process, which its start id identifies. From then
      * on the node counts as interrupted, until its restart is recorded as done.
      */
-    void intend() {
-        intend(Map.of());
+    void recordStopIntent() {
+        recordStopIntent(Map.of());
     }
 
-    /** Like {@link #intend()}, and stores {@code extraValues} in the intent. */
-    void intend(Map<String, String> extraValues) {
-        NodeStatus status = knownStatus(context, nodeId);
-        context.update().prepare(context, nodeId, roll);
+    /** Like {@link #recordStopIntent()}, and stores {@code extraValues} in the intent. */
+    void recordStopIntent(Map<String, String> extraValues) {
+        NodeStatus status = requireKnownStatus(context, nodeId);
+        context.nodeUpdate().prepareUndo(context, nodeId, roll);
         Map<String, String> values = new TreeMap<>(extraValues);
         values.put("startId", status.startId().orElse(""));
-        if (status.isRunning() && new Denials(context, roll).isAdmittedBeforeNewSettings(nodeId)) {
-            values.put(Denials.ADMITTED, "true");
+        if (status.isRunning() && new AuthorizerLockout(context, roll).allowsProbeBeforeStop(nodeId)) {
+            values.put(AuthorizerLockout.ALLOWED_BEFORE_STOP, "true");
         }
-        context.journal().intend(Action.STOP, restartKey, values);
+        context.journal().recordIntent(Action.STOP, restartKey, values);
     }
 
     /** Restarts the node, whose stop intent must be in the journal. A node that is down already is only updated and started. */
-    void perform() {
+    void stopUpdateAndStart() {
         try {
             // A platform such as Kubernetes starts a new process as soon as the old one stops. The update must then be
             // staged first, and there is no moment for the check after the stop.
             if (lifecycle.swapOrder() == SwapOrder.INSTALL_STOP_START) {
                 update();
                 stop();
-                context.journal().done(Action.STOP, restartKey, Map.of());
+                context.journal().recordResult(Action.STOP, restartKey, Map.of());
             } else {
                 stop();
                 checkAndUpdateStoppedNode();
@@ -129,7 +129,7 @@ final class NodeRestart {
     }
 
     private void stop() {
-        NodeStatus status = knownStatus(context, nodeId);
+        NodeStatus status = requireKnownStatus(context, nodeId);
         if (status.isStopped()) {
             return;
         }
@@ -139,11 +139,12 @@ final class NodeRestart {
                 .map(values -> values.getOrDefault("startId", ""))
                 .filter(recorded -> !recorded.isEmpty())
                 .orElse(status.startId().orElse(""));
-        RunClaims.require(claim);
-        context.tracker().node(nodeId, NodeStage.STOPPING, "");
-        Optional<LifecycleException> failure = NodeStop.perform(context, nodeId, startId, this::isStopStillSafe);
+        RunClaims.requireHeld(claim);
+        context.tracker().setNodeStage(nodeId, NodeStage.STOPPING, "");
+        Optional<LifecycleException> failure =
+                NodeStop.stopAndAwaitExit(context, nodeId, startId, this::isStopStillSafe);
         if (failure.isPresent()) {
-            context.tracker().failed(nodeId, "did not stop");
+            context.tracker().markFailed(nodeId, "did not stop");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
@@ -158,12 +159,13 @@ final class NodeRestart {
      */
     private boolean isStopStillSafe() {
         try {
-            RunClaims.require(claim);
-            PreStopCheck.LastPoll lastPoll = new PreStopCheck(context, new RecentPolls(context)).check(Set.of(nodeId));
+            RunClaims.requireHeld(claim);
+            PreStopCheck.LastPoll lastPoll =
+                    new PreStopCheck(context, new RecentPolls(context)).pollBeforeStop(Set.of(nodeId));
             return lastPoll.verdict().isSafe()
                     && !lastPoll.isRepair()
                     && new StorageCheck(context, nodeId)
-                            .obstacle(StorageCheck.Basis.GATE)
+                            .obstacleToStop(StorageCheck.Basis.GATE)
                             .isEmpty();
         } catch (RunStoppedException e) {
             return false;
@@ -176,7 +178,7 @@ final class NodeRestart {
      */
     private void checkAndUpdateStoppedNode() {
         try {
-            context.journal().done(Action.STOP, restartKey, Map.of());
+            context.journal().recordResult(Action.STOP, restartKey, Map.of());
             startUnchangedIfUnsafe();
             requireStillStopped();
             update();
@@ -190,8 +192,8 @@ final class NodeRestart {
 
     /** Starts the node without a journal entry, because the journal may be what failed. */
     private void startAfterError(RuntimeException failure) {
-        context.tracker().failed(nodeId, String.valueOf(failure.getMessage()));
-        hostWait.start();
+        context.tracker().markFailed(nodeId, String.valueOf(failure.getMessage()));
+        hostWait.startWithRetries();
         context.tracker()
                 .warn("Node " + nodeId + " was started again after an error. Check that it rejoins the cluster.");
     }
@@ -201,14 +203,15 @@ final class NodeRestart {
      * went offline with the node return soonest with the release and settings that are known to work.
      */
     private void startUnchangedIfUnsafe() {
-        Optional<PostStopCheck.Loss> loss = postStopCheck.lost(nodeId);
+        Optional<PostStopCheck.Loss> loss = postStopCheck.pollForLoss(nodeId);
         if (loss.isEmpty()) {
             return;
         }
-        context.journal().gate(restartKey + "/exit", loss.get().cause());
+        context.journal().recordGateVerdict(restartKey + "/exit", loss.get().cause());
         start();
         context.tracker()
-                .failed(nodeId, "started again unchanged, because " + loss.get().cause());
+                .markFailed(
+                        nodeId, "started again unchanged, because " + loss.get().cause());
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
@@ -227,8 +230,8 @@ final class NodeRestart {
     private void requireStillStopped() {
         boolean changesNothing = roll.purpose() == Roll.Purpose.RESTART
                 && context.plan().change(roll, nodeId).isEmpty();
-        if (!changesNothing && hostWait.status().isRunning()) {
-            context.tracker().failed(nodeId, "was started outside this run");
+        if (!changesNothing && hostWait.awaitKnownStatus().isRunning()) {
+            context.tracker().markFailed(nodeId, "was started outside this run");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Node " + nodeId + " was running again before it could be updated, so nothing was changed on it."
@@ -237,26 +240,26 @@ final class NodeRestart {
     }
 
     private void update() {
-        context.tracker().node(nodeId, NodeStage.SWAPPING, "");
+        context.tracker().setNodeStage(nodeId, NodeStage.SWAPPING, "");
         // Prepare again, because a resumed restart has not been through recordStopIntent() with this plan.
-        context.update().prepare(context, nodeId, roll);
-        context.journal().intend(Action.SWAP, restartKey, Map.of());
-        new NextStartCheck(context, roll).keepRelease(nodeId);
-        context.update().apply(context, nodeId, roll);
-        context.journal().done(Action.SWAP, restartKey, Map.of());
+        context.nodeUpdate().prepareUndo(context, nodeId, roll);
+        context.journal().recordIntent(Action.SWAP, restartKey, Map.of());
+        new NextStartCheck(context, roll).reinstallRunningReleaseIfNeeded(nodeId);
+        context.nodeUpdate().apply(context, nodeId, roll);
+        context.journal().recordResult(Action.SWAP, restartKey, Map.of());
     }
 
     /** Starts the node, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after a new process's first crash. */
     void start() {
-        context.tracker().node(nodeId, NodeStage.STARTING, "");
+        context.tracker().setNodeStage(nodeId, NodeStage.STARTING, "");
         try {
-            context.journal().intend(Action.START, restartKey, Map.of());
+            context.journal().recordIntent(Action.START, restartKey, Map.of());
         } catch (JournalException e) {
             startAfterError(e);
             throw e;
         }
-        hostWait.start();
-        context.journal().done(Action.START, restartKey, Map.of());
+        hostWait.startWithRetries();
+        context.journal().recordResult(Action.START, restartKey, Map.of());
     }
 
     /**
@@ -266,13 +269,13 @@ final class NodeRestart {
      */
     private RuntimeException reportLifecycleFailure(LifecycleException e) {
         NodeStatus status = lifecycle.status(nodeId);
-        context.tracker().failed(nodeId, status.describe());
+        context.tracker().markFailed(nodeId, status.describe());
         List<String> reasons = new ArrayList<>();
         reasons.add("Could not restart node " + nodeId + ": " + e.getMessage());
         reasons.add("Status of " + status.describe() + ".");
         if (status.isStopped()) {
-            reasons.add(ServerLog.explain(lifecycle, nodeId));
-            if (context.journal().isDone(Action.SWAP, restartKey)) {
+            reasons.add(ServerLog.explainFailure(lifecycle, nodeId));
+            if (context.journal().hasResult(Action.SWAP, restartKey)) {
                 return new NodeFailedException(
                         roll.steps().stream()
                                 .filter(step -> step.nodeId() == nodeId)
@@ -280,7 +283,7 @@ final class NodeRestart {
                         reasons);
             }
         }
-        reasons.add("Fix the cause and " + context.nextCalls());
+        reasons.add("Fix the cause and " + context.adviceOnNextCall());
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 }

@@ -27,21 +27,24 @@ public final class NodeStop {
     private NodeStop() {}
 
     /** Stops the process with this start id. Returns empty once it has exited, or the lifecycle's error if it has still not exited. */
-    public static Optional<LifecycleException> perform(RunContext context, int nodeId, String startId) {
-        return perform(context, nodeId, startId, () -> false);
+    public static Optional<LifecycleException> stopAndAwaitExit(RunContext context, int nodeId, String startId) {
+        return stopAndAwaitExit(context, nodeId, startId, () -> false);
     }
 
     /**
      * Like the public method, but a stop that may not have reached the host is repeated once, if the same process still runs and
      * {@code mayRepeat} agrees.
      */
-    static Optional<LifecycleException> perform(
+    static Optional<LifecycleException> stopAndAwaitExit(
             RunContext context, int nodeId, String startId, BooleanSupplier mayRepeat) {
         Duration stopTimeout = context.settings().stopTimeout();
         Stopwatch sinceStopRequest = new Stopwatch(context.time());
         try {
             context.lifecycle()
-                    .stop(context.journal().fence(), nodeId, new StopRequest(startId, StopMode.CONTROLLED, stopTimeout));
+                    .stop(
+                            context.journal().fence(),
+                            nodeId,
+                            new StopRequest(startId, StopMode.CONTROLLED, stopTimeout));
             return Optional.empty();
         } catch (FencedException e) {
             throw e;
@@ -49,13 +52,14 @@ public final class NodeStop {
             context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + e.getMessage());
             HostWait hostWait = new HostWait(context, nodeId);
             BooleanSupplier hasExited = () -> {
-                NodeStatus status = hostWait.status("may have been left stopped");
+                NodeStatus status = hostWait.awaitKnownStatus("may have been left stopped");
                 // A process with another start id shows that the old one has exited.
-                return status.isStopped() || (status.isRunning() && !status.startId().equals(Optional.of(startId)));
+                return status.isStopped()
+                        || (status.isRunning() && !status.startId().equals(Optional.of(startId)));
             };
-            boolean isOutage = hostWait.isOutage(e);
+            boolean isOutage = hostWait.mayBeHostOutage(e);
             if (isOutage && !hasExited.getAsBoolean() && mayRepeat.getAsBoolean()) {
-                return perform(context, nodeId, startId);
+                return stopAndAwaitExit(context, nodeId, startId);
             }
             // After an outage or a timeout a slow shutdown may be under way, so it gets the long wait.
             boolean exited = context.poller()

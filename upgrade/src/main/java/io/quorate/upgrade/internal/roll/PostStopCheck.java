@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * that a partition or the quorum went down with this stop. Without this check, the outage would last through the update, and its end would
  * depend on an untried release or setting. It also notices a lifecycle that stopped the process of another cluster.
  *
- * <p>{@link PreStopCheck} creates it from the last poll before the stop. {@link NodeRestart} calls {@link #lost} between the stop and the
+ * <p>{@link PreStopCheck} creates it from the last poll before the stop. {@link NodeRestart} calls {@link #pollForLoss} between the stop and the
  * update. If there is a loss, it starts the node and ends the run as {@code BLOCKED}. The call is skipped for a lifecycle that updates a
  * node before its stop.
  *
@@ -56,7 +56,7 @@ final class PostStopCheck {
     }
 
     /** A check that never finds a loss: for a resumed restart, a revert, a repair, or a last poll that could not read the cluster. */
-    static PostStopCheck open(RunContext context) {
+    static PostStopCheck disabled(RunContext context) {
         return new PostStopCheck(context, Optional.empty(), Set.of());
     }
 
@@ -79,12 +79,12 @@ final class PostStopCheck {
     record Loss(String cause, String remedy) {}
 
     /** Polls until the stop of this node has proved harmless, which returns empty, or until a loss is confirmed. */
-    Optional<Loss> lost(int nodeId) {
+    Optional<Loss> pollForLoss(int nodeId) {
         if (stateBeforeStop.isEmpty()) {
             return Optional.empty();
         }
         StopProof proof = new StopProof(context, stateBeforeStop.get(), wave);
-        if (proof.stillRuns(nodeId)) {
+        if (proof.respondsAlthoughStopped(nodeId)) {
             return Optional.of(new Loss(
                     "node " + nodeId + " of cluster " + stateBeforeStop.get().clusterId() + " still responds",
                     "The lifecycle stopped a different process: check that"
@@ -142,26 +142,27 @@ final class PostStopCheck {
             } catch (ClusterObservationException e) {
                 gaps.add(e.gap());
             }
-            Optional<Gap> denied = RunStoppedException.denial(gaps);
+            Optional<Gap> denied = RunStoppedException.firstDenial(gaps);
             hasFailedElection = quorumLoss.isPresent() && denied.isEmpty();
             // A denied read is final too: the effect of the stop cannot be checked.
             if (denied.isPresent()) {
                 isLossConfirmed = true;
                 return Optional.of(new Loss(
                         Reasons.concat("a read was denied: ", denied.get().describe()),
-                        RunStoppedException.remedy(denied.get().cause())));
+                        RunStoppedException.remedyForDenial(denied.get().cause())));
             }
-            int requiredPolls = context.settings().polling().agreeing();
+            int requiredPolls = context.settings().polling().agreeingPolls();
             polls++;
             // Offline partitions are confirmed by enough complete reads. Any other loss must also outlast an election.
-            isLossConfirmed = (completeTopicReads >= requiredPolls && !offlineInEveryRead.isEmpty()) || (polls >= requiredPolls && waited.hasLasted(MAX_ELECTION_TIME));
+            isLossConfirmed = (completeTopicReads >= requiredPolls && !offlineInEveryRead.isEmpty())
+                    || (polls >= requiredPolls && waited.hasLasted(MAX_ELECTION_TIME));
             // Name the offline partitions if there are any, otherwise the lost quorum, otherwise the failed read.
             Optional<String> cause = offlineInEveryRead.isEmpty()
                     ? quorumLoss.or(() -> gaps.stream()
                             .findFirst()
                             .map(gap -> "the cluster can no longer be read: " + gap.describe()))
-                    : Optional.of(Text.count(offlineInEveryRead.size(), "partition has", "partitions have") + " no leader: "
-                            + Text.list(offlineInEveryRead));
+                    : Optional.of(Text.count(offlineInEveryRead.size(), "partition has", "partitions have")
+                            + " no leader: " + Text.list(offlineInEveryRead));
             return cause.map(text -> new Loss(
                     text,
                     "Find out which other node failed at the same time. When every node"
@@ -195,7 +196,8 @@ final class PostStopCheck {
             return offline;
         }
         for (Topic topic : now.topics().orElse(Map.of()).values()) {
-            Optional<Topic> earlier = stateBeforeStop.flatMap(state -> state.topic(topic.name()))
+            Optional<Topic> earlier = stateBeforeStop
+                    .flatMap(state -> state.topic(topic.name()))
                     .filter(same -> same.id().equals(topic.id()));
             if (earlier.isEmpty() || policy.interruptibleTopics().contains(topic.name())) {
                 continue;
@@ -215,7 +217,8 @@ final class PostStopCheck {
 
     /** Describes the loss if this node is a voter and the quorum has no leader outside the stopped wave. */
     private Optional<String> describeQuorumLoss(ClusterState now, int nodeId) {
-        boolean isVoter = stateBeforeStop.flatMap(state -> state.quorum().value())
+        boolean isVoter = stateBeforeStop
+                .flatMap(state -> state.quorum().value())
                 .map(quorum -> quorum.isVoter(nodeId))
                 .orElse(false);
         if (!isVoter

@@ -37,10 +37,10 @@ import java.util.stream.Stream;
  * cost the quorum its majority. It has two entry points:
  *
  * <ul>
- *   <li>{@link #await} is the first step of every wave. It polls until several polls in a row select the same nodes at the same quorum
+ *   <li>{@link #awaitNextWave} is the first step of every wave. It polls until several polls in a row select the same nodes at the same quorum
  *       epoch, because each broker learns of a change in its own time. The run ends as {@code BLOCKED} if that takes longer than
  *       {@code gateTimeout}.
- *   <li>{@link #check} is a single poll for given nodes. {@link NodeRoller} calls it right before the stop. It also judges the stop for a
+ *   <li>{@link #pollBeforeStop} is a single poll for given nodes. {@link NodeRoller} calls it right before the stop. It also judges the stop for a
  *       revert, and a stop that is repeated after an outage of the host.
  * </ul>
  *
@@ -55,7 +55,7 @@ final class PreStopCheck {
     private final RunContext context;
     private final RestartGate gate;
     private final RecentPolls recentPolls;
-    private final OwnMinIsr minIsrExemption;
+    private final RaisedMinIsrExemption minIsrExemption;
 
     /** The nodes whose restart had begun, and was not recorded as done, when this check was created. */
     private final Set<Integer> interruptedNodes;
@@ -73,23 +73,23 @@ final class PreStopCheck {
         this.context = context;
         this.gate = context.plan().gate();
         this.recentPolls = recentPolls;
-        this.minIsrExemption = new OwnMinIsr(context);
-        this.interruptedNodes = context.journal().interrupted();
+        this.minIsrExemption = new RaisedMinIsrExemption(context);
+        this.interruptedNodes = context.journal().interruptedNodes();
     }
 
     /** A wave that may be stopped, and the state of the cluster in the poll that allowed it. */
-    record Admitted(Wave wave, ClusterState state) {}
+    record AdmittedWave(Wave wave, ClusterState state) {}
 
     /**
      * Waits until the next wave may be stopped, and returns it.
      *
      * @param excludedNodes the nodes that must not be selected, because they have restarted, are skipped or are deferred
      */
-    Admitted await(Roll roll, Set<Integer> excludedNodes) {
+    AdmittedWave awaitNextWave(Roll roll, Set<Integer> excludedNodes) {
         PollSettings polling = context.settings().polling();
         Agreement agreement = new Agreement();
         return context.signals()
-                .poller((polls, elapsed) -> agreement.isCalm ? polling.shortest() : polling.longest())
+                .poller((polls, elapsed) -> agreement.isCalm ? polling.shortestPause() : polling.longestPause())
                 .until("the next wave", () -> agreement.poll(roll, excludedNodes), Optional::isPresent)
                 .last()
                 .orElseThrow();
@@ -101,43 +101,49 @@ final class PreStopCheck {
         private Optional<Poll> previousPoll = Optional.empty();
         /** Whether every poll so far has allowed the same stop at the expected epoch. Once false, the polls stay slow for this wait. */
         private boolean isCalm = true;
+
         private int agreeingPolls;
 
         /** Polls once. Returns the wave if enough polls agree on it, or empty to go on waiting. Ends the run at the timeout. */
-        Optional<Admitted> poll(Roll roll, Set<Integer> excludedNodes) {
+        Optional<AdmittedWave> poll(Roll roll, Set<Integer> excludedNodes) {
             // The operator's pause does not count towards the timeout, and the polls before it are out of date.
             if (context.signals().isPaused()) {
-                context.signals().safePoint(context.tracker());
+                context.signals().pauseOrEndIfRequested(context.tracker());
                 waited.restart();
                 agreeingPolls = 0;
             }
-            context.signals().safePoint(context.tracker());
-            int loginWaitsBefore = context.signals().logins().pauses();
+            context.signals().pauseOrEndIfRequested(context.tracker());
+            int loginWaitsBefore = context.signals().loginWait().pauses();
             Poll poll = pollForNextWave(roll, excludedNodes);
             // The same holds if the read had to wait for a login.
-            if (loginWaitsBefore != context.signals().logins().pauses()) {
+            if (loginWaitsBefore != context.signals().loginWait().pauses()) {
                 waited.restart();
                 agreeingPolls = 0;
             }
             Optional<Poll> disagreeingPoll = previousPoll.filter(earlier -> !poll.agreesWith(earlier));
-            isCalm &=
-                    poll.allowsStop() && disagreeingPoll.isEmpty() && expectedQuorumEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
+            isCalm &= poll.allowsStop()
+                    && disagreeingPoll.isEmpty()
+                    && expectedQuorumEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
             // A disagreement restarts the count. The polls that waited for the previous wave count too, but only once.
-            agreeingPolls = 1 + (disagreeingPoll.isPresent() ? 0 : agreeingPolls) + (isCalm ? countAgreeingRecentPolls(poll, roll, excludedNodes) : 0);
+            agreeingPolls = 1
+                    + (disagreeingPoll.isPresent() ? 0 : agreeingPolls)
+                    + (isCalm ? countAgreeingRecentPolls(poll, roll, excludedNodes) : 0);
             recentPolls.forget();
-            if (poll.allowsStop() && agreeingPolls >= context.settings().polling().agreeing()) {
-                context.tracker().control(RunControl.RUNNING, "");
-                return Optional.of(new Admitted(
+            if (poll.allowsStop()
+                    && agreeingPolls >= context.settings().polling().agreeingPolls()) {
+                context.tracker().setControl(RunControl.RUNNING, "");
+                return Optional.of(new AdmittedWave(
                         poll.next().wave().orElseThrow(), poll.state().orElseThrow()));
             }
             // If two polls each allow a stop but disagree, the disagreement is the reason to wait.
-            GateVerdict verdict = disagreeingPoll.filter(earlier -> earlier.allowsStop() && poll.allowsStop())
+            GateVerdict verdict = disagreeingPoll
+                    .filter(earlier -> earlier.allowsStop() && poll.allowsStop())
                     .map(poll::disagreementWith)
                     .orElse(poll.next().verdict());
             previousPoll = Optional.of(poll);
             // The timeout applies only while there is a reason to wait, not while agreeing polls are being collected.
             if (!poll.allowsStop() || !verdict.isSafe()) {
-                context.tracker().control(RunControl.AT_GATE, verdict.describe());
+                context.tracker().setControl(RunControl.AT_GATE, verdict.describe());
                 if (waited.hasLasted(context.settings().gateTimeout())) {
                     throw gateTimeoutException(verdict);
                 }
@@ -152,7 +158,7 @@ final class PreStopCheck {
      */
     private int countAgreeingRecentPolls(Poll poll, Roll roll, Set<Integer> excludedNodes) {
         int agreeingPolls = 0;
-        for (ClusterState earlier : recentPolls.inARow()) {
+        for (ClusterState earlier : recentPolls.consecutiveStates()) {
             ClusterState merged = poll.state().orElseThrow().toBuilder()
                     .brokers(earlier.brokers())
                     .topics(earlier.topics())
@@ -174,19 +180,19 @@ final class PreStopCheck {
     /** Reads the cluster and selects the next wave. A failed read forbids the stop. A denied read, or another cluster id, ends the run. */
     private Poll pollForNextWave(Roll roll, Set<Integer> excludedNodes) {
         try {
-            ClusterState state = minIsrExemption.lowered(context.gateway().observe());
-            ClusterIdCheck.haltIfOther(context.plan(), state);
+            ClusterState state = minIsrExemption.applyTo(context.gateway().observe());
+            ClusterIdCheck.requireClusterOfPlan(context.plan(), state);
             Poll poll = confirmByProbes(selectWave(state, roll, excludedNodes), state);
             // A denied read ends the run only if it keeps the gate closed: the policy may not need the other reads.
             Set<GateReason> reasons = Set.copyOf(poll.next().verdict().reasons());
-            RunStoppedException.ifDenied(
+            RunStoppedException.throwIfDenied(
                     Stream.of(state.topics(), state.topicConfigs(), state.quorum(), state.reassignments())
                             .flatMap(section -> section.gaps().stream())
                             .filter(gap -> reasons.contains(GateReason.notObserved(gap)))
                             .toList());
             return poll;
         } catch (ClusterObservationException e) {
-            RunStoppedException.ifDenied(List.of(e.gap()));
+            RunStoppedException.throwIfDenied(List.of(e.gap()));
             return new Poll(new NextWave(Optional.empty(), notObservedVerdict(e)), Optional.empty());
         }
     }
@@ -201,9 +207,10 @@ final class PreStopCheck {
 
     /** Asks the nodes themselves for the reasons against a stop that the metadata does not show. */
     private List<GateReason> probeForObstacles(ClusterState state, Set<Integer> nodes) {
-        List<GateReason> reasons = new ArrayList<>(new SignsOfLife(context, state, nodes).missing());
+        List<GateReason> reasons = new ArrayList<>(new SignsOfLife(context, state, nodes).probeForSilentNodes());
         if (waitsForMoves()) {
-            nodes.forEach(node -> reasons.addAll(new UnfinishedCopies(context.gateway(), state).on(node)));
+            nodes.forEach(
+                    node -> reasons.addAll(new UnfinishedCopies(context.gateway(), state).reasonsNotToStop(node)));
         }
         return reasons;
     }
@@ -218,7 +225,8 @@ final class PreStopCheck {
         List<GateReason> reassignmentReasons = reasonsFromReassignments(state);
         return new Poll(
                 reassignmentReasons.isEmpty()
-                        ? selectRepairWave(state, roll, excludedNodes).orElseGet(() -> NextWave.choose(gate, roll, state, excludedNodes))
+                        ? selectRepairWave(state, roll, excludedNodes)
+                                .orElseGet(() -> NextWave.choose(gate, roll, state, excludedNodes))
                         : new NextWave(Optional.empty(), new GateVerdict(reassignmentReasons)),
                 Optional.of(state));
     }
@@ -243,7 +251,7 @@ final class PreStopCheck {
      * for its lost followers.
      */
     private Optional<ClusterState> stateIfRepairIsDue(ClusterState state, Roll roll, int node) {
-        Optional<ClusterState> stateForRepair = new LostFollowers(context, node).forRepair(state);
+        Optional<ClusterState> stateForRepair = new LostFollowers(context, node).stateForRepair(state);
         // No timer is needed if there is nothing to repair. The repair of an interrupted node is due at once.
         if (stateForRepair.isEmpty() || interruptedNodes.contains(node)) {
             timeWithoutFollowers.remove(node);
@@ -252,11 +260,11 @@ final class PreStopCheck {
         // The followers may be cut off only briefly, or for a cause that no restart removes. So wait first, and repair
         // only if this roll changes something that can affect them.
         Stopwatch sinceFollowersLost = timeWithoutFollowers.computeIfAbsent(node, any -> new Stopwatch(context.time()));
-        ReplicationSecurity security = ReplicationSecurity.of(context, roll, node);
-        boolean hasWaited = sinceFollowersLost.hasLasted(security.shrinkTime())
+        ReplicationSecurity security = ReplicationSecurity.read(context, roll, node);
+        boolean hasWaited = sinceFollowersLost.hasLasted(security.isrShrinkTime())
                 || sinceFollowersLost.hasLasted(context.settings().gateTimeout().dividedBy(2));
-        boolean restoresOrChangesSettings =
-                context.update().restores(roll) || context.update().givesRequestedSettings(context, node, roll);
+        boolean restoresOrChangesSettings = context.nodeUpdate().isUndoRoll(roll)
+                || context.nodeUpdate().appliesRequestedSettings(context, node, roll);
         return stateForRepair.filter(any -> hasWaited && restoresOrChangesSettings && security.mayAffectFollowers());
     }
 
@@ -264,10 +272,10 @@ final class PreStopCheck {
      * Returns why an admitted wave may be stopped, for the {@link StorageCheck}: it passed the gate with the real ISRs, or it is a repair.
      * A repair counts as requested in a rollback, and for nodes whose restart was interrupted.
      */
-    Basis basis(ClusterState state, Set<Integer> nodes) {
+    Basis stopBasis(ClusterState state, Set<Integer> nodes) {
         if (nodes.stream()
                 .allMatch(node ->
-                        new LostFollowers(context, node).forRepair(state).isEmpty())) {
+                        new LostFollowers(context, node).stateForRepair(state).isEmpty())) {
             return Basis.GATE;
         }
         boolean isRollback = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
@@ -310,24 +318,25 @@ final class PreStopCheck {
      * Polls once whether exactly these nodes may be stopped now, and remembers the quorum epoch that the next wait expects. The poll is
      * repeated if it had to wait for a login, because a part of it is then out of date.
      */
-    LastPoll check(Set<Integer> nodes) {
-        int loginWaitsBefore = context.signals().logins().pauses();
+    LastPoll pollBeforeStop(Set<Integer> nodes) {
+        int loginWaitsBefore = context.signals().loginWait().pauses();
         LastPoll lastPoll = pollOnceBeforeStop(nodes);
-        return loginWaitsBefore == context.signals().logins().pauses() ? lastPoll : check(nodes);
+        return loginWaitsBefore == context.signals().loginWait().pauses() ? lastPoll : pollBeforeStop(nodes);
     }
 
     private LastPoll pollOnceBeforeStop(Set<Integer> nodes) {
         try {
-            ClusterState state = minIsrExemption.lowered(context.gateway().observe());
+            ClusterState state = minIsrExemption.applyTo(context.gateway().observe());
             List<GateReason> reasons = new ArrayList<>(reasonsFromReassignments(state));
             ClusterState stateForGate = state;
             boolean isRepair = false;
             for (int node : nodes) {
-                Optional<ClusterState> stateForRepair = new LostFollowers(context, node).forRepair(stateForGate);
+                Optional<ClusterState> stateForRepair = new LostFollowers(context, node).stateForRepair(stateForGate);
                 stateForGate = stateForRepair.orElse(stateForGate);
                 isRepair |= stateForRepair.isPresent();
             }
-            reasons.addAll(gate.check(stateForGate, new TreeSet<>(nodes), Set.of()).reasons());
+            reasons.addAll(
+                    gate.check(stateForGate, new TreeSet<>(nodes), Set.of()).reasons());
             if (reasons.isEmpty()) {
                 reasons.addAll(probeForObstacles(state, nodes));
             }
@@ -338,10 +347,10 @@ final class PreStopCheck {
                     .map(MetadataQuorum.Leadership::epoch);
             return new LastPoll(
                     new GateVerdict(reasons),
-                    isRepair ? PostStopCheck.open(context) : PostStopCheck.of(context, state, nodes),
+                    isRepair ? PostStopCheck.disabled(context) : PostStopCheck.of(context, state, nodes),
                     isRepair);
         } catch (ClusterObservationException e) {
-            return new LastPoll(notObservedVerdict(e), PostStopCheck.open(context), false);
+            return new LastPoll(notObservedVerdict(e), PostStopCheck.disabled(context), false);
         }
     }
 
@@ -349,10 +358,10 @@ final class PreStopCheck {
      * The result of the last poll before a stop.
      *
      * @param verdict whether the nodes may be stopped
-     * @param exit the check to run after the stop. It is disabled for a repair, and if the cluster could not be read
+     * @param postStopCheck the check to run after the stop. It is disabled for a repair, and if the cluster could not be read
      * @param isRepair whether the verdict counted lost followers as in sync
      */
-    record LastPoll(GateVerdict verdict, PostStopCheck exit, boolean isRepair) {}
+    record LastPoll(GateVerdict verdict, PostStopCheck postStopCheck, boolean isRepair) {}
 
     private static GateVerdict notObservedVerdict(ClusterObservationException e) {
         return new GateVerdict(List.of(GateReason.notObserved(e.gap())));

@@ -40,7 +40,7 @@ final class PreferredLeaderElection {
      * Requests elections until the nodes lead nearly all of their preferred partitions, or until the timeout. Returns the preferred
      * partitions that they lead in the end. {@code stateAfterRejoin} serves as the first poll.
      */
-    Set<TopicPartition> await(Set<Integer> nodes, ClusterState stateAfterRejoin) {
+    Set<TopicPartition> electAndAwait(Set<Integer> nodes, ClusterState stateAfterRejoin) {
         Election election = new Election(nodes, stateAfterRejoin);
         if (!context.poller()
                 .timeout(context.settings().leadersTimeout())
@@ -65,13 +65,13 @@ final class PreferredLeaderElection {
     /** The attempts for one wave. An election is repeated only after a new read has shown that it is still needed. */
     private final class Election {
         private final Set<Integer> nodes;
-        private Preferred preferred;
+        private PreferredPartitions preferred;
         private List<Gap> problems = List.of();
         private boolean wasElectionRequested;
 
         Election(Set<Integer> nodes, ClusterState stateAfterRejoin) {
             this.nodes = nodes;
-            this.preferred = Preferred.of(nodes, stateAfterRejoin);
+            this.preferred = PreferredPartitions.of(nodes, stateAfterRejoin);
         }
 
         /** Requests an election if one is still needed. Returns true if the wait is over: none is needed, or the cluster supports none. */
@@ -86,7 +86,7 @@ final class PreferredLeaderElection {
             problems = AdminErrors.gaps(
                     context.gateway().electPreferredLeaders(preferred.ledElsewhere()),
                     partition -> "leader election of " + partition);
-            RunStoppedException.ifDenied(problems);
+            RunStoppedException.throwIfDenied(problems);
             if (problems.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
                 context.tracker()
                         .warn("The cluster does not support ElectLeaders (Kafka before 2.4). With"
@@ -99,24 +99,24 @@ final class PreferredLeaderElection {
         /** Reads the leaders again. Returns false, and keeps the earlier ones, if some topics could not be read. */
         private boolean tryRefreshLeaders() {
             try {
-                ClusterState state = recentPolls.observe();
+                ClusterState state = recentPolls.observeAndRemember();
                 problems = state.topics().gaps().stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                         .toList();
                 if (problems.isEmpty()) {
-                    preferred = Preferred.of(nodes, state);
+                    preferred = PreferredPartitions.of(nodes, state);
                 }
             } catch (ClusterObservationException e) {
                 problems = List.of(e.gap());
             }
-            RunStoppedException.ifDenied(problems);
+            RunStoppedException.throwIfDenied(problems);
             return problems.isEmpty();
         }
     }
 
     /** The partitions whose preferred leader is one of the nodes and is in sync, split by whether it leads them. */
-    private record Preferred(Set<TopicPartition> led, Set<TopicPartition> ledElsewhere) {
-        static Preferred of(Set<Integer> nodes, ClusterState state) {
+    private record PreferredPartitions(Set<TopicPartition> led, Set<TopicPartition> ledElsewhere) {
+        static PreferredPartitions of(Set<Integer> nodes, ClusterState state) {
             Set<TopicPartition> led = new HashSet<>();
             Set<TopicPartition> ledElsewhere = new HashSet<>();
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
@@ -130,7 +130,7 @@ final class PreferredLeaderElection {
                     }
                 }
             }
-            return new Preferred(led, ledElsewhere);
+            return new PreferredPartitions(led, ledElsewhere);
         }
 
         int count() {

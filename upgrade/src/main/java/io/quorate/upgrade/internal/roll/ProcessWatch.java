@@ -32,24 +32,25 @@ final class ProcessWatch {
     /**
      * Checks only at intervals, so that a wait can call it at every poll. Each question to the lifecycle may be a login on the node's host.
      */
-    void requireIfDue() {
-        if (sinceCheck.isDue(context.settings().polling().longest().multipliedBy(2))) {
-            require();
+    void requireStillRunningIfDue() {
+        if (sinceCheck.restartIfDue(context.settings().polling().longestPause().multipliedBy(2))) {
+            requireStillRunning();
         }
     }
 
     /** Throws if a node is stopped or runs as another process. A status that is unknown passes. */
-    void require() {
+    void requireStillRunning() {
         for (NodeStep step : steps) {
             NodeStatus current = context.lifecycle().status(step.nodeId());
             // Compare with the first status that showed the node running. The one at its rejoin may have been unknown.
-            NodeStatus rejoined = rejoinedStatuses.merge(step.nodeId(), current, (known, later) -> known.isRunning() ? known : later);
+            NodeStatus rejoined =
+                    rejoinedStatuses.merge(step.nodeId(), current, (known, later) -> known.isRunning() ? known : later);
             if (current.isStopped() || (current.isRunning() && isAnotherProcess(rejoined, current))) {
                 throw new NodeFailedException(
                         List.of(step),
                         List.of("Node " + step.nodeId() + " rejoined and then exited unexpectedly"
                                 + (current.isRunning() ? ", and was started again outside this run. " : ". ")
-                                + ServerLog.explain(context.lifecycle(), step.nodeId())));
+                                + ServerLog.explainFailure(context.lifecycle(), step.nodeId())));
             }
         }
     }

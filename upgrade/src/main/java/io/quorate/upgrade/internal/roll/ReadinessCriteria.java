@@ -25,12 +25,12 @@ import org.apache.kafka.common.TopicPartition;
  * never joins an ISR.
  *
  * @param era whether the cluster uses ZooKeeper or KRaft
- * @param outOfSyncBefore the replicas that were out of sync when the run began, as named by {@link #replica}; they are not waited for
+ * @param outOfSyncBefore the replicas that were out of sync when the run began, as named by {@link #replicaKey}; they are not waited for
  */
 record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
 
     /** Returns a clause for each condition that the node does not meet; none if it is ready. Ends the run if a needed read was denied. */
-    List<String> missing(ClusterState state, NodeStep step) {
+    List<String> unmetConditions(ClusterState state, NodeStep step) {
         List<String> unmet = new ArrayList<>();
         if (step.role().isController() && era == Era.KRAFT) {
             addUnmetControllerConditions(state, step.nodeId(), unmet);
@@ -42,7 +42,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
     }
 
     private void addUnmetControllerConditions(ClusterState state, int nodeId, List<String> unmet) {
-        RunStoppedException.ifDenied(state.quorum().gaps());
+        RunStoppedException.throwIfDenied(state.quorum().gaps());
         state.quorum().gaps().forEach(gap -> unmet.add(Reasons.concat("could not read ", gap.describe())));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
@@ -63,7 +63,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
                     + (state.broker(nodeId).isPresent() ? "registered but fenced" : "not registered"));
             return;
         }
-        RunStoppedException.ifDenied(state.topics().gaps());
+        RunStoppedException.throwIfDenied(state.topics().gaps());
         // A topic that was deleted after it was listed has no ISR to wait for, so its gap is ignored.
         state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
@@ -77,8 +77,8 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
             }
         }
         if (!outOfSyncPartitions.isEmpty()) {
-            unmet.add("broker " + nodeId + " is not in the ISR of " + outOfSyncPartitions.size() + " of its partitions: "
-                    + Text.list(outOfSyncPartitions));
+            unmet.add("broker " + nodeId + " is not in the ISR of " + outOfSyncPartitions.size()
+                    + " of its partitions: " + Text.list(outOfSyncPartitions));
         }
     }
 
@@ -87,14 +87,14 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         for (int position = 0; position < topic.replicationFactor(index); position++) {
             if (topic.replica(index, position) == nodeId) {
                 return !topic.isInSync(index, nodeId)
-                        && !outOfSyncBefore.contains(replica(topic.topicPartition(index), nodeId));
+                        && !outOfSyncBefore.contains(replicaKey(topic.topicPartition(index), nodeId));
             }
         }
         return false;
     }
 
     /** Names a replica, for example {@code orders-0/2}. The baseline in the run's journal stores these names. */
-    static String replica(TopicPartition partition, int nodeId) {
+    static String replicaKey(TopicPartition partition, int nodeId) {
         return partition + "/" + nodeId;
     }
 }

@@ -25,12 +25,13 @@ final class RecentPolls {
     }
 
     /** Reads the cluster, and remembers the state as the latest poll. */
-    ClusterState observe() {
-        List<ClusterState> consecutive = new ArrayList<>(inARow());
+    ClusterState observeAndRemember() {
+        List<ClusterState> consecutive = new ArrayList<>(consecutiveStates());
         states = List.of(); // if the read throws, the earlier polls no longer count
         ClusterState state = context.gateway().observeReplicas();
         consecutive.add(state);
-        int keptCount = Math.min(consecutive.size(), context.settings().polling().agreeing() - 1);
+        int keptCount =
+                Math.min(consecutive.size(), context.settings().polling().agreeingPolls() - 1);
         states = List.copyOf(consecutive.subList(consecutive.size() - keptCount, consecutive.size()));
         sinceLatestPoll.restart();
         return state;
@@ -40,8 +41,11 @@ final class RecentPolls {
      * Returns the remembered states, oldest first. They are at most one fewer than must agree, because the gate always makes one poll
      * itself. Returns none if the latest is too old, as after a pause or a soak.
      */
-    List<ClusterState> inARow() {
-        return sinceLatestPoll.hasLasted(context.settings().polling().longest().multipliedBy(2)) ? List.of() : states;
+    List<ClusterState> consecutiveStates() {
+        return sinceLatestPoll.hasLasted(
+                        context.settings().polling().longestPause().multipliedBy(2))
+                ? List.of()
+                : states;
     }
 
     void forget() {

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A journal entry with a node's static values of {@link PendingEdits#KEYS}, so that they outlast the node's restart and a crash of the run.
+ * A journal entry with a node's static values of {@link PendingEdits#COMPARED_KEYS}, so that they outlast the node's restart and a crash of the run.
  * {@link NextStartCheck} writes the {@link #expected} and {@link #saved} entries before a stop, and {@link RestoredFile} has one for the
  * values that it keeps.
  *
  * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again. In
  * the maps, an empty value means that the key is not set, and an omitted key is unknown.
  */
-record RecordedSettings(RunJournal journal, String name) {
+record RecordedSettings(RunJournal journal, String journalKey) {
 
     private static final String START_ID = "startId";
     private static final String UNREADABLE = "unreadable";
@@ -36,42 +36,43 @@ record RecordedSettings(RunJournal journal, String name) {
 
     /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */
     void write(String startId, Map<String, Optional<String>> settings) {
-        NextStart start = PendingEdits.startWith(settings);
+        NextStart start = PendingEdits.asNextStart(settings);
         Map<String, String> values = new TreeMap<>(start.settings());
         values.put(UNREADABLE, String.join(",", start.unreadable().keySet()));
         values.put(START_ID, startId);
-        journal.intend(Action.EXPECTED_SETTINGS, name, values);
+        journal.recordIntent(Action.EXPECTED_SETTINGS, journalKey, values);
     }
 
     /** The latest values that this run has written, in a new map. The map is empty if there are none. */
     Map<String, Optional<String>> read() {
-        return journal.isIntended(Action.EXPECTED_SETTINGS, name) ? readOfAnyRun() : new TreeMap<>();
+        return journal.hasIntent(Action.EXPECTED_SETTINGS, journalKey) ? readOfAnyRun() : new TreeMap<>();
     }
 
     /** Like {@link #read}, but falls back on the values of an earlier run. */
     Map<String, Optional<String>> readOfAnyRun() {
         Map<String, Optional<String>> values = new TreeMap<>();
-        journal.intentOfAnyRun(Action.EXPECTED_SETTINGS, name).ifPresent(recorded -> {
-            PendingEdits.KEYS.forEach(key -> values.put(key, Optional.ofNullable(recorded.get(key))));
+        journal.intentOfAnyRun(Action.EXPECTED_SETTINGS, journalKey).ifPresent(recorded -> {
+            PendingEdits.COMPARED_KEYS.forEach(key -> values.put(key, Optional.ofNullable(recorded.get(key))));
             List.of(recorded.getOrDefault(UNREADABLE, "").split(",", -1)).forEach(values::remove);
         });
         return values;
     }
 
-    boolean isOf(String startId) {
-        return startId.equals(
-                journal.intent(Action.EXPECTED_SETTINGS, name).orElse(Map.of()).get(START_ID));
+    boolean wasWrittenForProcess(String startId) {
+        return startId.equals(journal.intent(Action.EXPECTED_SETTINGS, journalKey)
+                .orElse(Map.of())
+                .get(START_ID));
     }
 
     boolean isOpen() {
-        return journal.isIntended(Action.EXPECTED_SETTINGS, name) && !isClosed();
+        return journal.hasIntent(Action.EXPECTED_SETTINGS, journalKey) && !isClosed();
     }
 
     boolean isClosed() {
-        return journal.isDone(Action.EXPECTED_SETTINGS, name);
+        return journal.hasResult(Action.EXPECTED_SETTINGS, journalKey);
     }
 
     void close() {
-        journal.done(Action.EXPECTED_SETTINGS, name, Map.of());
+        journal.recordResult(Action.EXPECTED_SETTINGS, journalKey, Map.of());
     }
 }

@@ -29,9 +29,9 @@ import java.util.regex.Pattern;
  * @param context the run
  * @param roll the roll that restarts the broker
  * @param leader the broker that the followers fetch from
- * @param file the relevant settings in that broker's file; empty if they cannot be read, and then nothing counts as secured
+ * @param fileSettings the relevant settings in that broker's file; empty if they cannot be read, and then nothing counts as secured
  */
-record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String, Optional<String>> file) {
+record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String, Optional<String>> fileSettings) {
 
     private static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
@@ -46,33 +46,45 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
             "ssl\\.|sasl\\.|listener|advertised|security|authorizer|super\\.users|\\.acl\\.|principal|max\\.connection");
 
     /** How long a shrunk ISR may take to reach the metadata. */
-    static final Duration PROPAGATION = Duration.ofSeconds(3);
+    static final Duration ISR_PROPAGATION_TIME = Duration.ofSeconds(3);
 
     /** Reads the settings from the running broker. */
-    static ReplicationSecurity of(RunContext context, Roll roll, int leader) {
+    static ReplicationSecurity read(RunContext context, Roll roll, int leader) {
         return new ReplicationSecurity(
                 context,
                 roll,
                 leader,
-                NextStartCheck.loaded(
-                        context, leader, Set.of(INTER_BROKER_LISTENER, INTER_BROKER_PROTOCOL, PROTOCOLS, INTER_BROKER_MECHANISM, AUTHORIZER, MAX_LAG)));
+                NextStartCheck.readLoadedSettings(
+                        context,
+                        leader,
+                        Set.of(
+                                INTER_BROKER_LISTENER,
+                                INTER_BROKER_PROTOCOL,
+                                PROTOCOLS,
+                                INTER_BROKER_MECHANISM,
+                                AUTHORIZER,
+                                MAX_LAG)));
     }
 
     private Optional<String> normalizedValue(String key) {
-        return file.getOrDefault(key, Optional.empty())
+        return fileSettings
+                .getOrDefault(key, Optional.empty())
                 .map(text -> text.replace(" ", "").toUpperCase(Locale.ROOT))
                 .filter(text -> !text.isEmpty());
     }
 
     private String interBrokerProtocol() {
-        String listener = normalizedValue(INTER_BROKER_LISTENER).or(() -> normalizedValue(INTER_BROKER_PROTOCOL)).orElse("PLAINTEXT");
+        String listener = normalizedValue(INTER_BROKER_LISTENER)
+                .or(() -> normalizedValue(INTER_BROKER_PROTOCOL))
+                .orElse("PLAINTEXT");
         return BrokerListeners.parse(normalizedValue(PROTOCOLS).orElse(""))
                 .getOrDefault(listener, listener)
                 .replace(":", "");
     }
 
     boolean isSecured() {
-        return !interBrokerProtocol().equals("PLAINTEXT") || normalizedValue(AUTHORIZER).isPresent();
+        return !interBrokerProtocol().equals("PLAINTEXT")
+                || normalizedValue(AUTHORIZER).isPresent();
     }
 
     Duration maxLag() {
@@ -87,19 +99,19 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
      * replaced, the leader may reject them until their own restarts, and those must come before they leave its ISRs.
      */
     private List<Integer> brokersThatMayHaveOldPassword() {
-        boolean hasPassword =
-                interBrokerProtocol().startsWith("SASL") && normalizedValue(INTER_BROKER_MECHANISM).orElse("").matches("PLAIN|SCRAM.*");
+        boolean hasPassword = interBrokerProtocol().startsWith("SASL")
+                && normalizedValue(INTER_BROKER_MECHANISM).orElse("").matches("PLAIN|SCRAM.*");
         return context.plan().brokerIds().stream()
                 .filter(node -> hasPassword && node != leader)
                 .filter(node -> !context.journal()
-                        .isDone(
+                        .hasResult(
                                 Action.TURN,
                                 RunJournal.restartKey(roll.purpose().name(), node)))
                 .toList();
     }
 
     /** Whether the only settings that the roll changes on the leader are JAAS configs, and other brokers may still have the old password. */
-    boolean changesOnlyLogin() {
+    boolean isOnlyPasswordChange() {
         return !brokersThatMayHaveOldPassword().isEmpty()
                 && !changedKeys().isEmpty()
                 && changedKeys().stream().allMatch(ReplicationSecurity::isJaasConfigKey);
@@ -112,20 +124,25 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
      * <p>The last fetch error of one follower that is not restarted yet decides. If its log cannot be read, the answer is yes, unless the
      * roll changes settings and none of them is a JAAS config.
      */
-    boolean rejectsOldLogins(Set<Integer> followers) {
-        return brokersThatMayHaveOldPassword().stream().filter(followers::contains).limit(1).anyMatch(follower -> fetchErrors(follower)
-                .map(lines -> !lines.isEmpty()
-                        && WRONG_PASSWORD.matcher(lines.get(lines.size() - 1)).find())
-                .orElseGet(() ->
-                        changedKeys().isEmpty() || changedKeys().stream().anyMatch(ReplicationSecurity::isJaasConfigKey)));
+    boolean mayRejectOldPasswords(Set<Integer> followers) {
+        return brokersThatMayHaveOldPassword().stream()
+                .filter(followers::contains)
+                .limit(1)
+                .anyMatch(follower -> fetchErrors(follower)
+                        .map(lines -> !lines.isEmpty()
+                                && WRONG_PASSWORD
+                                        .matcher(lines.get(lines.size() - 1))
+                                        .find())
+                        .orElseGet(() -> changedKeys().isEmpty()
+                                || changedKeys().stream().anyMatch(ReplicationSecurity::isJaasConfigKey)));
     }
 
     /**
      * The longest time until the metadata shows that a follower which cannot fetch has left the ISR: 48 s by default. The leader looks for
      * lagging followers twice within {@code replica.lag.time.max.ms}, so it drops one after at most 1.5 times that.
      */
-    Duration shrinkTime() {
-        return maxLag().multipliedBy(3).dividedBy(2).plus(PROPAGATION);
+    Duration isrShrinkTime() {
+        return maxLag().multipliedBy(3).dividedBy(2).plus(ISR_PROPAGATION_TIME);
     }
 
     /** Whether the run changes the release, or the roll changes a setting that decides whether followers can connect. */
@@ -135,7 +152,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
     }
 
     private Set<String> changedKeys() {
-        return Changes.keys(context.update().ownChange(context, leader, roll));
+        return Changes.keys(context.nodeUpdate().settingsChangedByRoll(context, leader, roll));
     }
 
     private static boolean isJaasConfigKey(String key) {
@@ -144,7 +161,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
 
     /** What a follower's fetcher has logged about this leader, newest last; empty if its log cannot be read. */
     Optional<List<String>> fetchErrors(int follower) {
-        return RunContext.ifKnown(() -> context.lifecycle().loggedErrors(follower))
+        return RunContext.readIfLifecycleHasNode(() -> context.lifecycle().loggedErrors(follower))
                 .flatMap(Observed::value)
                 .map(lines -> lines.stream()
                         .filter(line -> line.contains("leaderId=" + leader + ","))

@@ -32,8 +32,8 @@ record RestartHistory(RunContext context, Roll roll) {
      * Returns the roll with the waves of interrupted nodes first, because no other node can be stopped while one of them is not back. Only
      * the rolls of an upgrade's release, of a restart and of their rollback are reordered.
      */
-    Roll interruptedFirst() {
-        Set<Integer> interrupted = context.journal().interrupted();
+    Roll rollWithInterruptedFirst() {
+        Set<Integer> interrupted = context.journal().interruptedNodes();
         if (PendingEdits.areFoundIn(context.plan().preflight())) {
             // A pending edit may forbid the stop of a running node. That must not keep another node down, so nodes
             // that are down go first too.
@@ -56,7 +56,7 @@ record RestartHistory(RunContext context, Roll roll) {
 
     /** Whether the restart is recorded as done, and the node has not lost the roll's release or settings since. */
     boolean isDone(NodeStep step) {
-        return context.journal().isDone(Action.TURN, restartKey(step))
+        return context.journal().hasResult(Action.TURN, restartKey(step))
                 && matchesRoll(context.lifecycle().status(step.nodeId()));
     }
 
@@ -64,18 +64,18 @@ record RestartHistory(RunContext context, Roll roll) {
      * Finds the interrupted restarts that can be finished without another stop. A node that was never stopped, or was started unchanged, is
      * not among them: its restart begins again at the gate.
      */
-    Interrupted interrupted(Set<Integer> doneNodes) {
+    Interrupted findInterrupted(Set<Integer> doneNodes) {
         List<NodeStep> stopped = new ArrayList<>();
         List<NodeStep> started = new ArrayList<>();
         for (NodeStep step : roll.steps()) {
             // A rollback also takes over the nodes whose restart was interrupted in the forward roll.
-            boolean isBegun = context.journal().isIntended(Action.STOP, restartKey(step))
+            boolean isBegun = context.journal().hasIntent(Action.STOP, restartKey(step))
                     || (roll.purpose() == Roll.Purpose.BACK
-                            && context.journal().interrupted().contains(step.nodeId()));
+                            && context.journal().interruptedNodes().contains(step.nodeId()));
             if (doneNodes.contains(step.nodeId()) || !isBegun) {
                 continue;
             }
-            NodeStatus status = NodeRestart.knownStatus(context, step.nodeId());
+            NodeStatus status = NodeRestart.requireKnownStatus(context, step.nodeId());
             if (status.isStopped()) {
                 stopped.add(step);
             } else if (runsUpdatedProcess(step, status)) {
@@ -90,10 +90,11 @@ record RestartHistory(RunContext context, Roll roll) {
      * has been replaced, or no longer needs to be.
      */
     private boolean runsUpdatedProcess(NodeStep step, NodeStatus status) {
-        Optional<String> startIdToStop =
-                context.journal().intent(Action.STOP, restartKey(step)).map(values -> values.getOrDefault("startId", ""));
+        Optional<String> startIdToStop = context.journal()
+                .intent(Action.STOP, restartKey(step))
+                .map(values -> values.getOrDefault("startId", ""));
         return (!status.startId().equals(startIdToStop) || haveLostFollowersReturned(step))
-                && context.journal().isDone(Action.SWAP, restartKey(step))
+                && context.journal().hasResult(Action.SWAP, restartKey(step))
                 && matchesRoll(status);
     }
 
@@ -102,15 +103,15 @@ record RestartHistory(RunContext context, Roll roll) {
         return context.journal()
                         .intent(Action.STOP, restartKey(step))
                         .orElse(Map.of())
-                        .containsKey(LostFollowers.IF_STILL_LOST)
+                        .containsKey(LostFollowers.STOP_ONLY_IF_STILL_LOST)
                 && new LostFollowers(context, step.nodeId()).haveReturned();
     }
 
     private boolean matchesRoll(NodeStatus status) {
         return hasReleaseOfRoll(status)
                 && (!status.isRunning()
-                        || context.update()
-                                .differences(context, status.nodeId(), roll)
+                        || context.nodeUpdate()
+                                .describeSettingMismatches(context, status.nodeId(), roll)
                                 .isEmpty());
     }
 

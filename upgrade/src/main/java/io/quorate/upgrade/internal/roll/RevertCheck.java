@@ -53,7 +53,7 @@ final class RevertCheck {
      * Waits until the nodes may be stopped, for at most the gate's timeout. Returns empty if they may, or else the reason.
      * {@code basisWithoutGate} is what the {@link StorageCheck} is told if the gate has not allowed the stop by the real ISRs.
      */
-    Optional<String> obstacle(Basis basisWithoutGate) {
+    Optional<String> awaitSafeStopOrObstacle(Basis basisWithoutGate) {
         if (nodes.stream().allMatch(node -> context.status(node).isStopped())) {
             return Optional.empty();
         } else if (context.plan().nodeIds().size() == 1) {
@@ -85,21 +85,25 @@ final class RevertCheck {
 
     private Optional<String> storageObstacle(Basis basis) {
         return nodes.stream()
-                .flatMap(node -> new StorageCheck(context, node).obstacle(basis).stream())
+                .flatMap(node -> new StorageCheck(context, node).obstacleToStop(basis).stream())
                 .findFirst();
     }
 
     /** Returns the gate's first objection. Returns empty if it has none, or if the conditions for a blind stop are met. */
     private Optional<String> pollForObstacle() {
-        PreStopCheck.LastPoll lastPoll = preStopCheck.check(nodes);
+        PreStopCheck.LastPoll lastPoll = preStopCheck.pollBeforeStop(nodes);
         isFollowerRepair = lastPoll.isRepair();
         List<GateReason> reasons = lastPoll.verdict().reasons();
         wasClusterRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
         isOwnLoginFailing = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
-                && new RunLogins(context).isOwnFailure();
+                && new RunLogins(context).isClientSideFailure();
         boolean isOverdue = waited.hasLasted(WAIT_BEFORE_BLIND_STOP)
                 || waited.hasLasted(context.settings().gateTimeout());
-        if (!wasClusterRead && isOverdue && areAllUnreachableBrokers() && areOtherNodesRunning() && !isOwnLoginFailing) {
+        if (!wasClusterRead
+                && isOverdue
+                && areAllUnreachableBrokers()
+                && areOtherNodesRunning()
+                && !isOwnLoginFailing) {
             isBlindStop = true;
             return Optional.empty();
         }
@@ -109,16 +113,16 @@ final class RevertCheck {
     }
 
     private void reportWaitingFor(String what) {
-        context.tracker().control(context.tracker().progress().control(), what);
+        context.tracker().setControl(context.tracker().progress().control(), what);
     }
 
     /** Whether each of the nodes is a broker that does not answer the run's client, or denies it. */
     private boolean areAllUnreachableBrokers() {
         return nodes.stream()
                 .allMatch(node -> context.plan().brokerIds().contains(node)
-                        && (!context.gateway().answers(node, SignsOfLife.PROBE)
+                        && (!context.gateway().answers(node, SignsOfLife.PROBE_TIMEOUT)
                                 || context.gateway()
-                                        .denial(node, SignsOfLife.PROBE)
+                                        .denial(node, SignsOfLife.PROBE_TIMEOUT)
                                         .isPresent()));
     }
 

@@ -50,7 +50,8 @@ public final class ServerLog {
     private ServerLog() {}
 
     /** A logged error, with the exceptions below it from the outermost to the root cause. */
-    private record Failure(boolean isFatal, String message, List<String> exceptions, Optional<String> deepestKafkaException) {
+    private record Failure(
+            boolean isFatal, String message, List<String> exceptions, Optional<String> deepestKafkaException) {
         /** The message, the deepest of Kafka's own exceptions (or else the root cause), and the root cause if it adds anything. */
         String describe() {
             if (exceptions.isEmpty()) {
@@ -100,7 +101,7 @@ public final class ServerLog {
     }
 
     /** Returns a sentence for the operator on what the node's log says about its failure, or on why the log could not be read. */
-    static String explain(BrokerLifecycle lifecycle, int nodeId) {
+    static String explainFailure(BrokerLifecycle lifecycle, int nodeId) {
         String hint = lifecycle instanceof CommandLifecycle ? " With systemd, also see journalctl for its unit." : "";
         Observed<List<String>> log = lifecycle.serverLog(nodeId);
         Observed<List<String>> logOrErrors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
@@ -108,17 +109,20 @@ public final class ServerLog {
             return "Check its log for the cause; Quorate could not read it: "
                     + log.gaps().get(0).describe() + "." + hint;
         }
-        List<String> journal = linesWithPrefixRemoved(JOURNAL_PREFIX, logOrErrors.value().get()).stream()
-                .map(Secrets::hideAssigned)
+        List<String> journal = linesWithPrefixRemoved(
+                        JOURNAL_PREFIX, logOrErrors.value().get())
+                .stream()
+                .map(Secrets::hideAssignedSecrets)
                 .toList();
         // The unit's journal does not show Kafka starting, so quote it instead of parsing it as Kafka's log.
         if (!journal.isEmpty() && indexAfterLastStart(journal) == 0) {
             return "Its unit's journal (journalctl) says: \"" + quoteJournal(journal) + "\".";
         }
         List<String> lines = journal.isEmpty() ? logOrErrors.value().get() : journal;
-        boolean hasMinIsrReplayBug =
-                lines.stream().skip(indexAfterLastStart(lines)).anyMatch(line -> line.contains("maybeReplayClearElrRecord"));
-        return cause(lines)
+        boolean hasMinIsrReplayBug = lines.stream()
+                .skip(indexAfterLastStart(lines))
+                .anyMatch(line -> line.contains("maybeReplayClearElrRecord"));
+        return findCause(lines)
                         .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
                         .orElse("Its log contains no error." + hint)
                 + (hasMinIsrReplayBug ? " To repair it, " + MinIsrReplay.REPAIR + "." : "");
@@ -129,7 +133,7 @@ public final class ServerLog {
      * it. If the lines show no start, they may span several processes, so the last fatal error counts. Without a fatal error, the last
      * error counts.
      */
-    static Optional<String> cause(List<String> lines) {
+    static Optional<String> findCause(List<String> lines) {
         int start = indexAfterLastStart(lines);
         List<Failure> failures = parseFailures(lines.subList(start, lines.size()));
         List<Failure> fatal = failures.stream().filter(Failure::isFatal).toList();
@@ -138,7 +142,8 @@ public final class ServerLog {
             return Optional.empty();
         }
         boolean takesFirst = start > 0 && !fatal.isEmpty();
-        return Optional.of(candidates.get(takesFirst ? 0 : candidates.size() - 1).describe());
+        return Optional.of(
+                candidates.get(takesFirst ? 0 : candidates.size() - 1).describe());
     }
 
     /** The last error of the node's current process whose message has a match of the pattern. */
@@ -149,7 +154,7 @@ public final class ServerLog {
         return parseFailures(lines.subList(indexAfterLastStart(lines), lines.size())).stream()
                 .filter(failure -> messagePattern.matcher(failure.message()).find())
                 .reduce((earlier, later) -> later)
-                .map(failure -> Secrets.hideAssigned(failure.describe()));
+                .map(failure -> Secrets.hideAssignedSecrets(failure.describe()));
     }
 
     /** Returns 0 if the lines show no start. */
@@ -184,7 +189,8 @@ public final class ServerLog {
         return level.find()
                         && level.group(1) != null
                         && !EXCEPTION_LINE.matcher(line).matches()
-                ? Optional.of(LOGGER_NAME.matcher(line.substring(level.end()))
+                ? Optional.of(LOGGER_NAME
+                        .matcher(line.substring(level.end()))
                         .replaceAll("")
                         .strip())
                 : Optional.empty();
@@ -202,7 +208,8 @@ public final class ServerLog {
             if (exception.matches()) {
                 String text = exception.group(2) + exception.group(3);
                 exceptions.add(text);
-                deepestKafkaException = exception.group(1).contains("kafka.") ? Optional.of(text) : deepestKafkaException;
+                deepestKafkaException =
+                        exception.group(1).contains("kafka.") ? Optional.of(text) : deepestKafkaException;
             } else if (exceptions.isEmpty() || LOG_LEVEL.matcher(line).find()) {
                 break;
             }

@@ -26,23 +26,23 @@ import java.util.concurrent.ConcurrentSkipListSet;
  *
  * @param context the run
  * @param state the poll that allowed the stop
- * @param toStop the nodes that are about to be stopped
+ * @param nodesToStop the nodes that are about to be stopped
  */
-record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) {
+record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToStop) {
     /** How long a probe of one broker may take. A running broker responds in milliseconds, so only a failing probe takes this long. */
-    static final Duration PROBE = Duration.ofSeconds(5);
+    static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The age up to which a voter's last fetch shows that it is alive. Voters fetch at least every 500 ms. */
     private static final Duration MAX_FETCH_AGE = Duration.ofMillis(1200);
 
     /** Probes the other nodes, and returns a reason against the stop for each silent one that matters; none if the stop may go ahead. */
-    List<GateReason> missing() {
+    List<GateReason> probeForSilentNodes() {
         if (context.plan().request().policy().level() == SafetyLevel.NONE) {
             return List.of();
         }
         // Every node starts as silent, and its probe removes it from the set. The probes may run in parallel.
         Set<Integer> silentBrokers = new ConcurrentSkipListSet<>(state.onlineBrokers());
-        silentBrokers.removeAll(toStop);
+        silentBrokers.removeAll(nodesToStop);
         Set<Integer> silentVoters = new ConcurrentSkipListSet<>(remainingDedicatedVoters());
         List<Runnable> probes = new ArrayList<>();
         silentBrokers.forEach(node -> probes.add(() -> {
@@ -55,26 +55,30 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) 
                 silentVoters.remove(node);
             }
         }));
-        context.settings().runner().all(probes);
+        context.settings().runner().runAll(probes);
 
         List<GateReason> reasons = new ArrayList<>();
         // A broker may only seem silent because the login fails. Unlike the probes, this call waits out a failed login.
         String loginNote = silentBrokers.stream()
                 .findFirst()
-                .flatMap(node -> context.gateway().loginFailure(node, PROBE))
+                .flatMap(node -> context.gateway().loginFailure(node, PROBE_TIMEOUT))
                 .map(error -> " A login failed: " + error)
                 .orElse("");
-        silentBrokers.forEach(
-                node -> reasons.add(nodeDownReason(node, "is listed as online, but does not respond to this client." + loginNote)));
+        silentBrokers.forEach(node -> reasons.add(
+                nodeDownReason(node, "is listed as online, but does not respond to this client." + loginNote)));
         // Any silent broker forbids the stop. Silent voters forbid it only if the quorum cannot spare them.
         if (!silentVoters.isEmpty()
-                && !context.plan().gate().check(state, toStop, silentVoters).isSafe()) {
-            silentVoters.forEach(node ->
-                    reasons.add(nodeDownReason(node, "is needed for the quorum, but has just stopped running or fetching.")));
+                && !context.plan()
+                        .gate()
+                        .check(state, nodesToStop, silentVoters)
+                        .isSafe()) {
+            silentVoters.forEach(node -> reasons.add(
+                    nodeDownReason(node, "is needed for the quorum, but has just stopped running or fetching.")));
         }
         // If the nodes to stop are down already, their restart only starts them, which needs no other node.
         return reasons.isEmpty()
-                        || toStop.stream().allMatch(node -> context.status(node).isStopped())
+                        || nodesToStop.stream()
+                                .allMatch(node -> context.status(node).isStopped())
                 ? List.of()
                 : reasons;
     }
@@ -84,9 +88,9 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) 
      * the listener of such a broker, which then cannot respond until its own restart repairs it.
      */
     private boolean respondsOrAwaitsRepair(int nodeId) {
-        return context.gateway().answers(nodeId, PROBE)
-                || (context.journal().interrupted().contains(nodeId)
-                        && context.journal().isUpdated(nodeId)
+        return context.gateway().answers(nodeId, PROBE_TIMEOUT)
+                || (context.journal().interruptedNodes().contains(nodeId)
+                        && context.journal().mayBeUpdated(nodeId)
                         && context.status(nodeId).isRunning());
     }
 
@@ -96,7 +100,8 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) 
                 .flatMap(quorum ->
                         quorum.voters().stream().filter(voter -> quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)))
                 .map(QuorumReplica::nodeId)
-                .filter(node -> !toStop.contains(node) && !state.onlineBrokers().contains(node))
+                .filter(node ->
+                        !nodesToStop.contains(node) && !state.onlineBrokers().contains(node))
                 .toList();
     }
 
@@ -112,8 +117,8 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) 
         return nodeId == leader
                 || quorum.replica(nodeId)
                         .flatMap(replica -> replica.progress().lastFetchedAt())
-                        .flatMap(
-                                fetch -> leaderTime.filter(time -> !fetch.plus(MAX_FETCH_AGE).isBefore(time)))
+                        .flatMap(fetch -> leaderTime.filter(
+                                time -> !fetch.plus(MAX_FETCH_AGE).isBefore(time)))
                         .isPresent();
     }
 

@@ -54,7 +54,11 @@ public final class Soak {
      * Create it before the stop, because what is written while the node is down shows which partitions are in use. Without a
      * {@code fixedLength}, it reads the high watermarks, and the soak lasts until records have passed through the node.
      */
-    Soak(RunContext context, Set<Integer> nodes, Optional<Duration> fixedLength, Optional<ClusterState> stateBeforeStop) {
+    Soak(
+            RunContext context,
+            Set<Integer> nodes,
+            Optional<Duration> fixedLength,
+            Optional<ClusterState> stateBeforeStop) {
         this.context = context;
         this.nodes = nodes;
         this.maxLength = fixedLength.orElse(DEFAULT_LENGTH);
@@ -65,7 +69,7 @@ public final class Soak {
     }
 
     /** The length of the soak if the user has set none. Empty means until records have passed through the node. */
-    static Optional<Duration> byRisk(Roll roll, List<NodeStep> steps) {
+    static Optional<Duration> fixedLengthByRisk(Roll roll, List<NodeStep> steps) {
         return switch (roll.purpose()) {
             case RESTART -> Optional.of(Duration.ZERO);
             case BINARIES, BACK ->
@@ -104,28 +108,34 @@ public final class Soak {
     void await(Set<TopicPartition> ledPartitions, ProcessWatch processWatch) {
         if (isResumedWithoutWatermarks) {
             // It is not known which partitions are in use, so the soak ends when any that the nodes lead advances.
-            Map<TopicPartition, Long> watermarksAtStart = readHighWatermarks(ledPartitions).orElse(Map.of());
+            Map<TopicPartition, Long> watermarksAtStart =
+                    readHighWatermarks(ledPartitions).orElse(Map.of());
             soakUntil(
                     processWatch,
                     () -> ledPartitions.isEmpty()
-                            || !advanced(watermarksAtStart, readHighWatermarks(ledPartitions).orElse(Map.of()))
+                            || !advancedPartitions(
+                                            watermarksAtStart,
+                                            readHighWatermarks(ledPartitions).orElse(Map.of()))
                                     .isEmpty());
             return;
         }
-        Optional<Map<TopicPartition, Long>> watermarksAfterRestart = watermarksBeforeStop.flatMap(known -> readHighWatermarks(known.keySet()));
+        Optional<Map<TopicPartition, Long>> watermarksAfterRestart =
+                watermarksBeforeStop.flatMap(known -> readHighWatermarks(known.keySet()));
         if (watermarksAfterRestart.isEmpty()) {
             // The length is fixed, or the high watermarks cannot be read and so prove nothing: wait the full time.
             soakUntil(processWatch, () -> false);
             return;
         }
-        Set<TopicPartition> partitionsInUse = advanced(watermarksBeforeStop.orElseThrow(), watermarksAfterRestart.get());
+        Set<TopicPartition> partitionsInUse =
+                advancedPartitions(watermarksBeforeStop.orElseThrow(), watermarksAfterRestart.get());
         // If nothing was written during the restart, there is no traffic to wait for.
         if (partitionsInUse.isEmpty()) {
             return;
         }
         partitionsInUse.retainAll(ledPartitions);
         if (!soakUntil(processWatch, () -> readHighWatermarks(partitionsInUse)
-                .filter(now -> !advanced(watermarksAfterRestart.get(), now).isEmpty())
+                .filter(now ->
+                        !advancedPartitions(watermarksAfterRestart.get(), now).isEmpty())
                 .isPresent())) {
             context.tracker()
                     .warn(
@@ -144,22 +154,22 @@ public final class Soak {
                 .timeout(maxLength)
                 .until("the soak", () -> poll(processWatch, isProven), done -> done)
                 .isMet();
-        context.tracker().control(RunControl.RUNNING, "");
+        context.tracker().setControl(RunControl.RUNNING, "");
         return proven;
     }
 
     private boolean poll(ProcessWatch processWatch, BooleanSupplier isProven) {
-        context.signals().safePoint(context.tracker());
+        context.signals().pauseOrEndIfRequested(context.tracker());
         context.tracker()
-                .control(
+                .setControl(
                         RunControl.RUNNING,
                         "the soak of " + Text.named("node", nodes) + ", at most " + Text.duration(maxLength));
-        processWatch.requireIfDue();
+        processWatch.requireStillRunningIfDue();
         return isProven.getAsBoolean();
     }
 
     /** The partitions that are in both maps, and have a higher offset in the later one. */
-    static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
+    static Set<TopicPartition> advancedPartitions(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
         Set<TopicPartition> partitions = new HashSet<>();
         later.forEach((partition, offset) -> {
             if (offset > earlier.getOrDefault(partition, Long.MAX_VALUE)) {
@@ -175,7 +185,7 @@ public final class Soak {
             return Optional.of(
                     partitions.isEmpty() ? Map.of() : context.gateway().highWatermarks(partitions));
         } catch (KafkaException e) {
-            RunStoppedException.ifDenied(List.of(AdminErrors.gap("high watermarks", e)));
+            RunStoppedException.throwIfDenied(List.of(AdminErrors.gap("high watermarks", e)));
             return Optional.empty();
         }
     }

@@ -26,13 +26,13 @@ final class StallTimer {
     }
 
     /** Adds the time since the previous poll to the total of the polls that could read the cluster, and returns that total. */
-    Duration addSeen() {
+    Duration addObservedPoll() {
         observedTime = observedTime.plus(takeTimeSinceLastPoll());
         return observedTime;
     }
 
     /** Adds the time since the previous poll to the total of the blind polls, and returns that total. */
-    Duration addBlind() {
+    Duration addBlindPoll() {
         blindTime = blindTime.plus(takeTimeSinceLastPoll());
         return blindTime;
     }

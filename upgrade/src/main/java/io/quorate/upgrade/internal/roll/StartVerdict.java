@@ -19,7 +19,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.Victims;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -37,15 +37,16 @@ import java.util.TreeMap;
  *
  * @param losses the lines of the {@code DATA_LOSS} finding that the requested change alone does not cause
  * @param remedy what to do about those losses
- * @param finding the {@code NEXT_START} finding, which says how the start differs from the running process, and whether it can succeed
+ * @param nextStartFinding the {@code NEXT_START} finding, which says how the start differs from the running process, and whether it can succeed
  */
-record StartVerdict(List<String> losses, String remedy, Optional<PreflightFinding> finding) {
+record StartVerdict(List<String> losses, String remedy, Optional<PreflightFinding> nextStartFinding) {
 
     /**
      * Judges the next start of a running node. The request for an upgrade covers all nodes, because an upgrade cannot name single ones. The
      * others add nothing to the verdict, because only this node's next start is given.
      */
-    static StartVerdict beforeStop(RunContext context, Roll roll, int node, ConfigChange ownChange, NextStart nextStart) {
+    static StartVerdict beforeStop(
+            RunContext context, Roll roll, int node, ConfigChange ownChange, NextStart nextStart) {
         UpgradeRequest.Builder request = roll.version()
                 .map(release -> UpgradeRequest.to(release).change(node, ownChange))
                 .orElseGet(
@@ -70,7 +71,7 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
      */
     static StartVerdict ofStorage(RunContext context, int node, NextStart storage) {
         return judgeStart(
-                UpgradeSurvey.builder(state(context), context.plan().era())
+                UpgradeSurvey.builder(readClusterState(context), context.plan().era())
                         .versions(context.plan().versions()),
                 UpgradeRequest.restart().onlyNodes(Set.of(node)).build(),
                 node,
@@ -78,7 +79,7 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
     }
 
     /** Reads the cluster with its log dirs. Waits until the topics can be read, and accepts other gaps. */
-    static ClusterState state(RunContext context) {
+    static ClusterState readClusterState(RunContext context) {
         return new RequiredReads(context).read("the topics", () -> {
             ClusterState observed = context.gateway().observeAll();
             return Observed.of(
@@ -90,12 +91,12 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
     }
 
     private static UpgradeSurvey.Builder readSurvey(RunContext context, Roll roll, int node, ConfigChange undoEdit) {
-        ClusterState state = state(context);
+        ClusterState state = readClusterState(context);
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
         if (state.onlineBrokers().contains(node)) {
             readBrokerSettings(context, node)
-                    .ifPresent(broker ->
-                            settings.put(node, Changes.applied(undoEdit, broker).values()));
+                    .ifPresent(broker -> settings.put(
+                            node, Changes.settingsAfter(undoEdit, broker).values()));
         }
         Map<Integer, DetectedVersion> versions = new TreeMap<>(context.plan().versions());
         context.status(node)
@@ -110,7 +111,8 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
     }
 
     /** Runs the checks without and then with the node's next start, and keeps the losses that only the second pass finds. */
-    private static StartVerdict judgeStart(UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart nextStart) {
+    private static StartVerdict judgeStart(
+            UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart nextStart) {
         List<String> lossesOfRequest = findingOf(runPreflight(survey, request), PreflightCheck.DATA_LOSS)
                 .map(PreflightFinding::saw)
                 .orElse(List.of());
@@ -141,7 +143,11 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                     Optional.ofNullable(all.orElse(Map.of()).get(node));
             return Observed.of(
                     ofNode,
-                    ofNode.isPresent() || RunStoppedException.denial(all.gaps()).isPresent() ? List.of() : all.gaps());
+                    ofNode.isPresent()
+                                    || RunStoppedException.firstDenial(all.gaps())
+                                            .isPresent()
+                            ? List.of()
+                            : all.gaps());
         });
     }
 
@@ -160,17 +166,19 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
      * that, because a file can be edited after the review.
      */
     boolean isAcceptedBy(UpgradePlan plan) {
-        List<String> acceptedCauses = overridesDataLoss(plan) ? Victims.causes(plan.preflight()) : List.of();
-        return losses.stream().map(Victims::cause).allMatch(acceptedCauses::contains);
+        List<String> acceptedCauses =
+                overridesDataLoss(plan) ? TopicRiskFindings.lossCauses(plan.preflight()) : List.of();
+        return losses.stream().map(TopicRiskFindings::lossCause).allMatch(acceptedCauses::contains);
     }
 
     /**
      * Like {@link #isAcceptedBy}, for a loss that no plan can show, such as one in a rollback. An override also accepts it if the plan
      * shows no loss at all, because the override cannot be meant for anything else.
      */
-    boolean isAcceptedUnseenBy(UpgradePlan plan) {
+    boolean isAcceptedAsUnplannedLossBy(UpgradePlan plan) {
         return isAcceptedBy(plan)
-                || (overridesDataLoss(plan) && Victims.causes(plan.preflight()).isEmpty());
+                || (overridesDataLoss(plan)
+                        && TopicRiskFindings.lossCauses(plan.preflight()).isEmpty());
     }
 
     private static boolean overridesDataLoss(UpgradePlan plan) {

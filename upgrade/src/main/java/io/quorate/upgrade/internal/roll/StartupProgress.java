@@ -26,7 +26,8 @@ final class StartupProgress {
     /** One for each log dir, since Kafka 3.3, and only while logs are loaded. */
     private static final String REMAINING_LOGS_MBEANS = "kafka.log:type=LogManager,name=remainingLogsToRecover,*";
 
-    private static final Pattern LOG_LOADING_LINE = Pattern.compile("Completed load of Log|Recovering unflushed segment");
+    private static final Pattern LOG_LOADING_LINE =
+            Pattern.compile("Completed load of Log|Recovering unflushed segment");
 
     private final RunContext context;
     private final Map<String, Long> lowestByMeasure = new HashMap<>();
@@ -41,11 +42,12 @@ final class StartupProgress {
      * Measures every broker among the nodes, and returns whether any has advanced since the previous call. It measures catch-up if there is
      * a {@code state}, and otherwise log recovery, during which a broker does not respond. Dedicated controllers are not measured.
      */
-    boolean hasAdvanced(List<NodeStep> steps, Optional<ClusterState> state) {
+    boolean pollForProgress(List<NodeStep> steps, Optional<ClusterState> state) {
         boolean advanced = false;
         for (NodeStep step : steps) {
             if (step.role().isBroker()) {
-                advanced |= state.isPresent() ? pollCatchUp(step.nodeId(), state.get()) : pollLogRecovery(step.nodeId());
+                advanced |=
+                        state.isPresent() ? pollCatchUp(step.nodeId(), state.get()) : pollLogRecovery(step.nodeId());
             }
         }
         return advanced;
@@ -71,8 +73,12 @@ final class StartupProgress {
         if (hasLogsToRecover(nodeId) && startId.equals(recoveringStartIdByNode.put(nodeId, startId))) {
             return true;
         }
-        String previousLine = loadingLine.map(text -> lastLoadingLineByNode.put(nodeId, startId + text)).orElse("");
-        return loadingLine.isPresent() && previousLine.startsWith(startId) && !previousLine.equals(startId + loadingLine.get());
+        String previousLine = loadingLine
+                .map(text -> lastLoadingLineByNode.put(nodeId, startId + text))
+                .orElse("");
+        return loadingLine.isPresent()
+                && previousLine.startsWith(startId)
+                && !previousLine.equals(startId + loadingLine.get());
     }
 
     private boolean hasLogsToRecover(int nodeId) {

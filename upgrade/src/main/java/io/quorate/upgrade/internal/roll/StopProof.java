@@ -27,8 +27,9 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
     private static final Duration FETCH_WINDOW = Duration.ofMillis(1200);
 
     /** Whether the node still takes part in the cluster although the lifecycle reports it as stopped. */
-    boolean stillRuns(int nodeId) {
-        boolean responds = before.onlineBrokers().contains(nodeId) ? brokerResponds(nodeId) : controllerKeepsFetching(nodeId);
+    boolean respondsAlthoughStopped(int nodeId) {
+        boolean responds =
+                before.onlineBrokers().contains(nodeId) ? brokerResponds(nodeId) : controllerKeepsFetching(nodeId);
         return responds && context.lifecycle().status(nodeId).isStopped();
     }
 
@@ -36,12 +37,12 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
         if (wave.containsAll(before.onlineBrokers())) {
             // No other broker is left to list this one. If the lifecycle knows the node's cluster id, ClusterIdCheck
             // has compared it already, which saves the slow probe.
-            return ClusterIdCheck.clusterId(context.lifecycle(), nodeId).isEmpty()
+            return ClusterIdCheck.storedClusterId(context.lifecycle(), nodeId).isEmpty()
                     && context.gateway().answers(nodeId, PROBE_TIMEOUT);
         }
         // A stopped broker is usually no longer listed, which saves the slow probe. It can still be listed during a
         // migration, or if it was the ZooKeeper controller, so a listing alone proves nothing.
-        boolean mayBeListed = RequiredReads.attempt(
+        boolean mayBeListed = RequiredReads.tryOnce(
                         () -> Observed.present(context.gateway().observeBrokers()))
                 .value()
                 .map(now -> now.onlineBrokers().contains(nodeId))
@@ -62,7 +63,7 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
         if (first.isEmpty()) {
             return false;
         }
-        context.signals().waitFor(FETCH_WINDOW);
+        context.signals().sleepUnlessDetached(FETCH_WINDOW);
         return lastFetch(nodeId)
                 .filter(second -> second.epoch() == first.get().epoch()
                         && second.at().isAfter(first.get().at().plus(FETCH_WINDOW.dividedBy(2))))
@@ -72,7 +73,7 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
     private record Fetch(int epoch, Instant at) {}
 
     private Optional<Fetch> lastFetch(int nodeId) {
-        return RequiredReads.attempt(() -> context.gateway().observeReplicas().quorum())
+        return RequiredReads.tryOnce(() -> context.gateway().observeReplicas().quorum())
                 .value()
                 .flatMap(quorum -> quorum.replica(nodeId)
                         .flatMap(replica -> replica.progress().lastFetchedAt())

@@ -32,12 +32,13 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
     private static final ReleaseLine FIRST_FIXED_RELEASE = new ReleaseLine(3, 9);
 
     /** Returns the reasons why this broker must not stop yet: its endangered copies, or a failure to list its copies. */
-    List<GateReason> on(int broker) {
+    List<GateReason> reasonsNotToStop(int broker) {
         int level = state.features()
                 .value()
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
-        Set<TopicPartition> atRisk = AFFECTED_METADATA_LEVELS.contains(level) ? partitionsInSyncOnlyOn(broker) : Set.of();
+        Set<TopicPartition> atRisk =
+                AFFECTED_METADATA_LEVELS.contains(level) ? partitionsInSyncOnlyOn(broker) : Set.of();
         if (atRisk.isEmpty()) {
             return List.of();
         }
@@ -45,8 +46,7 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
         List<GateReason> reasons = new ArrayList<>();
         // A missing ACL is ignored, because a restart must not need one more for this check. A failed login is not.
         copies.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.DENIED
-                        || FailedLogins.caused(gap))
+                .filter(gap -> gap.kind() != Gap.Kind.DENIED || FailedLogins.caused(gap))
                 .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
         copies.orElse(Set.of()).stream()
                 .filter(atRisk::contains)

@@ -12,13 +12,13 @@ import java.util.List;
  */
 public interface Canary extends AutoCloseable {
     /** Creates the topic unless it exists. Returns why that is not possible yet, or an empty list once it exists. The caller polls. */
-    List<String> createTopic();
+    List<String> tryCreateTopic();
 
-    /** Opens the producer and the consumer. Call it after {@link #createTopic} has succeeded. */
-    void prepare();
+    /** Opens the producer and the consumer. Call it after {@link #tryCreateTopic} has succeeded. */
+    void openClients();
 
     /** Writes records and reads them back. Returns a sentence for each problem: a lost record, or a failed write or read. */
-    List<String> check();
+    List<String> writeAndReadBack();
 
     @Override
     void close();
@@ -26,15 +26,15 @@ public interface Canary extends AutoCloseable {
     /** Does nothing. */
     Canary NONE = new Canary() {
         @Override
-        public List<String> createTopic() {
+        public List<String> tryCreateTopic() {
             return List.of();
         }
 
         @Override
-        public void prepare() {}
+        public void openClients() {}
 
         @Override
-        public List<String> check() {
+        public List<String> writeAndReadBack() {
             return List.of();
         }
 

@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * Keeps a plan from running on a cluster that it was not made for. With wrong bootstrap servers or wrong hosts, a run would judge the
  * safety of one cluster and stop the nodes of another.
  *
- * <p>Before each call opens the journal, {@link #mismatch(UpgradePlan, ClusterGateway, BrokerLifecycle)} checks both the client and the
- * hosts. During the run, {@link #haltIfOther} checks the states on which the gate and other decisions rest.
+ * <p>Before each call opens the journal, {@link #findMismatch(UpgradePlan, ClusterGateway, BrokerLifecycle)} checks both the client and the
+ * hosts. During the run, {@link #requireClusterOfPlan} checks the states on which the gate and other decisions rest.
  */
 public final class ClusterIdCheck {
     private ClusterIdCheck() {}
@@ -27,8 +27,8 @@ public final class ClusterIdCheck {
      * id. A cluster that does not respond is not refused, because a resumed run may have to start its only node. The run checks again
      * later.
      */
-    public static Optional<String> mismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
-        return RequiredReads.attempt(() -> Observed.present(gateway.observeBrokers()))
+    public static Optional<String> findMismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
+        return RequiredReads.tryOnce(() -> Observed.present(gateway.observeBrokers()))
                 .value()
                 .flatMap(state -> findClientMismatch(plan, state))
                 .or(() -> findStorageMismatch(plan, lifecycle));
@@ -37,7 +37,7 @@ public final class ClusterIdCheck {
     private static Optional<String> findStorageMismatch(UpgradePlan plan, BrokerLifecycle lifecycle) {
         Map<Integer, String> otherClusterIdsByNode = new TreeMap<>();
         for (int node : plan.nodeIds()) {
-            clusterId(lifecycle, node)
+            storedClusterId(lifecycle, node)
                     .filter(id -> !id.equals(plan.clusterId()))
                     .ifPresent(id -> otherClusterIdsByNode.put(node, id));
         }
@@ -49,12 +49,13 @@ public final class ClusterIdCheck {
     }
 
     /** The cluster id in a node's storage; empty if the lifecycle cannot read it, or does not have the node. */
-    public static Optional<String> clusterId(BrokerLifecycle lifecycle, int nodeId) {
-        return RunContext.ifKnown(() -> lifecycle.clusterId(nodeId)).flatMap(Observed::value);
+    public static Optional<String> storedClusterId(BrokerLifecycle lifecycle, int nodeId) {
+        return RunContext.readIfLifecycleHasNode(() -> lifecycle.clusterId(nodeId))
+                .flatMap(Observed::value);
     }
 
     /** Ends the run as {@code BLOCKED} if the state was read from another cluster than the plan was made for. */
-    public static void haltIfOther(UpgradePlan plan, ClusterState state) {
+    public static void requireClusterOfPlan(UpgradePlan plan, ClusterState state) {
         findClientMismatch(plan, state).ifPresent(reason -> {
             throw new RunStoppedException(Outcome.BLOCKED, reason);
         });

@@ -39,7 +39,7 @@ public final class ControllerProbe {
      * Creates the topic unless it exists, and returns a description of each broker that has no replica of it yet. Reads before it writes,
      * so it can be repeated after any error.
      */
-    public List<String> missing(Set<Integer> brokerIds) {
+    public List<String> createTopicAndListBrokersWithoutIt(Set<Integer> brokerIds) {
         Set<Integer> brokers = new TreeSet<>(brokerIds);
         if (!topicExists()) {
             createTopic(brokers);
@@ -52,7 +52,7 @@ public final class ControllerProbe {
     }
 
     /** Deletes the topic, if it exists. */
-    public void end() {
+    public void deleteTopic() {
         try {
             AdminCalls.writeAndRecheck(
                     () -> calls.topics().delete(TOPIC, Uuid.ZERO_UUID), () -> Recheck.appliedIf(!topicExists()));

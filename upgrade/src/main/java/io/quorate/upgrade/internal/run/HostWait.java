@@ -25,15 +25,15 @@ public record HostWait(RunContext context, int nodeId) {
      * Whether a call may have failed only because the host was unreachable: the connection failed, or the node's status is unknown now. The
      * first covers a short outage that is already over. Always false on a platform that starts stopped nodes by itself.
      */
-    public boolean isOutage(LifecycleException failure) {
+    public boolean mayBeHostOutage(LifecycleException failure) {
         return runMustStartNode()
                 && !(failure instanceof FencedException)
                 && (failure.getCause() instanceof ConnectException || !isKnown(context.status(nodeId)));
     }
 
-    /** {@link #status(String)} for a node that is known to have stopped. */
-    public NodeStatus status() {
-        return status("was left stopped");
+    /** {@link #awaitKnownStatus(String)} for a node that is known to have stopped. */
+    public NodeStatus awaitKnownStatus() {
+        return awaitKnownStatus("was left stopped");
     }
 
     /**
@@ -42,7 +42,7 @@ public record HostWait(RunContext context, int nodeId) {
      *
      * @param consequence completes "Node 1 ..." in the message of the timeout, for example "was left stopped"
      */
-    public NodeStatus status(String consequence) {
+    public NodeStatus awaitKnownStatus(String consequence) {
         NodeStatus status = context.status(nodeId);
         if (isKnown(status) || !runMustStartNode()) {
             return status;
@@ -55,7 +55,7 @@ public record HostWait(RunContext context, int nodeId) {
         if (isKnown(status)) {
             return status;
         }
-        context.tracker().failed(nodeId, consequence);
+        context.tracker().markFailed(nodeId, consequence);
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
@@ -69,10 +69,10 @@ public record HostWait(RunContext context, int nodeId) {
      * Makes a change to the stopped node, and repeats it after an outage of the host, so the change must be idempotent. Ends the run if the
      * node is running after the outage: a host that was rebooted may have started Kafka without the change.
      */
-    public void update(Runnable change) {
+    public void updateWithRetries(Runnable change) {
         for (int attempt = 1; !tryCall(change, attempt); attempt++) {
-            if (status().isRunning()) {
-                context.tracker().failed(nodeId, "was started outside this run");
+            if (awaitKnownStatus().isRunning()) {
+                context.tracker().markFailed(nodeId, "was started outside this run");
                 throw new RunStoppedException(
                         Outcome.BLOCKED,
                         "Node " + nodeId + " was started outside this run while its host was unreachable, so its"
@@ -82,11 +82,11 @@ public record HostWait(RunContext context, int nodeId) {
     }
 
     /** Starts the node, and repeats the call after an outage of the host unless the node is running by then. */
-    public void start() {
+    public void startWithRetries() {
         Runnable start = () -> context.lifecycle().start(context.journal().fence(), nodeId);
         for (int attempt = 1; !tryCall(start, attempt); attempt++) {
             // Wait for the host. The failed call may have reached it all the same.
-            if (status("was left stopped, unless an unconfirmed start reached its host")
+            if (awaitKnownStatus("was left stopped, unless an unconfirmed start reached its host")
                     .isRunning()) {
                 return;
             }
@@ -99,7 +99,7 @@ public record HostWait(RunContext context, int nodeId) {
             call.run();
             return true;
         } catch (LifecycleException e) {
-            if (attempt == MAX_ATTEMPTS || !isOutage(e)) {
+            if (attempt == MAX_ATTEMPTS || !mayBeHostOutage(e)) {
                 throw e;
             }
             return false;

@@ -47,6 +47,7 @@ public final class KafkaCanary implements Canary {
     private final Map<String, Object> clientConfig;
     /** For each partition, the offset from which the next check reads. */
     private final Map<TopicPartition, Long> nextReadOffsets = new HashMap<>();
+
     private Optional<Producer<String, String>> producer = Optional.empty();
     private Optional<Consumer<String, String>> consumer = Optional.empty();
     private Optional<Admin> admin = Optional.empty();
@@ -60,12 +61,12 @@ public final class KafkaCanary implements Canary {
     }
 
     @Override
-    public List<String> createTopic() {
+    public List<String> tryCreateTopic() {
         boolean isUnanswered = false;
         try {
             Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).admin("canary", TIMEOUT));
             admin = Optional.of(client);
-            partitionCount = describeOrCreate(new AdminCalls(client, TIMEOUT));
+            partitionCount = describeOrCreateTopic(new AdminCalls(client, TIMEOUT));
             return List.of();
         } catch (KafkaException e) {
             isUnanswered = AdminErrors.classify(e) == AdminErrors.Kind.OUTCOME_UNKNOWN;
@@ -94,7 +95,7 @@ public final class KafkaCanary implements Canary {
     /**
      * Creates the topic unless it exists, and returns its partition count. Reads before it writes, so it can be repeated after any error.
      */
-    public int describeOrCreate(AdminCalls calls) {
+    public int describeOrCreateTopic(AdminCalls calls) {
         Reply<Integer> existing = calls.topics()
                 .describe(List.of(topic), found -> found.partitions().size())
                 .only();
@@ -110,7 +111,7 @@ public final class KafkaCanary implements Canary {
     }
 
     @Override
-    public void prepare() {
+    public void openClients() {
         // Close the clients that an earlier attempt has left open.
         close();
         ClientSettings settings = ClientSettings.of(clientConfig);
@@ -131,7 +132,7 @@ public final class KafkaCanary implements Canary {
     }
 
     @Override
-    public List<String> check() {
+    public List<String> writeAndReadBack() {
         round++;
         String operation = "WRITE";
         try {
@@ -152,8 +153,8 @@ public final class KafkaCanary implements Canary {
     private Map<TopicPartition, Long> writeToEachPartition() {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (TopicPartition partition : nextReadOffsets.keySet()) {
-            producer.ifPresent(writer ->
-                    sent.add(writer.send(new ProducerRecord<>(topic, partition.partition(), null, String.valueOf(round)))));
+            producer.ifPresent(writer -> sent.add(
+                    writer.send(new ProducerRecord<>(topic, partition.partition(), null, String.valueOf(round)))));
         }
         Map<TopicPartition, Long> writtenOffsets = new HashMap<>();
         for (Future<RecordMetadata> future : sent) {
@@ -183,7 +184,9 @@ public final class KafkaCanary implements Canary {
         Consumer<String, String> reader = consumer.orElseThrow();
         nextReadOffsets.forEach(reader::seek);
         Map<TopicPartition, Long> readOffsets = new HashMap<>();
-        for (int polls = 0; polls < TIMEOUT.toMillis() / POLL_TIMEOUT.toMillis() && readOffsets.size() < writtenOffsets.size(); polls++) {
+        for (int polls = 0;
+                polls < TIMEOUT.toMillis() / POLL_TIMEOUT.toMillis() && readOffsets.size() < writtenOffsets.size();
+                polls++) {
             for (ConsumerRecord<String, String> record : reader.poll(POLL_TIMEOUT)) {
                 TopicPartition partition = new TopicPartition(topic, record.partition());
                 if (String.valueOf(round).equals(record.value())

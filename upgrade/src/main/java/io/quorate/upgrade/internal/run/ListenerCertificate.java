@@ -62,7 +62,8 @@ public record ListenerCertificate(String authority, Instant expires, boolean nam
 
         Optional<ListenerCertificate> result(boolean namesHost) {
             return presented.map(certificate -> new ListenerCertificate(
-                    certificate.getIssuerX500Principal() + Arrays.toString(certificate.getExtensionValue(AUTHORITY_KEY_ID)),
+                    certificate.getIssuerX500Principal()
+                            + Arrays.toString(certificate.getExtensionValue(AUTHORITY_KEY_ID)),
                     certificate.getNotAfter().toInstant(),
                     namesHost));
         }

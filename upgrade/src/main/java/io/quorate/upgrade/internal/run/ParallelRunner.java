@@ -18,7 +18,7 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
     public static final String THREAD_PREFIX = "quorate-upgrade-";
 
     @Override
-    public void all(List<Runnable> tasks) {
+    public void runAll(List<Runnable> tasks) {
         if (tasks.size() <= 1) {
             tasks.forEach(Runnable::run);
             return;

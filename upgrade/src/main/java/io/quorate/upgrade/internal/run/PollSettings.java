@@ -6,11 +6,11 @@ import java.time.Duration;
 /**
  * How often a run polls the cluster while it waits, for example for the gate to open or for a node to rejoin.
  *
- * @param shortest the pause between two polls while all is well
- * @param longest the pause in a long wait, and once the cluster has shown trouble
- * @param agreeing how many polls in a row must agree, because brokers learn of a change at different times
+ * @param shortestPause the pause between two polls while all is well
+ * @param longestPause the pause in a long wait, and once the cluster has shown trouble
+ * @param agreeingPolls how many polls in a row must agree, because brokers learn of a change at different times
  */
-public record PollSettings(Duration shortest, Duration longest, int agreeing) {
+public record PollSettings(Duration shortestPause, Duration longestPause, int agreeingPolls) {
     public static final PollSettings DEFAULT = new PollSettings(Duration.ofMillis(100), Duration.ofSeconds(2), 3);
 
     /**
@@ -19,6 +19,8 @@ public record PollSettings(Duration shortest, Duration longest, int agreeing) {
      */
     public Duration pauseAfter(Duration waited) {
         Duration share = waited.dividedBy(20);
-        return share.compareTo(shortest) < 0 ? shortest : share.compareTo(longest) > 0 ? longest : share;
+        return share.compareTo(shortestPause) < 0
+                ? shortestPause
+                : share.compareTo(longestPause) > 0 ? longestPause : share;
     }
 }

@@ -49,7 +49,7 @@ public final class ProgressTracker {
         this.listener = listener;
     }
 
-    public synchronized void phase(RunPhase nextPhase, String text) {
+    public synchronized void enterPhase(RunPhase nextPhase, String text) {
         String detail = redact(text);
         phase = nextPhase;
         UpgradeEvent event = new UpgradeEvent.PhaseEntered(time.now(), nextPhase, detail);
@@ -58,7 +58,7 @@ public final class ProgressTracker {
     }
 
     /** Begins a roll: replaces the listed nodes, and shows each as waiting unless it is done already. */
-    public synchronized void begin(Collection<Integer> nodeIds, Set<Integer> doneNodeIds) {
+    public synchronized void beginRoll(Collection<Integer> nodeIds, Set<Integer> doneNodeIds) {
         nodes.clear();
         for (int node : nodeIds) {
             NodeState waiting = NodeState.waiting(node, time.now());
@@ -67,7 +67,7 @@ public final class ProgressTracker {
     }
 
     /** Moves a node of the current roll to a stage, or only updates its detail. Notifies the listener if anything has changed. */
-    public synchronized void node(int nodeId, NodeStage stage, String text) {
+    public synchronized void setNodeStage(int nodeId, NodeStage stage, String text) {
         String detail = redact(text);
         NodeState before = Objects.requireNonNull(nodes.get(nodeId), "node");
         NodeState after = before.stage() == stage ? before.saying(detail) : before.to(stage, time.now(), detail);
@@ -77,8 +77,8 @@ public final class ProgressTracker {
         }
     }
 
-    /** Marks a node as failed. Unlike {@link #node}, this is allowed in any stage, and for a node outside the current roll. */
-    public synchronized void failed(int nodeId, String text) {
+    /** Marks a node as failed. Unlike {@link #setNodeStage}, this is allowed in any stage, and for a node outside the current roll. */
+    public synchronized void markFailed(int nodeId, String text) {
         NodeState failed = new NodeState(nodeId, NodeStage.FAILED, time.now(), redact(text));
         nodes.put(nodeId, failed);
         notifyListener(new UpgradeEvent.NodeChanged(time.now(), failed));
@@ -89,7 +89,7 @@ public final class ProgressTracker {
     }
 
     /** Sets whether the run is running, paused or waiting, and for what. Notifies the listener of a change, unless the reason is empty. */
-    public synchronized void control(RunControl newControl, String text) {
+    public synchronized void setControl(RunControl newControl, String text) {
         String reason = redact(text);
         boolean hasChanged = !reason.equals(waitingFor) || control != newControl;
         control = newControl;
@@ -119,7 +119,7 @@ public final class ProgressTracker {
         note(message);
     }
 
-    public synchronized void timing(NodeTiming timing) {
+    public synchronized void addTiming(NodeTiming timing) {
         timings.add(timing);
         note(timing.describe());
     }

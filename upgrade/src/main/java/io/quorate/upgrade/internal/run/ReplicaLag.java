@@ -34,13 +34,15 @@ record ReplicaLag(AdminCalls calls) {
         Set<Integer> brokersToAsk = new HashSet<>(leadersOfLaggingReplicas.values());
         brokersToAsk.add(brokerId);
         Observed<Map<Integer, Map<TopicPartition, Long>>> read =
-                calls.replicas().logDirs(brokersToAsk, ReplicaLag::sizes).observed(id -> "log dirs of broker " + id);
+                calls.replicas().logDirs(brokersToAsk, ReplicaLag::logSizes).observed(id -> "log dirs of broker " + id);
         if (!read.isComplete()) {
             return OptionalLong.empty();
         }
         Map<Integer, Map<TopicPartition, Long>> sizesByBroker = read.orElse(Map.of());
         return OptionalLong.of(leadersOfLaggingReplicas.entrySet().stream()
-                .mapToLong(partitionAndLeader -> sizesByBroker.getOrDefault(partitionAndLeader.getValue(), Map.of()).getOrDefault(partitionAndLeader.getKey(), 0L)
+                .mapToLong(partitionAndLeader -> sizesByBroker
+                                .getOrDefault(partitionAndLeader.getValue(), Map.of())
+                                .getOrDefault(partitionAndLeader.getKey(), 0L)
                         - sizesByBroker.getOrDefault(brokerId, Map.of()).getOrDefault(partitionAndLeader.getKey(), 0L))
                 .sum());
     }
@@ -48,7 +50,7 @@ record ReplicaLag(AdminCalls calls) {
     /**
      * The size of each log on one broker. A replica that is being moved between log dirs is listed twice, and counts with the larger size.
      */
-    static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> dirs) {
+    static Map<TopicPartition, Long> logSizes(Map<String, LogDirDescription> dirs) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         dirs.values().forEach(dir -> dir.replicaInfos()
                 .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * gate timeout, so that one lost response neither ends the run nor lets it decide on partial data. A denied or unsupported read ends the
  * run as {@code BLOCKED} at once, because repeating it cannot help.
  *
- * <p>The run may pause or abort while it waits here, so do not wait between the stop and the start of a node. {@link #attempt} never waits.
+ * <p>The run may pause or abort while it waits here, so do not wait between the stop and the start of a node. {@link #tryOnce} never waits.
  */
 public final class RequiredReads {
     private final RunContext context;
@@ -28,10 +28,10 @@ public final class RequiredReads {
     }
 
     /** Reads the cluster until the given sections of its state are complete. Ends the run if it is not the cluster of the plan. */
-    public ClusterState state(String description, Function<ClusterState, List<Observed<?>>> requiredSections) {
+    public ClusterState readState(String description, Function<ClusterState, List<Observed<?>>> requiredSections) {
         return read(description, () -> {
             ClusterState state = context.gateway().observe();
-            ClusterIdCheck.haltIfOther(context.plan(), state);
+            ClusterIdCheck.requireClusterOfPlan(context.plan(), state);
             // A topic that was deleted after it was listed does not matter.
             return Observed.of(
                     state,
@@ -42,16 +42,16 @@ public final class RequiredReads {
         });
     }
 
-    public MetadataQuorum quorum() {
-        return state("the metadata quorum", state -> List.of(state.quorum()))
+    public MetadataQuorum readQuorum() {
+        return readState("the metadata quorum", state -> List.of(state.quorum()))
                 .quorum()
                 .value()
                 .orElseThrow();
     }
 
     /** The finalized level of a feature; 0 if it is not listed, because Kafka omits a feature whose level is 0. */
-    public int level(String feature) {
-        return state("the finalized level of " + feature, state -> List.of(state.features()))
+    public int readFeatureLevel(String feature) {
+        return readState("the finalized level of " + feature, state -> List.of(state.features()))
                 .features()
                 .value()
                 .orElseThrow()
@@ -73,8 +73,8 @@ public final class RequiredReads {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     Reasons.from(
-                            "Could not read " + description + ": " + last.gaps().get(0).describe()
-                                    + ". Fix that, then repeat the call to continue.",
+                            "Could not read " + description + ": "
+                                    + last.gaps().get(0).describe() + ". Fix that, then repeat the call to continue.",
                             last.gaps().get(0).cause()));
         }
         return last.value().orElseThrow();
@@ -82,21 +82,22 @@ public final class RequiredReads {
 
     /** Reads once. An incomplete read is a safe point, and is shown as what the run waits for; a complete one clears that again. */
     private <T> Observed<T> pollOnce(String description, Supplier<Observed<T>> call) {
-        Observed<T> observed = attempt(call);
-        RunStoppedException.ifDenied(observed.gaps());
+        Observed<T> observed = tryOnce(call);
+        RunStoppedException.throwIfDenied(observed.gaps());
         if (!observed.isComplete()) {
-            context.signals().safePoint(context.tracker());
+            context.signals().pauseOrEndIfRequested(context.tracker());
             context.tracker()
-                    .control(
-                            RunControl.AT_GATE, description + ": " + observed.gaps().get(0).describe());
+                    .setControl(
+                            RunControl.AT_GATE,
+                            description + ": " + observed.gaps().get(0).describe());
         } else if (context.tracker().progress().control() == RunControl.AT_GATE) {
-            context.tracker().control(RunControl.RUNNING, "");
+            context.tracker().setControl(RunControl.RUNNING, "");
         }
         return observed;
     }
 
     /** Reads once, and returns a gap instead of throwing if the cluster cannot be observed at all. */
-    public static <T> Observed<T> attempt(Supplier<Observed<T>> call) {
+    public static <T> Observed<T> tryOnce(Supplier<Observed<T>> call) {
         try {
             return call.get();
         } catch (ClusterObservationException e) {

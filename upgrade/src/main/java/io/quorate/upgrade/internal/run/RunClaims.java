@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 public record RunClaims(RunContext context) {
     /** Does work that no other claim may hold up, such as starting a node that the run has left down. The claim only announces the work. */
-    public void recover(Set<Integer> nodes, Runnable work) {
+    public void runWithRecoveryClaim(Set<Integer> nodes, Runnable work) {
         HeldClaim claim = takeClaim(Claims.Work.RECOVER, nodes);
         try (claim) {
             work.run();
@@ -32,7 +32,7 @@ public record RunClaims(RunContext context) {
      * Claims the nodes of a wave before their stop. If that fails at first, waits until it would succeed and returns empty, without a
      * claim: the gate's decision is out of date by then, so the caller must decide again.
      */
-    public Optional<HeldClaim> toRestart(Set<Integer> nodes) {
+    public Optional<HeldClaim> claimForRestart(Set<Integer> nodes) {
         return takeNowOrWaitUntilFree(() -> {
             try {
                 return takeClaim(Claims.Work.STOP, nodes);
@@ -58,20 +58,20 @@ public record RunClaims(RunContext context) {
     }
 
     /** Runs the checks, claims the whole cluster, and makes the change. After each wait for the claim, the checks are repeated. */
-    public void onCluster(Runnable checks, Runnable change) {
+    public void changeClusterWithClaim(Runnable checks, Runnable change) {
         Optional<HeldClaim> claimed = Optional.empty();
         while (claimed.isEmpty()) {
             checks.run();
             claimed = takeNowOrWaitUntilFree(() -> takeClaim(Claims.Work.CHANGE, Set.of()));
         }
         try (HeldClaim claim = claimed.get()) {
-            require(claim);
+            requireHeld(claim);
             change.run();
         }
     }
 
     /** Ends the run if the claim was lost. Never call it between the stop and the start of a node, which would stay down. */
-    public static void require(HeldClaim claim) {
+    public static void requireHeld(HeldClaim claim) {
         try {
             claim.requireHeld();
         } catch (ClaimException e) {

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * @param plan the plan that is being run
  * @param gateway reads and changes the cluster through Kafka's protocol
  * @param lifecycle stops, updates and starts nodes on their hosts
- * @param update what a roll changes on each node
+ * @param nodeUpdate what a roll changes on each node
  * @param journal the durable state of the run
  * @param settings the timeouts and intervals
  * @param signals the operator's requests to pause, abort, detach or approve
@@ -39,7 +39,7 @@ public record RunContext(
         UpgradePlan plan,
         ClusterGateway gateway,
         BrokerLifecycle lifecycle,
-        NodeUpdate update,
+        NodeUpdate nodeUpdate,
         RunJournal journal,
         RunSettings settings,
         RunSignals signals,
@@ -58,17 +58,17 @@ public record RunContext(
 
     /** Whether the run changes neither a release nor a setting, so that {@code rollBack} would be refused. */
     public boolean isPlainRestart() {
-        return PlanKeys.isPlainRestart(journal.begun(PlanKeys.PLAN));
+        return PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY));
     }
 
     /** The end of a sentence that tells the operator how to go on from a blocked run. It offers a rollback only if there is one. */
-    public String nextCalls() {
+    public String adviceOnNextCall() {
         return isPlainRestart() ? "repeat the call." : "repeat the call, or call rollBack(plan).";
     }
 
     /** The nodes that this run has begun to restart and that are down now. */
-    public List<Integer> stoppedNodes() {
-        return journal.touched().stream()
+    public List<Integer> stoppedNodesOfRun() {
+        return journal.nodesWithStopIntent().stream()
                 .filter(node -> status(node).isStopped())
                 .toList();
     }
@@ -81,12 +81,12 @@ public record RunContext(
     }
 
     public static NodeStatus status(BrokerLifecycle lifecycle, int nodeId) {
-        return ifKnown(() -> lifecycle.status(nodeId))
+        return readIfLifecycleHasNode(() -> lifecycle.status(nodeId))
                 .orElseGet(() -> NodeStatus.unknown(nodeId, "the lifecycle does not know this node"));
     }
 
     /** The result of a lifecycle's read; empty if the lifecycle does not have the node, which it reports as an illegal argument. */
-    public static <T> Optional<T> ifKnown(Supplier<T> read) {
+    public static <T> Optional<T> readIfLifecycleHasNode(Supplier<T> read) {
         try {
             return Optional.of(read.get());
         } catch (IllegalArgumentException e) {
@@ -98,13 +98,13 @@ public record RunContext(
      * Reads from a node's host what it would start with now; empty if that is unknown. A failed read is repeated. If it keeps failing, for
      * example because of a missing line in sudoers, the run goes on with one warning for the node.
      */
-    public Optional<NextStart> nextStart(int node) {
-        return nextStart(node, PendingEdits.KEYS);
+    public Optional<NextStart> readNextStart(int node) {
+        return readNextStart(node, PendingEdits.COMPARED_KEYS);
     }
 
-    public Optional<NextStart> nextStart(int node, Set<String> keys) {
+    public Optional<NextStart> readNextStart(int node, Set<String> keys) {
         Observed<NextStart> next = signals.poller(
-                        (polls, elapsed) -> settings.polling().longest())
+                        (polls, elapsed) -> settings.polling().longestPause())
                 .maxPolls(NEXT_START_READ_ATTEMPTS)
                 .until("the next start of a node", () -> lifecycle.nextStart(node, keys), read -> !hasFailed(read))
                 .last();
@@ -145,20 +145,20 @@ public record RunContext(
             missing.stream().limit(MAX_REASONS_SHOWN).forEach(reason -> reasons.add(reason + "."));
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
-        tracker.control(RunControl.RUNNING, "");
+        tracker.setControl(RunControl.RUNNING, "");
     }
 
     private List<String> pollOnce(String description, Supplier<List<String>> check) {
-        signals.safePoint(tracker);
+        signals.pauseOrEndIfRequested(tracker);
         List<String> missing;
         try {
             missing = checkWaitingOutFailedLogin(check);
         } catch (ClusterObservationException e) {
-            RunStoppedException.ifDenied(List.of(e.gap()));
+            RunStoppedException.throwIfDenied(List.of(e.gap()));
             missing = List.of(e.gap().describe());
         }
         if (!missing.isEmpty()) {
-            tracker.control(RunControl.AT_GATE, description + ": " + missing.get(0));
+            tracker.setControl(RunControl.AT_GATE, description + ": " + missing.get(0));
         }
         return missing;
     }
@@ -173,10 +173,10 @@ public record RunContext(
             return check.get();
         } catch (RunStoppedException e) {
             RunLogins logins = new RunLogins(this);
-            if (!logins.mayOutlast(e) || !logins.isRefusedElsewhere()) {
+            if (!logins.mayWaitOutFailedLogin(e) || !logins.isRefusedByOtherBroker()) {
                 throw e;
             }
-            return signals.logins().repeat(check, missing -> missing);
+            return signals.loginWait().repeat(check, missing -> missing);
         }
     }
 }

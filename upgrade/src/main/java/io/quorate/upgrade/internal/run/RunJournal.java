@@ -161,18 +161,22 @@ public final class RunJournal {
 
     /** Marks values of a {@code RUN_BEGUN} record that hold an intent of the previous run: {@code inherited/ACTION/SUBJECT/NAME}. */
     private static final String INHERITED = "inherited";
+
     private static final String REASON_PREFIX = "reason/";
     private static final int BASELINE_VALUES_PER_RECORD = 1000;
     private static final List<Roll.Purpose> FORWARD_ROLLS = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
     /** Null if this instance is read-only. */
     private final @Nullable JournalSession session;
+
     private final Time time;
     /** The values of the run's first record, such as its id and its plan. Later calls update those that describe the plan. */
     private final Map<String, String> runValues = new TreeMap<>();
+
     private final Map<String, String> baseline = new TreeMap<>();
     /** The values of the latest intent for each {@code ACTION/SUBJECT}. The next two maps have the same kind of key. */
     private final Map<String, Map<String, String>> intents = new HashMap<>();
+
     private final Map<String, Map<String, String>> intentsOfEarlierRuns = new HashMap<>();
     private final Map<String, Map<String, String>> results = new HashMap<>();
     private final Set<String> approvals = new HashSet<>();
@@ -180,6 +184,7 @@ public final class RunJournal {
     private final Set<Integer> interruptedNodes = new TreeSet<>();
     /** The values of the record that ended the latest call; empty if that call is still running or was killed. */
     private Map<String, String> endValues = Map.of();
+
     private Optional<Mode> mode = Optional.empty();
     private Optional<Outcome> outcome = Optional.empty();
 
@@ -213,14 +218,14 @@ public final class RunJournal {
                 endValues = Map.of();
                 mode = Optional.empty();
                 outcome = Optional.empty();
-                runValues.putAll(PlanKeys.migrate(record.values()));
+                runValues.putAll(PlanKeys.hideExposedSecrets(record.values()));
                 runValues.forEach(this::decodeInheritedIntent);
             }
             case BASELINE -> baseline.putAll(record.values());
             case PHASE -> {
                 // A new call begins, so the outcome of the previous call no longer applies.
                 mode = Optional.of(Mode.valueOf(record.value("mode")));
-                runValues.put(PlanKeys.SAVED, record.value(PlanKeys.SAVED));
+                runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
                 endValues = Map.of();
                 outcome = Optional.empty();
             }
@@ -247,7 +252,7 @@ public final class RunJournal {
         }
     }
 
-    /** Turns a value that {@link #handOn} has produced back into a part of an intent. Ignores any other value. */
+    /** Turns a value that {@link #encodeIntentForNextRun} has produced back into a part of an intent. Ignores any other value. */
     private void decodeInheritedIntent(String name, String value) {
         String[] parts = name.split("/", 4);
         if (parts.length == 4 && parts[0].equals(INHERITED)) {
@@ -260,11 +265,12 @@ public final class RunJournal {
      * Encodes an intent of this run as values for the first record of the next run, which then begins with the same intent. Empty if there
      * is no such intent. The subject must not contain a slash.
      */
-    public synchronized Map<String, String> handOn(Action action, String subject) {
+    public synchronized Map<String, String> encodeIntentForNextRun(Action action, String subject) {
         Map<String, String> values = new TreeMap<>();
         intent(action, subject)
                 .orElse(Map.of())
-                .forEach((name, value) -> values.put(String.join("/", INHERITED, actionKey(action, subject), name), value));
+                .forEach((name, value) ->
+                        values.put(String.join("/", INHERITED, actionKey(action, subject), name), value));
         return values;
     }
 
@@ -289,11 +295,11 @@ public final class RunJournal {
         } else if (action.equals(Action.AMEND.name())) {
             // A corrected plan replaces the first one. Nodes that were restarted have the first plan's settings, so
             // they must be updated, restarted and approved again.
-            runValues.put(PlanKeys.PLAN, record.value(PlanKeys.PLAN));
-            runValues.put(PlanKeys.SECRETS, record.value(PlanKeys.SECRETS));
-            runValues.put(PlanKeys.SAVED, record.value(PlanKeys.SAVED));
-            runValues.putAll(PlanKeys.migrate(Map.copyOf(runValues)));
-            touched().forEach(node -> FORWARD_ROLLS.forEach(roll -> cancelRestartResults(roll, node)));
+            runValues.put(PlanKeys.PLAN_KEY, record.value(PlanKeys.PLAN_KEY));
+            runValues.put(PlanKeys.SECRETS_DIGEST, record.value(PlanKeys.SECRETS_DIGEST));
+            runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
+            runValues.putAll(PlanKeys.hideExposedSecrets(Map.copyOf(runValues)));
+            nodesWithStopIntent().forEach(node -> FORWARD_ROLLS.forEach(roll -> cancelRestartResults(roll, node)));
             approvals.clear();
         }
     }
@@ -322,7 +328,7 @@ public final class RunJournal {
     }
 
     /** Whether the journal holds any run, finished or not. */
-    public synchronized boolean isBegun() {
+    public synchronized boolean containsRun() {
         return !runValues.isEmpty();
     }
 
@@ -331,7 +337,7 @@ public final class RunJournal {
      * {@link #FIRST_CHANGE}, has finished or was rolled back. A run that waits for its finalization is not settled.
      */
     public synchronized boolean isSettled() {
-        return !isBegun()
+        return !containsRun()
                 || isAbandoned()
                 || (runValues.containsKey(FIRST_CHANGE) && !intents.containsKey(runValues.get(FIRST_CHANGE)))
                 || outcome.equals(Optional.of(Outcome.FINISHED))
@@ -343,7 +349,7 @@ public final class RunJournal {
     }
 
     /** Why the latest call ended; empty if it has not ended, or has succeeded. Earlier releases stored the reasons only as one text. */
-    public synchronized List<String> reasons() {
+    public synchronized List<String> endReasons() {
         List<String> reasons = new ArrayList<>();
         while (endValues.containsKey(REASON_PREFIX + reasons.size())) {
             reasons.add(endValues.get(REASON_PREFIX + reasons.size()));
@@ -353,7 +359,7 @@ public final class RunJournal {
     }
 
     /** Whether the run has an intent of this action for any subject. */
-    public synchronized boolean hasBegun(Action action) {
+    public synchronized boolean hasAnyIntent(Action action) {
         return intents.keySet().stream().anyMatch(key -> key.startsWith(action + "/"));
     }
 
@@ -361,16 +367,17 @@ public final class RunJournal {
      * Whether a node may have the release or the settings of the plan: its update was begun, and no revert or rollback of the node was
      * completed since. The update may be that of an earlier run of the same plan, from which this run has inherited the previous settings.
      */
-    public synchronized boolean isUpdated(int nodeId) {
-        boolean wasUpdatedByEarlierRun =
-                runValues.containsKey(String.join("/", INHERITED, actionKey(Action.SETTINGS, String.valueOf(nodeId)), "of"));
+    public synchronized boolean mayBeUpdated(int nodeId) {
+        boolean wasUpdatedByEarlierRun = runValues.containsKey(
+                String.join("/", INHERITED, actionKey(Action.SETTINGS, String.valueOf(nodeId)), "of"));
         return (wasUpdatedByEarlierRun
-                        || FORWARD_ROLLS.stream().anyMatch(roll -> isIntended(Action.SWAP, restartKey(roll.name(), nodeId))))
-                && !isDone(Action.TURN, restartKey(Roll.Purpose.BACK.name(), nodeId));
+                        || FORWARD_ROLLS.stream()
+                                .anyMatch(roll -> hasIntent(Action.SWAP, restartKey(roll.name(), nodeId))))
+                && !hasResult(Action.TURN, restartKey(Roll.Purpose.BACK.name(), nodeId));
     }
 
     /** The nodes whose latest restart was begun and not recorded as done, in a new set. They may be running or down. */
-    public synchronized Set<Integer> interrupted() {
+    public synchronized Set<Integer> interruptedNodes() {
         return new TreeSet<>(interruptedNodes);
     }
 
@@ -383,13 +390,13 @@ public final class RunJournal {
         return outcome;
     }
 
-    /** A value that describes the run, such as {@link PlanKeys#PLAN}; an empty string if there is none. */
-    public synchronized String begun(String name) {
+    /** A value that describes the run, such as {@link PlanKeys#PLAN_KEY}; an empty string if there is none. */
+    public synchronized String runValue(String name) {
         return runValues.getOrDefault(name, "");
     }
 
     public String runId() {
-        return begun("runId");
+        return runValue("runId");
     }
 
     /** The fencing token for the lifecycle's changes, by which a node refuses a coordinator that has lost the journal to another. */
@@ -406,12 +413,12 @@ public final class RunJournal {
         return approvals.contains(subject);
     }
 
-    public synchronized boolean isIntended(Action action, String subject) {
+    public synchronized boolean hasIntent(Action action, String subject) {
         return intents.containsKey(actionKey(action, subject));
     }
 
     /** Whether the action has a result that no later intent has cancelled. */
-    public synchronized boolean isDone(Action action, String subject) {
+    public synchronized boolean hasResult(Action action, String subject) {
         return results.containsKey(actionKey(action, subject));
     }
 
@@ -422,11 +429,12 @@ public final class RunJournal {
 
     /** Like {@link #intent}, but falls back to the latest such intent of an earlier run. */
     public synchronized Optional<Map<String, String>> intentOfAnyRun(Action action, String subject) {
-        return intent(action, subject).or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(actionKey(action, subject))));
+        return intent(action, subject)
+                .or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(actionKey(action, subject))));
     }
 
     /** The nodes whose restart this run has begun in any roll, whether or not they were then stopped, in a new set. */
-    public synchronized Set<Integer> touched() {
+    public synchronized Set<Integer> nodesWithStopIntent() {
         Set<Integer> nodes = new TreeSet<>();
         String prefix = Action.STOP + "/";
         intents.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(key -> nodes.add(nodeIdInKey(key)));
@@ -434,12 +442,12 @@ public final class RunJournal {
     }
 
     /** Writes the first record of a new run, which replaces the state of the previous one. */
-    public void begin(Map<String, String> values) {
+    public void beginRun(Map<String, String> values) {
         appendAndApply(Kind.RUN_BEGUN, values);
     }
 
     /** Records the beginning of a call. */
-    public void enter(Mode nextMode, Map<String, String> details) {
+    public void enterMode(Mode nextMode, Map<String, String> details) {
         Map<String, String> values = new TreeMap<>(details);
         values.put("mode", nextMode.name());
         appendAndApply(Kind.PHASE, values);
@@ -450,29 +458,30 @@ public final class RunJournal {
         return reason.equals(overrideReasonsByCheck.get(check));
     }
 
-    public void override(String check, String reason) {
+    public void recordOverride(String check, String reason) {
         appendAndApply(Kind.OVERRIDE, Map.of("check", check, "reason", reason));
     }
 
-    public void intend(Action action, String subject, Map<String, String> details) {
+    public void recordIntent(Action action, String subject, Map<String, String> details) {
         appendAndApply(Kind.INTENT, withActionAndSubject(action, subject, details));
     }
 
-    public void done(Action action, String subject, Map<String, String> details) {
+    public void recordResult(Action action, String subject, Map<String, String> details) {
         appendAndApply(Kind.RESULT, withActionAndSubject(action, subject, details));
     }
 
-    public void gate(String subject, String verdict) {
+    public void recordGateVerdict(String subject, String verdict) {
         appendAndApply(Kind.GATE, Map.of("of", subject, "verdict", verdict));
     }
 
-    public void approved(String subject) {
+    public void recordApproval(String subject) {
         appendAndApply(Kind.APPROVAL, Map.of("of", subject));
     }
 
     /** Records the end of a call. The reasons are stored one by one, and also as the single text that earlier releases stored. */
-    public void ended(Outcome endOutcome, List<String> reasons) {
-        Map<String, String> values = new TreeMap<>(Map.of("outcome", endOutcome.name(), "why", String.join(" ", reasons)));
+    public void recordEnd(Outcome endOutcome, List<String> reasons) {
+        Map<String, String> values =
+                new TreeMap<>(Map.of("outcome", endOutcome.name(), "why", String.join(" ", reasons)));
         for (int i = 0; i < reasons.size(); i++) {
             values.put(REASON_PREFIX + i, reasons.get(i));
         }
@@ -480,12 +489,12 @@ public final class RunJournal {
     }
 
     /** Ends the run for good. The outcomes are released API and cannot get a new constant, so this is stored as an abort with a mark. */
-    public void abandon(String reason) {
+    public void abandonRun(String reason) {
         appendAndApply(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), "why", reason, "abandoned", "true"));
     }
 
     /** Adds values to the baseline, and marks it as complete. Writes them in chunks, because each record is read into memory whole. */
-    public void writeBaseline(Map<String, String> values) {
+    public void recordBaseline(Map<String, String> values) {
         Map<String, String> chunk = new TreeMap<>();
         values.forEach((name, value) -> {
             chunk.put(name, value);
@@ -495,10 +504,11 @@ public final class RunJournal {
             }
         });
         appendAndApply(Kind.BASELINE, chunk);
-        done(Action.BASELINE, "", Map.of());
+        recordResult(Action.BASELINE, "", Map.of());
     }
 
-    private static Map<String, String> withActionAndSubject(Action action, String subject, Map<String, String> details) {
+    private static Map<String, String> withActionAndSubject(
+            Action action, String subject, Map<String, String> details) {
         Map<String, String> values = new LinkedHashMap<>(details);
         values.put("action", action.name());
         values.put("of", subject);

@@ -36,6 +36,6 @@ public record RunSettings(
     /** Runs a task for each node of a wave. */
     public interface TaskRunner {
         /** Runs the tasks, in parallel or not, until all have ended. Throws the exception of the first task that failed. */
-        void all(List<Runnable> tasks);
+        void runAll(List<Runnable> tasks);
     }
 }

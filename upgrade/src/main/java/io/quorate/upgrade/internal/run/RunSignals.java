@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Carries the operator's requests to pause, abort, detach or approve from any thread to the run. There is one instance for each call.
  *
- * <p>A pause or an abort takes effect only at a <i>safe point</i> ({@link #safePoint}), where the run keeps no node down. Acting at once
+ * <p>A pause or an abort takes effect only at a <i>safe point</i> ({@link #pauseOrEndIfRequested}), where the run keeps no node down. Acting at once
  * could leave a node stopped. Detaching, in contrast, also ends the next sleep in the middle of a restart: the run ends as if its process
  * had been killed, and a repeated call continues it.
  *
@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 public final class RunSignals {
     /** Whether the gateway has returned a state of the cluster in this call. The run waits only for a login that has worked before. */
     final AtomicBoolean hasLoggedIn = new AtomicBoolean();
+
     private final LoginWait loginWait;
     private final Time time;
     private final Duration signalPollInterval;
@@ -44,7 +45,7 @@ public final class RunSignals {
         return time;
     }
 
-    public LoginWait logins() {
+    public LoginWait loginWait() {
         return loginWait;
     }
 
@@ -77,7 +78,7 @@ public final class RunSignals {
     }
 
     /** The outcome of a run whose wait for a login has timed out, or was cut short by a detach or an abort. */
-    public Outcome withoutLogin() {
+    public Outcome outcomeOfFailedLoginWait() {
         return detached ? Outcome.DETACHED : aborted && !abortAndPauseDeferred ? Outcome.ABORTED : Outcome.BLOCKED;
     }
 
@@ -99,21 +100,22 @@ public final class RunSignals {
      * A safe point: blocks while the run is paused, and ends it if it was detached or aborted, or has given up waiting for a login. Call it
      * only where the run keeps no node down.
      */
-    public void safePoint(ProgressTracker tracker) {
+    public void pauseOrEndIfRequested(ProgressTracker tracker) {
         throwIfDetached();
         if (abortAndPauseDeferred) {
             return;
         }
         if (paused && !aborted) {
-            tracker.control(RunControl.PAUSED, "resume() to be called");
+            tracker.setControl(RunControl.PAUSED, "resume() to be called");
             awaitSignal(() -> !paused || aborted);
-            tracker.control(RunControl.RUNNING, "");
+            tracker.setControl(RunControl.RUNNING, "");
         }
         if (aborted) {
             throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
         }
         loginWait.givenUp().ifPresent(reason -> {
-            throw new RunStoppedException(Outcome.BLOCKED, List.of(reason, RunStoppedException.remedy(reason)));
+            throw new RunStoppedException(
+                    Outcome.BLOCKED, List.of(reason, RunStoppedException.remedyForDenial(reason)));
         });
     }
 
@@ -122,14 +124,14 @@ public final class RunSignals {
      * down.
      */
     public void awaitApproval(ProgressTracker tracker, String subject) {
-        tracker.control(RunControl.AWAITING_APPROVAL, "approval of " + subject);
+        tracker.setControl(RunControl.AWAITING_APPROVAL, "approval of " + subject);
         awaitSignal(() -> approved || aborted);
         if (!approved) {
             throw new RunStoppedException(
                     Outcome.ABORTED, "The run was aborted while waiting for approval of " + subject + ".");
         }
         approved = false;
-        tracker.control(RunControl.RUNNING, "");
+        tracker.setControl(RunControl.RUNNING, "");
     }
 
     /** Ends the run if it was detached, even if a node is down. */
@@ -157,7 +159,7 @@ public final class RunSignals {
 
             @Override
             public void sleep(Duration duration) {
-                waitFor(duration);
+                sleepUnlessDetached(duration);
             }
         });
     }
@@ -167,11 +169,13 @@ public final class RunSignals {
     }
 
     /** Sleeps, and ends the run within a second if it is detached meanwhile. A pause or an abort has no effect here. */
-    public void waitFor(Duration duration) {
+    public void sleepUnlessDetached(Duration duration) {
         throwIfDetached();
         try {
             // Sleep in slices, because close() waits for the run, and a cool-down may last minutes.
-            Poller.every(Duration.ofSeconds(1), time).timeout(duration).until("an upgrade", () -> detached, isDetached -> isDetached);
+            Poller.every(Duration.ofSeconds(1), time)
+                    .timeout(duration)
+                    .until("an upgrade", () -> detached, isDetached -> isDetached);
         } catch (OperationInterruptedException e) {
             // The thread belongs to the run, so an interrupt means that the process is shutting down.
             detach();

@@ -44,23 +44,23 @@ public final class RunStoppedException extends RuntimeException {
      * Ends the run if a gap is a missing ACL, or a failed login that was not waited out, because further polls would not help. Never call
      * it between the stop and the start of a node, which would stay down.
      */
-    public static void ifDenied(List<Gap> gaps) {
-        Optional<Gap> denied = denial(gaps);
+    public static void throwIfDenied(List<Gap> gaps) {
+        Optional<Gap> denied = firstDenial(gaps);
         if (denied.isPresent()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
                             Reasons.concat(denied.get().describe(), "."),
-                            remedy(denied.get().cause())));
+                            remedyForDenial(denied.get().cause())));
         }
     }
 
-    public static Optional<Gap> denial(List<Gap> gaps) {
+    public static Optional<Gap> firstDenial(List<Gap> gaps) {
         return gaps.stream().filter(gap -> gap.kind() == Gap.Kind.DENIED).findFirst();
     }
 
     /** The sentence that tells the operator what to do about a denial with this reason. */
-    public static String remedy(String reason) {
+    public static String remedyForDenial(String reason) {
         return (Reasons.isOfFailedLogin(reason)
                         ? "This client's login failed. Check its credentials and its identity provider"
                         : "Fix the principal's ACLs or credentials")

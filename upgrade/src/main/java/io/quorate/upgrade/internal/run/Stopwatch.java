@@ -23,7 +23,7 @@ public final class Stopwatch {
     }
 
     /** Returns true, and restarts, if the period has passed. That is once in each period, for calls that cost too much for every poll. */
-    public boolean isDue(Duration period) {
+    public boolean restartIfDue(Duration period) {
         boolean due = hasLasted(period);
         if (due) {
             restart();

@@ -33,7 +33,7 @@ public final class VisibilityGuard {
     }
 
     /** Waits until it is confirmed that no topic is hidden, or ends the run. Does nothing if the plan has turned the safety checks off. */
-    public void require() {
+    public void requireAllTopicsVisible() {
         if (context.plan().request().policy().level() == SafetyLevel.NONE) {
             return;
         }
@@ -41,17 +41,17 @@ public final class VisibilityGuard {
     }
 
     /** The same before a wave, unless all of its nodes are down already: those are only started, which hidden topics must not prevent. */
-    public void requireToStop(Wave wave) {
+    public void requireAllTopicsVisibleToStop(Wave wave) {
         if (wave.nodeIds().stream()
                 .anyMatch(node -> !context.lifecycle().status(node).isStopped())) {
-            require();
+            requireAllTopicsVisible();
         }
     }
 
     /** Returns nothing if all topics are visible, or else why the run keeps waiting. Throws if further polls would not help. */
     private List<String> pollVisibility() {
         ClusterState state = context.gateway().observeVisibility();
-        ClusterIdCheck.haltIfOther(context.plan(), state);
+        ClusterIdCheck.requireClusterOfPlan(context.plan(), state);
         Gap gap = state.topicVisibility().gap().orElse(null);
         if (gap == null) {
             return List.of();

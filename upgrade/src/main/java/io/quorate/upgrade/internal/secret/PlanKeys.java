@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.secret;
 
-import io.quorate.upgrade.internal.Names;
+import io.quorate.upgrade.internal.DisplayNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,22 +27,24 @@ import java.util.regex.Pattern;
  */
 public final class PlanKeys {
     /** The name under which a journal record stores the plan key. */
-    public static final String PLAN = "plan";
+    public static final String PLAN_KEY = "plan";
 
     /** The name under which it stores the digest of the plan's secrets. */
-    public static final String SECRETS = "secrets";
+    public static final String SECRETS_DIGEST = "secrets";
 
     /** The name under which it stores the whole plan of the latest call, as JSON without secrets. */
-    public static final String SAVED = "savedPlan";
+    public static final String SAVED_PLAN = "savedPlan";
 
     /** Splits a key into its goal and its change. */
     private static final Pattern GOAL_AND_CHANGE = Pattern.compile("(.*?), nodes \\[[^]]*], (.*)", Pattern.DOTALL);
     /** Splits a key into its cluster, its era, its target and the rest. */
     private static final Pattern GOAL_PARTS =
             Pattern.compile("(\\S+) (KRAFT|ZOOKEEPER) to (\\S+)((?: only \\[[^]]*])?, nodes .*)", Pattern.DOTALL);
+
     private static final Pattern MIGRATION_KEY = Pattern.compile("\\S+ from ZooKeeper to KRaft, .*");
     /** Matches only a comma that precedes another entry, because values contain commas too. */
     private static final Pattern ENTRY_SEPARATOR = Pattern.compile(", (?=set [^\\s=]+=|remove [^\\s,]+(?:, |$))");
+
     private static final Pattern SET_ENTRY = Pattern.compile("set ([^=]+)=(.*)", Pattern.DOTALL);
 
     private PlanKeys() {}
@@ -63,7 +65,7 @@ public final class PlanKeys {
             return key;
         }
         return (parts.group(3).equals("restart") ? "rolling restart" : "upgrade to " + parts.group(3)) + " of cluster "
-                + parts.group(1) + " (" + Names.of(parts.group(2)) + ")"
+                + parts.group(1) + " (" + DisplayNames.of(parts.group(2)) + ")"
                 + parts.group(4).replaceFirst("^ only", ", only");
     }
 
@@ -72,7 +74,7 @@ public final class PlanKeys {
         Matcher parts = GOAL_PARTS.matcher(key);
         return parts.matches()
                 && parts.group(3).equals("restart")
-                && settings(key).isEmpty();
+                && changedSettingNames(key).isEmpty();
     }
 
     private static String changeText(String key) {
@@ -81,7 +83,7 @@ public final class PlanKeys {
     }
 
     /** The names of the settings that the plan sets or removes. */
-    public static Set<String> settings(String key) {
+    public static Set<String> changedSettingNames(String key) {
         Set<String> settings = new TreeSet<>();
         for (String part : ENTRY_SEPARATOR.split(changeText(key), -1)) {
             Matcher set = SET_ENTRY.matcher(part);
@@ -95,8 +97,8 @@ public final class PlanKeys {
     }
 
     /** The secrets that a run's first record holds in plain text. There are none unless an earlier release, which hid fewer, wrote it. */
-    public static Secrets exposed(Map<String, String> runValues) {
-        Map<String, String> set = assignedValues(runValues.getOrDefault(PLAN, ""));
+    public static Secrets exposedSecrets(Map<String, String> runValues) {
+        Map<String, String> set = assignedValues(runValues.getOrDefault(PLAN_KEY, ""));
         set.values().removeIf(Secrets.HIDDEN::equals);
         return new Secrets(set);
     }
@@ -128,18 +130,21 @@ public final class PlanKeys {
      * them is added. If the record has a digest already, the stored value becomes {@code FIRST_DIGEST SECOND_DIGEST NAME...}, where the
      * second digest and the names are those of the newly hidden settings.
      */
-    public static Map<String, String> migrate(Map<String, String> runValues) {
-        Secrets secrets = exposed(runValues);
+    public static Map<String, String> hideExposedSecrets(Map<String, String> runValues) {
+        Secrets secrets = exposedSecrets(runValues);
         if (secrets.isEmpty()) {
             return runValues;
         }
-        String key = runValues.getOrDefault(PLAN, "");
+        String key = runValues.getOrDefault(PLAN_KEY, "");
         Map<String, String> converted = new TreeMap<>(runValues);
-        converted.put(PLAN, key.substring(0, key.length() - changeText(key).length()) + changeTextHiding(key, secrets.keys()));
-        String digest = secrets.digest(runValues.getOrDefault("runId", ""));
-        String storedDigest = runValues.getOrDefault(SECRETS, "");
         converted.put(
-                SECRETS, storedDigest.isEmpty() ? digest : storedDigest + " " + digest + " " + String.join(" ", secrets.keys()));
+                PLAN_KEY,
+                key.substring(0, key.length() - changeText(key).length()) + changeTextHiding(key, secrets.keys()));
+        String digest = secrets.digest(runValues.getOrDefault("runId", ""));
+        String storedDigest = runValues.getOrDefault(SECRETS_DIGEST, "");
+        converted.put(
+                SECRETS_DIGEST,
+                storedDigest.isEmpty() ? digest : storedDigest + " " + digest + " " + String.join(" ", secrets.keys()));
         return converted;
     }
 
@@ -150,28 +155,30 @@ public final class PlanKeys {
      * @param key the key of the plan
      * @param settings the values that the plan sets, including secrets
      * @param digests the plan's cache of digests
-     * @param runValue looks up a value of the journal's run, as {@link #migrate} has converted it
+     * @param runValue looks up a value of the journal's run, as {@link #hideExposedSecrets} has converted it
      */
     public static boolean isSameChange(
-            String key, Map<String, String> settings, Digests digests, UnaryOperator<String> runValue) {
+            String key, Map<String, String> settings, PlanDigestCache digests, UnaryOperator<String> runValue) {
         // A plan that was saved and loaded again has placeholders instead of its secrets.
-        List<String> missingInPlan = new Secrets(settings).missing();
-        Set<String> hiddenNames = new TreeSet<>(new Secrets(assignedValues(runValue.apply(PLAN))).missing());
+        List<String> missingInPlan = new Secrets(settings).keysWithMissingValue();
+        Set<String> hiddenNames =
+                new TreeSet<>(new Secrets(assignedValues(runValue.apply(PLAN_KEY))).keysWithMissingValue());
         hiddenNames.addAll(missingInPlan);
         // First compare the texts, leaving out each value that either side lacks.
-        if (!changeTextHiding(key, hiddenNames).equals(changeTextHiding(runValue.apply(PLAN), hiddenNames))) {
+        if (!changeTextHiding(key, hiddenNames).equals(changeTextHiding(runValue.apply(PLAN_KEY), hiddenNames))) {
             return false;
         }
         // Then compare the digests. There are two if secrets were hidden later: the first for the settings that were
         // hidden from the start, and the second for those whose names follow it.
-        List<String> storedDigestParts = List.of(runValue.apply(SECRETS).split(" ", -1));
+        List<String> storedDigestParts = List.of(runValue.apply(SECRETS_DIGEST).split(" ", -1));
         List<String> namesHiddenLater = storedDigestParts.stream().skip(2).toList();
         hiddenNames.removeAll(namesHiddenLater);
-        Function<Collection<String>, String> digestOf =
-                keys -> digests.get(new Secrets(settings, (name, value) -> keys.contains(name)), runValue.apply("runId"));
+        Function<Collection<String>, String> digestOf = keys ->
+                digests.digest(new Secrets(settings, (name, value) -> keys.contains(name)), runValue.apply("runId"));
         // Without its secrets the plan has no digest to compare, so the equal texts decide.
         return !missingInPlan.isEmpty()
                 || (digestOf.apply(hiddenNames).equals(storedDigestParts.get(0))
-                        && (namesHiddenLater.isEmpty() || digestOf.apply(namesHiddenLater).equals(storedDigestParts.get(1))));
+                        && (namesHiddenLater.isEmpty()
+                                || digestOf.apply(namesHiddenLater).equals(storedDigestParts.get(1))));
     }
 }

@@ -62,7 +62,7 @@ public final class Secrets {
     }
 
     /** The warning that values of plugins' settings are stored in plain text, although they may hold a secret; empty if there are none. */
-    public static Optional<String> storedAsGiven(Map<String, String> settings) {
+    public static Optional<String> pluginValuesWarning(Map<String, String> settings) {
         return Optional.of(new Secrets(settings, Secrets::isPluginText).keys())
                 .filter(keys -> !keys.isEmpty())
                 .map(keys -> "plans, tickets and journals store the " + Text.plural(keys.size(), "value", "values")
@@ -71,7 +71,7 @@ public final class Secrets {
     }
 
     /** Like {@link #hide}, but also hides the values of plugins' settings, as an earlier release did. Its tickets must still match. */
-    public static SortedMap<String, String> hideWithPlugins(Map<String, String> settings) {
+    public static SortedMap<String, String> hideSecretsAndPluginValues(Map<String, String> settings) {
         SortedMap<String, String> shown = hide(settings);
         shown.replaceAll((key, value) -> isPluginText(key, value) ? HIDDEN : value);
         return shown;
@@ -93,7 +93,7 @@ public final class Secrets {
     }
 
     /** The keys that have only the placeholder as their value, as in a plan that was saved and loaded again. */
-    public List<String> missing() {
+    public List<String> keysWithMissingValue() {
         return values.keySet().stream()
                 .filter(key -> HIDDEN.equals(values.get(key)))
                 .toList();
@@ -111,7 +111,7 @@ public final class Secrets {
      * Hides secrets that no plan knows in a line that may show options or variables, such as a line of a server log. A value may contain
      * spaces, so everything after the first secret {@code name=} is hidden.
      */
-    public static String hideAssigned(String line) {
+    public static String hideAssignedSecrets(String line) {
         String shown = ASSIGNMENT
                 .matcher(line)
                 .results()
@@ -125,7 +125,7 @@ public final class Secrets {
     }
 
     /** Hides the given values in a text. Unlike {@link #redact}, it does not look for parts of them. */
-    public static String without(String text, Collection<String> secrets) {
+    public static String redactWholeValues(String text, Collection<String> secrets) {
         return Redaction.hideValues(text, secrets, MIN_REDACTED_LENGTH);
     }
 
@@ -138,7 +138,10 @@ public final class Secrets {
             return "";
         }
         PBEKeySpec spec = new PBEKeySpec(
-                values.toString().toCharArray(), ("run " + salt).getBytes(StandardCharsets.UTF_8), DIGEST_ITERATIONS, 256);
+                values.toString().toCharArray(),
+                ("run " + salt).getBytes(StandardCharsets.UTF_8),
+                DIGEST_ITERATIONS,
+                256);
         try {
             return HexFormat.of()
                     .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")

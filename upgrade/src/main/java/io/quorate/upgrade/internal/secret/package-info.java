@@ -5,7 +5,7 @@
  * <ul>
  *   <li>{@link Secrets}: finds, hides and digests secret values.
  *   <li>{@link PlanKeys}: parses and compares the text by which a journal identifies a plan without storing its secrets.
- *   <li>{@link Digests}: caches the slow digests for each plan.
+ *   <li>{@link PlanDigestCache}: caches the slow digests for each plan.
  * </ul>
  */
 @NullMarked

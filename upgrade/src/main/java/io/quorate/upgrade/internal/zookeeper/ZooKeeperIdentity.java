@@ -27,11 +27,12 @@ public final class ZooKeeperIdentity {
      * Returns why this is not the cluster's ZooKeeper; empty if nothing shows that. The cluster id decides if it can be read. Only
      * otherwise is the supplier called, which reads the nodes that may be the active controller.
      */
-    public static Optional<String> mismatch(
+    public static Optional<String> findMismatch(
             ZooKeeperNodes zooKeeper, String clusterId, Supplier<Set<Integer>> controllerCandidates) {
         Optional<String> storedClusterId = zooKeeper.readClusterId();
         if (storedClusterId.isPresent()) {
-            return storedClusterId.filter(id -> !id.equals(clusterId))
+            return storedClusterId
+                    .filter(id -> !id.equals(clusterId))
                     .map(id -> "/cluster/id in ZooKeeper is " + id + ", but the brokers belong to cluster " + clusterId
                             + REMEDY);
         }
@@ -42,11 +43,12 @@ public final class ZooKeeperIdentity {
         }
         // Report only a mismatch that is found twice: an election between the two reads of one comparison looks like
         // one.
-        return findUnexpectedController(zooKeeper, controllerCandidates).flatMap(first -> findUnexpectedController(zooKeeper, controllerCandidates));
+        return findUnexpectedController(zooKeeper, controllerCandidates)
+                .flatMap(first -> findUnexpectedController(zooKeeper, controllerCandidates));
     }
 
     /** The nodes that {@code /controller} may name: until a broker is in migration mode, only the one that the brokers report. */
-    public static Set<Integer> candidates(MigrationSurvey survey, Set<Integer> controllers) {
+    public static Set<Integer> controllerCandidates(MigrationSurvey survey, Set<Integer> controllers) {
         OptionalInt reported = survey.cluster().zookeeperController();
         if (reported.isPresent() && survey.signs().in(BrokerMode.ZOOKEEPER).equals(survey.brokerIds())) {
             return Set.of(reported.getAsInt());
@@ -56,7 +58,8 @@ public final class ZooKeeperIdentity {
         return nodes;
     }
 
-    private static Optional<String> findUnexpectedController(ZooKeeperNodes zooKeeper, Supplier<Set<Integer>> controllerCandidates) {
+    private static Optional<String> findUnexpectedController(
+            ZooKeeperNodes zooKeeper, Supplier<Set<Integer>> controllerCandidates) {
         Set<Integer> expected = controllerCandidates.get();
         return ZooKeeperTexts.controller(zooKeeper.read(Place.CONTROLLER).orElse("")).stream()
                 .filter(node -> !expected.contains(node))

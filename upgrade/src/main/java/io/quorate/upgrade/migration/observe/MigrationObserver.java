@@ -117,10 +117,10 @@ public final class MigrationObserver {
         if (!survey.note().isComplete()) {
             return Optional.empty(); // reported as a gap
         }
-        Set<Integer> candidates = ZooKeeperIdentity.candidates(
+        Set<Integer> candidates = ZooKeeperIdentity.controllerCandidates(
                 survey, settings.request.controllers().keySet());
         try {
-            return ZooKeeperIdentity.mismatch(
+            return ZooKeeperIdentity.findMismatch(
                     settings.zooKeeper.orElseThrow(),
                     survey.cluster().state().clusterId(),
                     () -> candidates.size() == 1 ? reportedController().orElse(candidates) : candidates);
@@ -140,7 +140,7 @@ public final class MigrationObserver {
 
     private Optional<String> otherQuorum(MigrationSurvey survey) {
         try (QuorumClient quorum = new QuorumClient(settings.controllers, settings.callTimeout)) {
-            return quorum.mismatch(survey.cluster().state().clusterId());
+            return quorum.findClusterMismatch(survey.cluster().state().clusterId());
         }
     }
 

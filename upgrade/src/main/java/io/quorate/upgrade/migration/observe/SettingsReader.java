@@ -69,7 +69,7 @@ final class SettingsReader {
     /** A cluster-wide dynamic value is migrated with the metadata. In a controller's file it would outlive its own deletion. */
     private static String ownValue(ConfigEntry entry, String value) {
         if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
-                || !ControllerConfigs.isCopied(entry.name())) {
+                || !ControllerConfigs.isCopiedToControllers(entry.name())) {
             return value;
         }
         return entry.synonyms().stream()

@@ -133,7 +133,7 @@ final class SignReader {
     private boolean isKnown(String topic) {
 
         try {
-            quorum.ask(admin -> new AdminCalls(admin, settings.callTimeout)
+            quorum.call(admin -> new AdminCalls(admin, settings.callTimeout)
                     .configs()
                     .describe(ConfigCalls.topic(topic))
                     .get());

@@ -25,7 +25,7 @@ final class InheritedSettings {
     Map<String, String> values() {
         Map<String, String> copied = new TreeMap<>();
         brokers.values().forEach(broker -> broker.inFile().stream()
-                .filter(key -> ControllerConfigs.isCopied(key) && !isGiven(key) && isUniform(key))
+                .filter(key -> ControllerConfigs.isCopiedToControllers(key) && !isGiven(key) && isUniform(key))
                 .forEach(key -> broker.value(key).ifPresent(value -> copied.put(key, value))));
         return copied;
     }
@@ -33,13 +33,13 @@ final class InheritedSettings {
     /** The settings that the request must give the controllers. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
-        for (String key : ControllerConfigs.BEHAVIOR) {
+        for (String key : ControllerConfigs.CLUSTER_BEHAVIOR_KEYS) {
             if (!isGiven(key) && !isUniform(key)) {
                 problems.add(
                         key + ": controllers apply it after the migration, and the brokers disagree: " + byBroker(key));
             }
         }
-        for (String key : ControllerConfigs.PLUGINS) {
+        for (String key : ControllerConfigs.PLUGIN_KEYS) {
             brokers.values().stream()
                     .flatMap(broker -> broker.value(key).stream())
                     .filter(name -> !isGiven(key) && !name.equals(DEFAULT_PRINCIPAL_BUILDER))
@@ -47,7 +47,7 @@ final class InheritedSettings {
                     .ifPresent(name -> problems.add(key + ": brokers use " + name
                             + ", which must be installed and configured on the controllers too"));
         }
-        for (String key : ControllerConfigs.UNREADABLE) {
+        for (String key : ControllerConfigs.UNDISCLOSED_KEYS) {
             if (!isGiven(key)
                     && brokers.values().stream()
                             .anyMatch(broker -> broker.inFile().contains(key))) {

@@ -115,7 +115,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     @Override
     public void requireSameAs(String approvedJson) {
         PlanChangedException.throwIfAny(SafetyFacts.approval(preflight)
-                .toleratingEarlier(facts(Secrets::hideWithPlugins))
+                .toleratingEarlier(facts(Secrets::hideSecretsAndPluginValues))
                 .differences(facts(), facts(settings -> settings), approvedJson));
     }
 
@@ -125,7 +125,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
                 .put("brokers", brokerIds())
                 .put("controllers", request.voters())
                 .put("controller listener", request.listener() + ":" + request.protocol());
-        SafetyFacts.add(facts, request.policy(), request.overrides());
+        SafetyFacts.addTo(facts, request.policy(), request.overrides());
         hide.apply(request.controllerSettings()).forEach((key, value) -> facts.put(key + " of controllers", value));
         hide.apply(request.brokerSettings()).forEach((key, value) -> facts.put(key + " of brokers", value));
         survey.cluster().versions().forEach((node, version) -> facts.put("release of node " + node, version.line()));

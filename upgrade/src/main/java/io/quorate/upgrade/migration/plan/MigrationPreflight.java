@@ -177,7 +177,7 @@ final class MigrationPreflight {
     }
 
     private void listeners() {
-        List<String> conflicts = new ListenerChecks(survey.settings(), request).conflicts();
+        List<String> conflicts = new MigrationListenerChecks(survey.settings(), request).conflicts();
         if (!conflicts.isEmpty()) {
             add(
                     PreflightCheck.CONFIGS,

@@ -37,7 +37,7 @@ final class MigrationText {
         }
         Map<String, String> given = new TreeMap<>(plan.request().controllerSettings());
         given.putAll(plan.request().brokerSettings());
-        Secrets.storedAsGiven(given).ifPresent(text -> lines.add("Note: " + text));
+        Secrets.pluginValuesWarning(given).ifPresent(text -> lines.add("Note: " + text));
         lines.add("Restarts: each broker twice, each controller once; one node at a time");
         for (MigrationPhase phase : MigrationPhase.values()) {
             if (phase != MigrationPhase.ZOOKEEPER) {

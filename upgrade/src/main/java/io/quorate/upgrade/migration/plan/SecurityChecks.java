@@ -87,7 +87,7 @@ final class SecurityChecks {
     private Optional<String> missingRules(String key) {
         boolean isUsed = brokers.values().stream().anyMatch(one -> one.inFile().stream()
                 .anyMatch(own -> own.endsWith(key) && !one.value(own).equals(Optional.of("DEFAULT"))));
-        return isUsed && !given(key) && !given(BrokerListeners.prefixed(request.listener(), key))
+        return isUsed && !given(key) && !given(BrokerListeners.listenerKey(request.listener(), key))
                 ? Optional.of(
                         key
                                 + ": the brokers derive principals with it. Without it, the controllers know nodes and clients by other names, which super.users and ACLs may not match")

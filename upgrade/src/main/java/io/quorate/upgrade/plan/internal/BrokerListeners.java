@@ -21,7 +21,7 @@ public record BrokerListeners(BrokerSettings broker) {
     public static final String CONTROLLERS = "controller.listener.names";
 
     /** Returns the key of a listener's own value, such as {@code listener.name.internal.ssl.keystore.location}. */
-    public static String prefixed(String name, String key) {
+    public static String listenerKey(String name, String key) {
         return "listener.name." + name.toLowerCase(Locale.ROOT) + "." + key;
     }
 
@@ -44,8 +44,9 @@ public record BrokerListeners(BrokerSettings broker) {
     }
 
     /** Returns the security protocol, in upper case, that a protocol map gives to the first listener of a comma-separated list. */
-    public static Optional<String> protocol(String protocolMap, String listenerNames) {
-        Optional<String> entry = parse(listenerNames).keySet().stream().findFirst().map(parse(protocolMap)::get);
+    public static Optional<String> protocolOfFirst(String protocolMap, String listenerNames) {
+        Optional<String> entry =
+                parse(listenerNames).keySet().stream().findFirst().map(parse(protocolMap)::get);
         return entry.map(text -> text.replace(":", "").toUpperCase(Locale.ROOT));
     }
 

@@ -45,7 +45,7 @@ public final class Changes {
     }
 
     /** Returns a broker's settings after a change of its file. The change's secrets are hidden in the result. */
-    public static BrokerSettings applied(ConfigChange change, BrokerSettings broker) {
+    public static BrokerSettings settingsAfter(ConfigChange change, BrokerSettings broker) {
         Map<String, Optional<ConfigValue>> edits = new TreeMap<>();
         Secrets.hide(change.set())
                 .forEach((key, value) ->
@@ -78,7 +78,7 @@ public final class Changes {
      * that nothing changes. That claim is replaced if there are changes by role or node, or if {@code NEXT_START} found some.
      */
     public static String describe(UpgradePlan plan, Roll roll) {
-        Roll remaining = remaining(plan, roll);
+        Roll remaining = withoutSkippedNodes(plan, roll);
         int skipped = roll.steps().size() - remaining.steps().size();
         String text = remaining.describe();
         if (skipped > 0) {
@@ -97,7 +97,7 @@ public final class Changes {
     /** Describes a rollback. Its roll lists every node, which would mislead if the plan itself restarts none of them. */
     public static String describe(UpgradePlan plan, Rollback rollback) {
         boolean restartsNoNode = plan.rolls().stream()
-                .allMatch(roll -> remaining(plan, roll).waves().isEmpty());
+                .allMatch(roll -> withoutSkippedNodes(plan, roll).waves().isEmpty());
         if (!restartsNoNode || !(rollback instanceof Rollback.Possible possible)) {
             return rollback.describe();
         }
@@ -109,7 +109,7 @@ public final class Changes {
     }
 
     /** Returns the roll without the nodes that a run skips, because they already run its release and get no new settings. */
-    public static Roll remaining(UpgradePlan plan, Roll roll) {
+    public static Roll withoutSkippedNodes(UpgradePlan plan, Roll roll) {
         // A roll without a release skips nothing. If the request states this release as its source, the plan's versions
         // may rest on that statement alone, and a run trusts only the lifecycle.
         if (roll.version().isEmpty() || roll.version().equals(plan.request().source())) {
@@ -133,11 +133,12 @@ public final class Changes {
 
     /** Whether a roll skips nodes, so that the plan's count of rounds does not apply. */
     public static boolean skipsNodes(UpgradePlan plan) {
-        return plan.rolls().stream().anyMatch(roll -> !remaining(plan, roll).equals(roll));
+        return plan.rolls().stream()
+                .anyMatch(roll -> !withoutSkippedNodes(plan, roll).equals(roll));
     }
 
     /** Whether a change for {@code scope} applies to a node of that role. A combined node is a broker and a controller. */
-    public static boolean reaches(NodeRole scope, NodeRole role) {
+    public static boolean appliesToRole(NodeRole scope, NodeRole role) {
         return scope == role || role == NodeRole.COMBINED;
     }
 
@@ -150,7 +151,7 @@ public final class Changes {
                 && request.target().isEmpty()
                 && request.chosenNodes().isEmpty()
                 && !request.roleChanges().isEmpty()
-                && of(request, nodeId, role).isEmpty();
+                && forNode(request, nodeId, role).isEmpty();
         return request.restarts(nodeId) && !staysRunning;
     }
 
@@ -158,13 +159,13 @@ public final class Changes {
      * Returns what the request changes on one node. It merges the changes for all nodes, for the node's roles and for the node, in that
      * order.
      */
-    public static ConfigChange of(UpgradeRequest request, int nodeId, NodeRole role) {
+    public static ConfigChange forNode(UpgradeRequest request, int nodeId, NodeRole role) {
         if (!request.restarts(nodeId)) {
             return ConfigChange.NONE;
         }
         ConfigChange change = request.change();
         for (NodeRole scope : List.of(NodeRole.CONTROLLER, NodeRole.BROKER, NodeRole.COMBINED)) {
-            if (reaches(scope, role)) {
+            if (appliesToRole(scope, role)) {
                 change = merge(change, request.roleChanges().getOrDefault(scope, ConfigChange.NONE));
             }
         }
@@ -172,15 +173,15 @@ public final class Changes {
     }
 
     /**
-     * Returns all changes of the request as one. A key for a role or a node gets a {@link #prefix}, as in {@code broker/num.io.threads} or
+     * Returns all changes of the request as one. A key for a role or a node gets a {@link #scopePrefix}, as in {@code broker/num.io.threads} or
      * {@code 3/num.io.threads}. Journals store these names.
      */
-    public static ConfigChange qualified(UpgradeRequest request) {
+    public static ConfigChange allWithScopePrefixes(UpgradeRequest request) {
         Map<String, String> set = new TreeMap<>(request.change().set());
         Set<String> unset = new TreeSet<>(request.change().unset());
         Map<String, ConfigChange> changesByPrefix = new TreeMap<>();
-        request.roleChanges().forEach((role, change) -> changesByPrefix.put(prefix(role), change));
-        request.nodeChanges().forEach((node, change) -> changesByPrefix.put(prefix(node), change));
+        request.roleChanges().forEach((role, change) -> changesByPrefix.put(scopePrefix(role), change));
+        request.nodeChanges().forEach((node, change) -> changesByPrefix.put(scopePrefix(node), change));
         changesByPrefix.forEach((prefix, change) -> {
             change.set().forEach((key, value) -> set.put(prefix + key, value));
             change.unset().forEach(key -> unset.add(prefix + key));
@@ -188,21 +189,21 @@ public final class Changes {
         return ConfigChange.of(set, unset);
     }
 
-    /** Returns the secrets in all changes of a request, by their keys in {@link #qualified}. */
+    /** Returns the secrets in all changes of a request, by their keys in {@link #allWithScopePrefixes}. */
     public static Secrets secrets(UpgradeRequest request) {
-        return new Secrets(qualified(request).set());
+        return new Secrets(allWithScopePrefixes(request).set());
     }
 
-    /** Returns a key of {@link #qualified} without its prefix. */
-    public static String unqualified(String key) {
+    /** Returns a key of {@link #allWithScopePrefixes} without its prefix. */
+    public static String withoutScopePrefix(String key) {
         return key.substring(key.indexOf('/') + 1);
     }
 
-    public static String prefix(NodeRole role) {
+    public static String scopePrefix(NodeRole role) {
         return roleName(role) + "/";
     }
 
-    public static String prefix(int nodeId) {
+    public static String scopePrefix(int nodeId) {
         return nodeId + "/";
     }
 

@@ -30,7 +30,7 @@ record DynamicListeners(BrokerSettings broker) {
      * Returns the dynamic listener configs, as lines to put into the file. Empty if the broker needs no such edit: its file gives it the
      * same addresses, and no dynamic protocol map lacks a controller listener.
      */
-    List<String> rejected() {
+    List<String> listenerLinesForFile() {
         BrokerListeners current = new BrokerListeners(broker);
         BrokerListeners file = new BrokerListeners(settingsInFile());
         boolean keepsAddresses = current.advertised().equals(file.advertised())
@@ -46,8 +46,11 @@ record DynamicListeners(BrokerSettings broker) {
         return keepsAddresses && findsControllers
                 ? List.of()
                 : Stream.of(LISTENERS, ADVERTISED, PROTOCOLS)
-                        .flatMap(key ->
-                                broker.at(Source.DYNAMIC_BROKER, key).map(dynamicValue -> key + "=" + dynamicValue.value()).stream())
+                        .flatMap(
+                                key -> broker
+                                        .at(Source.DYNAMIC_BROKER, key)
+                                        .map(dynamicValue -> key + "=" + dynamicValue.value())
+                                        .stream())
                         .toList();
     }
 
@@ -55,7 +58,7 @@ record DynamicListeners(BrokerSettings broker) {
      * Returns the dynamic TLS and SASL keys for which the file has no value, or a different one. A secret cannot be compared, so any value
      * in the file is accepted for it.
      */
-    List<String> securityKeys() {
+    List<String> securityKeysNotInFile() {
         BrokerSettings file = settingsInFile();
         return broker.values().keySet().stream()
                 .filter(SECURITY_KEYS.asMatchPredicate())
@@ -76,7 +79,7 @@ record DynamicListeners(BrokerSettings broker) {
      * for these configs.
      */
     private BrokerSettings settingsInFile() {
-        return StartHazards.without(
+        return StartHazards.withoutValuesAt(
                 broker, Source.DYNAMIC_BROKER, broker.values().keySet());
     }
 }

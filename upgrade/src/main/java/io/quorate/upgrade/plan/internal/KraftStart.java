@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 public final class KraftStart {
     /** The release that the brokers are assumed to run. Kafka 3.9 is the last line that can migrate. */
     private static final KafkaVersion MIGRATION_RELEASE = new KafkaVersion(3, 9, 2);
+
     private static final String MANUAL_RESTART_ADVICE =
             " If the migration has begun, edit the files and restart these brokers by hand, one at a time.";
 
@@ -64,15 +65,16 @@ public final class KraftStart {
         List<String> threadCountProblems = new ArrayList<>();
         brokers.forEach((node, broker) -> {
             DynamicListeners dynamic = new DynamicListeners(broker);
-            dynamic.rejected().forEach(line -> listenerProblems.add("broker " + node + " has the dynamic config " + line));
-            List<String> keys = dynamic.securityKeys();
+            dynamic.listenerLinesForFile()
+                    .forEach(line -> listenerProblems.add("broker " + node + " has the dynamic config " + line));
+            List<String> keys = dynamic.securityKeysNotInFile();
             if (!keys.isEmpty()) {
                 securityProblems.add("the file of broker " + node + " lacks the dynamic " + Text.and(keys));
             }
             ThreadCounts.rejected(broker).stream()
                     .filter(jump -> jump.isCheckedBy(MIGRATION_RELEASE.major(), MIGRATION_RELEASE.minor()))
-                    .forEach(
-                            jump -> threadCountProblems.add((jump.perBroker() ? "on broker " + node + ", " : "") + jump.describe()));
+                    .forEach(jump -> threadCountProblems.add(
+                            (jump.perBroker() ? "on broker " + node + ", " : "") + jump.describe()));
         });
         List<PreflightFinding> found = new ArrayList<>();
         found.add(configsFinding(
@@ -80,7 +82,8 @@ public final class KraftStart {
                 listenerProblems,
                 "With KRaft, a broker takes its listeners from its file (KAFKA-18403). It would not serve their clients, and can"
                         + " reject its other dynamic configs too, such as retention. Put these values into its file with"
-                        + " UpgradeRequest.restart().change(nodeId, ...), then delete the dynamic ones." + MANUAL_RESTART_ADVICE));
+                        + " UpgradeRequest.restart().change(nodeId, ...), then delete the dynamic ones."
+                        + MANUAL_RESTART_ADVICE));
         found.add(
                 configsFinding(
                         Severity.WARNING,

@@ -43,7 +43,7 @@ public final class PendingEdits {
     private static final String METADATA_DIR = "metadata.log.dir";
 
     /** The keys that are compared. The checks have a rule for each of them, and none holds a secret. */
-    public static final Set<String> KEYS = Stream.<Collection<String>>of(
+    public static final Set<String> COMPARED_KEYS = Stream.<Collection<String>>of(
                     InheritedConfigs.brokerKeys(),
                     ThreadCounts.KEYS,
                     List.of(
@@ -68,7 +68,7 @@ public final class PendingEdits {
     private PendingEdits() {}
 
     /** Returns the values that a running broker read from its file when it started. Omits those that the broker does not disclose. */
-    public static Map<String, Optional<String>> loaded(BrokerSettings broker, Set<String> keys) {
+    public static Map<String, Optional<String>> loadedValues(BrokerSettings broker, Set<String> keys) {
         Map<String, Optional<String>> values = new TreeMap<>();
         for (String key : keys) {
             Optional<ConfigValue> inFile = broker.at(ConfigValue.Source.STATIC_BROKER, key);
@@ -102,9 +102,9 @@ public final class PendingEdits {
     }
 
     /** Returns a start's values of the compared keys. Omits those that are unreadable or malformed. */
-    public static Map<String, Optional<String>> values(NextStart start) {
+    public static Map<String, Optional<String>> validValues(NextStart start) {
         Map<String, Optional<String>> values = new TreeMap<>();
-        for (String key : KEYS) {
+        for (String key : COMPARED_KEYS) {
             Optional<String> value = Optional.ofNullable(start.settings().get(key));
             if (!start.unreadable().containsKey(key)
                     && value.flatMap(text -> BrokerKeys.complaint(key, text)).isEmpty()) {
@@ -118,14 +118,15 @@ public final class PendingEdits {
      * Returns a clause for each value that would make Kafka exit at the start. Skips keys that the starting release does not know, keys
      * that the run's own change overwrites, and placeholders.
      */
-    public static List<String> unparsable(
+    public static List<String> describeUnparsableValues(
             NextStart next, ConfigChange runChange, Optional<KafkaVersion> target, @Nullable DetectedVersion running) {
         Optional<ReleaseLine> release = target.or(next::release)
                 .map(KafkaVersion::line)
                 .or(() -> Optional.ofNullable(running).flatMap(DetectedVersion::line));
         List<String> problems = new ArrayList<>();
         next.settings().forEach((key, value) -> {
-            boolean isKnownToRelease = release.stream().allMatch(line -> BrokerKeys.isKnown(key, line.major(), line.minor()));
+            boolean isKnownToRelease =
+                    release.stream().allMatch(line -> BrokerKeys.isKnown(key, line.major(), line.minor()));
             if (isKnownToRelease
                     && !Changes.keys(runChange).contains(key)
                     && !PLACEHOLDER.matcher(value).matches()) {
@@ -138,14 +139,14 @@ public final class PendingEdits {
     }
 
     /** Writes a change into the given map. */
-    public static void apply(ConfigChange change, Map<String, Optional<String>> values) {
+    public static void writeInto(ConfigChange change, Map<String, Optional<String>> values) {
         change.set().forEach((key, value) -> values.put(key, Optional.of(value)));
         change.unset().forEach(key -> values.put(key, Optional.empty()));
     }
 
     /** Returns a {@link NextStart} with exactly these values. A compared key that the map lacks is marked as unreadable. */
-    public static NextStart startWith(Map<String, Optional<String>> loaded) {
-        Set<String> omitted = new TreeSet<>(KEYS);
+    public static NextStart asNextStart(Map<String, Optional<String>> loaded) {
+        Set<String> omitted = new TreeSet<>(COMPARED_KEYS);
         omitted.removeAll(loaded.keySet());
         NextStart.Builder start = NextStart.builder().unreadable(omitted, "the broker does not report it");
         loaded.forEach((key, value) -> value.ifPresent(text -> start.setting(key, text)));
@@ -161,10 +162,11 @@ public final class PendingEdits {
      * Whether a log dir that a broker reports is one of the configured ones. A broker always reports an absolute path, so a relative path
      * matches its end.
      */
-    public static boolean isAmong(String reported, List<String> configured) {
+    public static boolean isConfiguredLogDir(String reported, List<String> configured) {
         return configured.stream()
                 .map(PendingEdits::normalizePath)
-                .anyMatch(dir -> normalizePath(reported).equals(dir) || (!dir.startsWith("/") && reported.endsWith("/" + dir)));
+                .anyMatch(dir ->
+                        normalizePath(reported).equals(dir) || (!dir.startsWith("/") && reported.endsWith("/" + dir)));
     }
 
     private static String normalizePath(String text) {

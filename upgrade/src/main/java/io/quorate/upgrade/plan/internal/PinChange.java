@@ -33,7 +33,7 @@ public record PinChange(String scope, String key, long from, long to) {
     private static final Pattern STORED_FORMAT =
             Pattern.compile("(cluster|\\d{1,10})/(log\\.(?:retention|roll)\\.ms)=(-?\\d+) -> (-?\\d+)");
 
-    /** Reads what {@link #store} wrote. */
+    /** Reads what {@link #toStoredForm} wrote. */
     public static List<PinChange> parse(Map<String, String> stored) {
         List<PinChange> pins = new ArrayList<>();
         stored.forEach((name, value) -> {
@@ -49,7 +49,7 @@ public record PinChange(String scope, String key, long from, long to) {
     }
 
     /** Returns the form that plans, tickets and journals store, such as {@code 1000 -> 2000} under {@code cluster/log.retention.ms}. */
-    public static Map<String, String> store(List<PinChange> pins) {
+    public static Map<String, String> toStoredForm(List<PinChange> pins) {
         Map<String, String> stored = new TreeMap<>();
         pins.forEach(pin -> stored.put(pin.scope + "/" + pin.key, pin.from + " -> " + pin.to));
         return stored;
@@ -61,12 +61,12 @@ public record PinChange(String scope, String key, long from, long to) {
     }
 
     /** Returns the broker's dynamic time, its own or the cluster's; empty if it has none, or if that is not a number. */
-    public static Optional<Long> dynamic(BrokerSettings broker, String key) {
+    public static Optional<Long> dynamicMillis(BrokerSettings broker, String key) {
         return broker.isDynamic(key) ? effectiveMillis(broker, key) : Optional.empty();
     }
 
     /** Returns the time that the broker would use without a dynamic value, in milliseconds; empty if it is unknown or not a number. */
-    public static Optional<Long> inFile(BrokerSettings broker, String key) {
+    public static Optional<Long> millisInFile(BrokerSettings broker, String key) {
         return effectiveMillis(withoutDynamic(broker, key), key);
     }
 
@@ -97,14 +97,14 @@ public record PinChange(String scope, String key, long from, long to) {
      * Whether a broker takes its time from this pin's scope. The cluster's pin applies to the brokers without a dynamic value of their own.
      * A pin of one broker applies to it only while it has such a value.
      */
-    public boolean reaches(int nodeId, BrokerSettings broker) {
+    public boolean appliesTo(int nodeId, BrokerSettings broker) {
         return scope.equals(scopeOf(nodeId, broker, key));
     }
 
     /** Returns the broker's settings after this change; unchanged if the pin does not apply to that broker. */
-    public BrokerSettings applyTo(int nodeId, BrokerSettings broker) {
+    public BrokerSettings settingsAfter(int nodeId, BrokerSettings broker) {
         Source level = scope.equals(CLUSTER) ? Source.DYNAMIC_CLUSTER_DEFAULT : Source.DYNAMIC_BROKER;
-        return reaches(nodeId, broker)
+        return appliesTo(nodeId, broker)
                 ? broker.with(level, Map.of(key, Optional.of(new ConfigValue(String.valueOf(to), level))))
                 : broker;
     }
@@ -124,15 +124,15 @@ public record PinChange(String scope, String key, long from, long to) {
                 + (!isRaise() && key.equals(RetentionReset.RETENTION)
                         ? ", which deletes older records and may need Risk.DATA_LOSS"
                         : "")
-                + ", call " + call();
+                + ", call " + describeCall();
     }
 
     /** Returns the Java call, as text, with which an operator makes this change. */
-    public String call() {
-        return call(scope, key, to);
+    public String describeCall() {
+        return describeCall(scope, key, to);
     }
 
-    public static String call(String scope, String key, long millis) {
+    public static String describeCall(String scope, String key, long millis) {
         return "quorate.configs().apply(quorate.configs().plan(ConfigUpdate.of(Configs."
                 + (scope.equals(CLUSTER) ? "cluster()" : "broker(" + scope + ")") + ").set(\"" + key + "\", \"" + millis
                 + "\")"

@@ -38,7 +38,7 @@ import java.util.function.IntFunction;
  */
 public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigChange> changes) {
     /** Whether a broker config is a retention or roll time, in any unit. */
-    public static boolean isTime(String key) {
+    public static boolean isRetentionOrRollTime(String key) {
         return PinChange.KEYS.contains(InheritedConfigs.synonyms(key).get(0));
     }
 
@@ -47,13 +47,13 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
      *
      * @param before the settings before the request, of the brokers that were read with synonyms
      */
-    public List<PinChange> find(Map<Integer, BrokerSettings> before) {
+    public List<PinChange> findPinChanges(Map<Integer, BrokerSettings> before) {
         List<PinChange> found = new ArrayList<>();
         for (String key : PinChange.KEYS) {
             // A dynamic time is a pin only if it equals the file's time on a broker for which a time is stated.
-            before.forEach((node, broker) -> PinChange.dynamic(broker, key)
-                    .filter(from -> PinChange.inFile(broker, key).equals(Optional.of(from)))
-                    .flatMap(from -> toStatedTime(PinChange.scopeOf(node, broker, key), key, from))
+            before.forEach((node, broker) -> PinChange.dynamicMillis(broker, key)
+                    .filter(from -> PinChange.millisInFile(broker, key).equals(Optional.of(from)))
+                    .flatMap(from -> changeToStatedTime(PinChange.scopeOf(node, broker, key), key, from))
                     .filter(pin -> statedTime(node, key).isPresent())
                     .ifPresent(found::add));
         }
@@ -61,7 +61,7 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
     }
 
     /** Returns the change of a pin to the longest stated time that the rules allow; empty if there is none. */
-    public Optional<PinChange> toStatedTime(String scope, String key, long from) {
+    public Optional<PinChange> changeToStatedTime(String scope, String key, long from) {
         return brokers.keySet().stream()
                 .flatMap(node -> statedTime(node, key).stream())
                 .distinct()
@@ -78,32 +78,32 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
     public boolean allows(PinChange pin) {
         Optional<Long> time = Optional.of(pin.to());
         List<Boolean> getsNewTime = brokers.entrySet().stream()
-                .filter(broker -> pin.reaches(broker.getKey(), broker.getValue()))
+                .filter(broker -> pin.appliesTo(broker.getKey(), broker.getValue()))
                 .map(broker -> statedTime(broker.getKey(), pin.key()).equals(time)
-                        && PinChange.inFile(broker.getValue(), pin.key()).equals(time))
+                        && PinChange.millisInFile(broker.getValue(), pin.key()).equals(time))
                 .toList();
         return getsNewTime.contains(true) && (pin.isRaise() || !getsNewTime.contains(false));
     }
 
     /** Returns the brokers that get the pin's new time although their files have another. */
-    public List<Integer> alsoRaisedBy(PinChange pin) {
+    public List<Integer> brokersAlsoRaisedBy(PinChange pin) {
         return brokers.entrySet().stream()
-                .filter(broker -> pin.reaches(broker.getKey(), broker.getValue())
-                        && !PinChange.inFile(broker.getValue(), pin.key()).equals(Optional.of(pin.to())))
+                .filter(broker -> pin.appliesTo(broker.getKey(), broker.getValue())
+                        && !PinChange.millisInFile(broker.getValue(), pin.key()).equals(Optional.of(pin.to())))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Returns the time that the request writes into a broker's file, in milliseconds; empty if it sets none. */
     private Optional<Long> statedTime(int nodeId, String key) {
-        return PinChange.inFile(Changes.applied(changes.apply(nodeId), new BrokerSettings(Map.of())), key);
+        return PinChange.millisInFile(Changes.settingsAfter(changes.apply(nodeId), new BrokerSettings(Map.of())), key);
     }
 
     /** Returns a sentence with a remedy for each time that the request sets or removes without effect. */
-    public List<String> withoutEffect() {
+    public List<String> describeIneffectiveTimes() {
         Map<String, Set<Integer>> remarks = new LinkedHashMap<>();
         brokers.forEach((node, broker) -> PinChange.KEYS.stream()
-                .flatMap(key -> withoutEffect(node, broker, key).stream())
+                .flatMap(key -> describeIneffectiveTimes(node, broker, key).stream())
                 .forEach(text ->
                         remarks.computeIfAbsent(text, any -> new TreeSet<>()).add(node)));
         return remarks.entrySet().stream()
@@ -111,7 +111,7 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
                 .toList();
     }
 
-    private List<String> withoutEffect(int nodeId, BrokerSettings broker, String key) {
+    private List<String> describeIneffectiveTimes(int nodeId, BrokerSettings broker, String key) {
         ConfigChange change = changes.apply(nodeId);
         Set<String> changedSynonyms = Changes.keys(change);
         changedSynonyms.retainAll(InheritedConfigs.synonyms(key));
@@ -125,13 +125,15 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
                             + ". Set or remove " + other.getKey() + " in the request"));
         }
         // A dynamic time stays, and overrides the file.
-        Optional<Long> dynamicTime = PinChange.dynamic(broker, key);
-        Optional<Long> wantedTime = statedTime(nodeId, key).or(() -> PinChange.inFile(broker, key));
+        Optional<Long> dynamicTime = PinChange.dynamicMillis(broker, key);
+        Optional<Long> wantedTime = statedTime(nodeId, key).or(() -> PinChange.millisInFile(broker, key));
         if (!changedSynonyms.isEmpty() && dynamicTime.isPresent() && !dynamicTime.equals(wantedTime)) {
             String scope = PinChange.scopeOf(nodeId, broker, key);
             remarks.add("the change of the file has no effect: the dynamic " + key + "=" + dynamicTime.get()
-                    + ", which overrides the " + Text.and(changedSynonyms) + " there, stays. If that is intended, do nothing. "
-                    + wantedTime.map(time -> new PinChange(scope, key, dynamicTime.get(), time).remedy())
+                    + ", which overrides the " + Text.and(changedSynonyms)
+                    + " there, stays. If that is intended, do nothing. "
+                    + wantedTime
+                            .map(time -> new PinChange(scope, key, dynamicTime.get(), time).remedy())
                             .orElse("Change it with quorate.configs()"));
         }
         return remarks;

@@ -18,7 +18,7 @@ import java.util.Map;
 public final class SafetyFacts {
     private SafetyFacts() {}
 
-    public static void add(PlanFacts facts, RestartPolicy policy, Map<PreflightCheck, String> overrides) {
+    public static void addTo(PlanFacts facts, RestartPolicy policy, Map<PreflightCheck, String> overrides) {
         facts.put("safety level", policy.level())
                 .put("ISR margin", policy.isrMargin())
                 .put("quorum rule", policy.quorumRule())
@@ -43,6 +43,6 @@ public final class SafetyFacts {
         }
         // The facts hold only the request's values. So if the restart changes more than those, the cause of each loss
         // becomes a term too.
-        return PendingEdits.areFoundIn(preflight) ? approval.terms(Victims.causes(preflight)) : approval;
+        return PendingEdits.areFoundIn(preflight) ? approval.terms(TopicRiskFindings.lossCauses(preflight)) : approval;
     }
 }

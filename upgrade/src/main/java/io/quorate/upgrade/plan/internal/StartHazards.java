@@ -27,7 +27,7 @@ import java.util.Set;
  */
 public final class StartHazards {
     /** The topic configs that decide which records are deleted. */
-    public static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
+    public static final Set<String> RETENTION_KEYS = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     private static final String RETENTION_BYTES = "log.retention.bytes";
     private static final String CLEANUP_POLICY = "log.cleanup.policy";
@@ -45,7 +45,7 @@ public final class StartHazards {
                 .filter(time -> !RetentionReset.hasShorterRetention(lost));
     }
 
-    public static BrokerSettings withSevenDays(BrokerSettings broker) {
+    public static BrokerSettings withSevenDayRetention(BrokerSettings broker) {
         ConfigValue week = new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), Source.DEFAULT);
         return broker.with(week.source(), Map.of(RetentionReset.RETENTION, Optional.of(week)));
     }
@@ -54,7 +54,8 @@ public final class StartHazards {
      * Returns a dynamic thread count, the broker's own or the cluster's, that puts its dynamic configs at risk at every start of this
      * release.
      */
-    public static Optional<ThreadCounts.Jump> certainRejection(BrokerSettings broker, ReleaseLine release) {
+    public static Optional<ThreadCounts.Jump> threadCountAtRiskOnEveryStart(
+            BrokerSettings broker, ReleaseLine release) {
         return ThreadCounts.rejected(broker).stream()
                 .filter(jump -> jump.isCheckedBy(release.major(), release.minor())
                         && ThreadCounts.affectsEveryStart(release.major(), release.minor()))
@@ -66,10 +67,10 @@ public final class StartHazards {
      * cluster's defaults in two steps, in no fixed order, and a rejected count also fails the second step. So it can lose both, or keep
      * only the cluster's defaults if their counts are valid.
      */
-    public static BrokerSettings afterRejection(BrokerSettings broker) {
+    public static BrokerSettings worstCaseAfterRejection(BrokerSettings broker) {
         Set<String> keys = broker.values().keySet();
-        BrokerSettings withClusterDefaults = without(broker, Source.DYNAMIC_BROKER, keys);
-        BrokerSettings fileOnly = without(withClusterDefaults, Source.DYNAMIC_CLUSTER_DEFAULT, keys);
+        BrokerSettings withClusterDefaults = withoutValuesAt(broker, Source.DYNAMIC_BROKER, keys);
+        BrokerSettings fileOnly = withoutValuesAt(withClusterDefaults, Source.DYNAMIC_CLUSTER_DEFAULT, keys);
         // If the cluster's defaults have a rejected count too, only the file is left.
         if (!ThreadCounts.rejected(withClusterDefaults).isEmpty()) {
             return fileOnly;
@@ -78,7 +79,7 @@ public final class StartHazards {
         if (broker.isDynamic(RetentionReset.RETENTION)
                 && RetentionReset.mayAffect(broker)
                 && lostRetention(withClusterDefaults).isPresent()) {
-            withClusterDefaults = withSevenDays(withClusterDefaults); // the broker's own pin is gone
+            withClusterDefaults = withSevenDayRetention(withClusterDefaults); // the broker's own pin is gone
         }
         // Either outcome is possible, so take the cluster's default wherever it deletes more than the file.
         Map<String, Optional<ConfigValue>> worseDefaults = new HashMap<>();
@@ -96,7 +97,7 @@ public final class StartHazards {
     }
 
     /** Returns the settings without the values that these keys have at one level. */
-    public static BrokerSettings without(BrokerSettings broker, Source level, Collection<String> keys) {
+    public static BrokerSettings withoutValuesAt(BrokerSettings broker, Source level, Collection<String> keys) {
         Map<String, Optional<ConfigValue>> removals = new HashMap<>();
         keys.forEach(key -> removals.put(key, Optional.empty()));
         return broker.with(level, removals);

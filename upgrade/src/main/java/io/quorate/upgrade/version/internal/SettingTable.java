@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.version.internal;
 
-import io.quorate.upgrade.internal.DataFile;
+import io.quorate.upgrade.internal.CsvResource;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.math.BigDecimal;
 import java.util.HashMap;
@@ -116,7 +116,7 @@ public final class SettingTable {
 
     private static SettingTable read() {
         SettingTable table = new SettingTable();
-        for (Map<String, String> row : DataFile.rows(SettingTable.class, "settings.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(SettingTable.class, "settings.csv")) {
 
             table.definitions
                     .computeIfAbsent(setting(row), any -> new TreeMap<>())
@@ -129,7 +129,7 @@ public final class SettingTable {
                                     "true".equals(row.get("notEmpty")),
                                     row.getOrDefault("default", "")));
         }
-        for (Map<String, String> row : DataFile.rows(SettingTable.class, "setting-notes.csv")) {
+        for (Map<String, String> row : CsvResource.readRows(SettingTable.class, "setting-notes.csv")) {
             table.notes.put(setting(row), row.getOrDefault("what", ""));
         }
         return table;

@@ -26,7 +26,7 @@ class ServerLogTest {
             4.4.0-metadata  | Encountered fatal fault: exception while completing controller activation: IllegalArgumentException: No MetadataVersion with feature level 4. Valid feature levels are from 7 to 34.
             """)
     void saysWhyABrokerEnded(String log, String cause) throws IOException {
-        assertThat(ServerLog.cause(Files.readAllLines(LOGS.resolve(log + ".log"))))
+        assertThat(ServerLog.findCause(Files.readAllLines(LOGS.resolve(log + ".log"))))
                 .contains(cause);
     }
 
@@ -35,10 +35,10 @@ class ServerLogTest {
         List<String> earlier = Files.readAllLines(LOGS.resolve("2.8.2-setting.log"));
         List<String> later = Files.readAllLines(LOGS.resolve("4.4.0-segment.log"));
 
-        assertThat(ServerLog.cause(
+        assertThat(ServerLog.findCause(
                         Stream.concat(earlier.stream(), later.stream()).toList()))
                 .hasValueSatisfying(cause -> assertThat(cause).contains("segment.bytes"));
-        assertThat(ServerLog.cause(
+        assertThat(ServerLog.findCause(
                         Stream.concat(earlier.stream(), later.stream().limit(1)).toList()))
                 .isEmpty();
     }
@@ -51,12 +51,12 @@ class ServerLogTest {
             """)
     void readsOtherLayoutsAndTheJvm(String line, String cause) {
         String warning = "2026-12-21 14:00:00.000 [main] WARN a.B - ERROR is no level here";
-        assertThat(ServerLog.cause(List.of(line, warning))).contains(cause);
+        assertThat(ServerLog.findCause(List.of(line, warning))).contains(cause);
     }
 
     @Test
     void namesTheRootWhenKafkaDoesNot() {
-        assertThat(ServerLog.cause(List.of(
+        assertThat(ServerLog.findCause(List.of(
                         "[2026-12-21 14:00:00,000] ERROR Error while writing (kafka.log.UnifiedLog)",
                         "org.apache.kafka.common.errors.KafkaStorageException: Error while writing to t-0",
                         "\tat kafka.log.UnifiedLog.append(UnifiedLog.scala:1)",
@@ -66,7 +66,7 @@ class ServerLogTest {
                 .contains("Error while writing: KafkaStorageException: Error while writing to t-0,"
                         + " caused by IOException: No space left on device");
         assertThat(
-                        ServerLog.cause(
+                        ServerLog.findCause(
                                 List.of(
                                         "Error: LinkageError occurred while loading main class kafka.Kafka",
                                         "\tjava.lang.UnsupportedClassVersionError: kafka/Kafka has been compiled by a more recent version")))

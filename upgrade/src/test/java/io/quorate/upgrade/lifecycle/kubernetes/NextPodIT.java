@@ -221,14 +221,15 @@ class NextPodIT {
             for (String image : facts.getOrDefault(section + ".images", "").split(" ", -1)) {
                 template("image: " + image + ", env: [" + ROLES
                         + "], volumeMounts: [{name: data, mountPath: /var/lib/kafka}]");
-                NextStart next = lifecycle.nextStart(1, PendingEdits.KEYS).orElseThrow();
+                NextStart next =
+                        lifecycle.nextStart(1, PendingEdits.COMPARED_KEYS).orElseThrow();
 
                 assertThat(next.isEphemeral(data))
                         .as(image)
                         .isEqualTo(data.equals(facts.get(section + ".volume"))
                                 && !image.equals(facts.get(section + ".volume.except")))
                         .isEqualTo(!image.equals("apache/kafka-native"));
-                assertThat(PendingEdits.KEYS)
+                assertThat(PendingEdits.COMPARED_KEYS)
                         .allSatisfy(key -> assertThat(next.settings().get(key))
                                 .as("%s of %s", key, image)
                                 .isEqualTo(facts.get(section + ".told." + key)));

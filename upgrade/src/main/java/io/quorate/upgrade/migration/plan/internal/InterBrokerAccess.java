@@ -33,7 +33,7 @@ public final class InterBrokerAccess {
         this.given = controller;
         this.listener = given.getOrDefault("inter.broker.listener.name", "").strip();
         this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
-        String protocol = BrokerListeners.protocol(given.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
+        String protocol = BrokerListeners.protocolOfFirst(given.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
                 .orElse(listener.toUpperCase(Locale.ROOT));
         if (protocol.startsWith("SASL")) {
             sasl();

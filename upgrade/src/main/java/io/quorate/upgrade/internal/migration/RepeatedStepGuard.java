@@ -12,14 +12,14 @@ import java.util.List;
  * {@link MigrationRollback} call it before each step. They choose steps from what the nodes report, so a step without effect would
  * otherwise restart the same nodes for ever.
  */
-final class StepHistory {
+final class RepeatedStepGuard {
     private List<Object> lastStepAndBrokers = List.of();
 
     /**
      * Remembers the step, or ends the run if it repeats the last one. A repeat is allowed if the brokers have changed, as when one was
      * added.
      */
-    void add(MigrationStep step, MigrationSigns signs) {
+    void recordOrRefuseRepeat(MigrationStep step, MigrationSigns signs) {
         List<Object> stepAndBrokers = List.of(step, signs.brokers().keySet());
         if (stepAndBrokers.equals(lastStepAndBrokers)) {
             throw new RunStoppedException(

@@ -35,24 +35,24 @@ import org.apache.kafka.common.Uuid;
  * look at nodes and ISRs, and would miss offsets that moved backwards or a default that a new release changed.
  *
  * <ul>
- *   <li>{@link #prepare} runs before the work of each call: a roll, a finalization or a rollback.
- *   <li>{@link #afterWave} runs after each wave, before its restarts are journaled as done.
- *   <li>{@link #verify} runs after that work, and after eligible leader replicas have been enabled.
+ *   <li>{@link #prepareBaselineAndCanary} runs before the work of each call: a roll, a finalization or a rollback.
+ *   <li>{@link #verifyAfterWave} runs after each wave, before its restarts are journaled as done.
+ *   <li>{@link #verifyAll} runs after that work, and after eligible leader replicas have been enabled.
  * </ul>
  *
  * <p>A difference from the baseline ends the run as {@code BLOCKED} once, and a repeated call accepts it. A failing canary ends the run
  * every time. The baseline also lists the replicas that were out of sync before the run, so that other checks do not blame a restart for
  * them.
  */
-public final class Verifier {
+public final class BaselineVerifier {
     // The keys of the baseline, and their prefixes. Journals store these texts.
     private static final String CLUSTER_ID_KEY = "cluster";
     private static final String TOPIC_ID_PREFIX = "topic ";
-    static final String MIN_ISR = "min.insync.replicas ";
+    static final String MIN_ISR_PREFIX = "min.insync.replicas ";
     private static final String OFFSET_PREFIX = "offset ";
     private static final String OUT_OF_SYNC_PREFIX = "out of sync ";
     private static final String REPORTED_PREFIX = "reported ";
-    static final String FEATURE = "feature ";
+    static final String FEATURE_PREFIX = "feature ";
     private static final int MAX_REPORTED = 5;
 
     private final RunContext context;
@@ -66,15 +66,15 @@ public final class Verifier {
 
     private boolean isCanaryReady;
 
-    public Verifier(RunContext context, Canary canary) {
+    public BaselineVerifier(RunContext context, Canary canary) {
         this.context = context;
         this.canary = canary;
     }
 
     /** Journals the baseline on the run's first call, and loads it. Repeats earlier differences as warnings, and checks the canary. */
-    public void prepare() {
-        if (!context.journal().isDone(RunJournal.Action.BASELINE, "")) {
-            context.journal().writeBaseline(observeBaseline());
+    public void prepareBaselineAndCanary() {
+        if (!context.journal().hasResult(RunJournal.Action.BASELINE, "")) {
+            context.journal().recordBaseline(observeBaseline());
         }
         baseline = context.journal().baseline();
 
@@ -87,8 +87,8 @@ public final class Verifier {
         });
         // A failing canary must not keep down a node that an earlier call stopped, or hold up the repair of a broker
         // that its followers cannot reach.
-        if (context.stoppedNodes().isEmpty()
-                && context.journal().interrupted().stream()
+        if (context.stoppedNodesOfRun().isEmpty()
+                && context.journal().interruptedNodes().stream()
                         .noneMatch(node -> new LostFollowers(context, node).isInDoubt())) {
             blockOnCanaryProblems(checkCanary());
         }
@@ -97,16 +97,16 @@ public final class Verifier {
     /** Writes and reads the canary topic, which it creates on first use. Returns the problems. */
     private List<String> checkCanary() {
         if (!isCanaryReady) {
-            context.await("the canary topic", context.settings().gateTimeout(), canary::createTopic);
-            canary.prepare();
+            context.await("the canary topic", context.settings().gateTimeout(), canary::tryCreateTopic);
+            canary.openClients();
             isCanaryReady = true;
         }
-        return context.signals().logins().repeat(canary::check, problems -> problems);
+        return context.signals().loginWait().repeat(canary::writeAndReadBack, problems -> problems);
     }
 
     /**
      * Writes canary records, so that followers have something to fetch. Returns false if there is no canary topic. Problems are left for
-     * {@link #afterWave} to find.
+     * {@link #verifyAfterWave} to find.
      */
     boolean writeCanary() {
         if (canary.equals(Canary.NONE)) {
@@ -116,12 +116,12 @@ public final class Verifier {
         return true;
     }
 
-    Set<String> outOfSyncBefore() {
-        return outOfSyncBefore(context);
+    Set<String> replicasOutOfSyncBeforeRun() {
+        return replicasOutOfSyncBeforeRun(context);
     }
 
-    /** The replicas that were outside their ISR before the run, named as by {@link ReadinessCriteria#replica}. */
-    static Set<String> outOfSyncBefore(RunContext context) {
+    /** The replicas that were outside their ISR before the run, named as by {@link ReadinessCriteria#replicaKey}. */
+    static Set<String> replicasOutOfSyncBeforeRun(RunContext context) {
         Set<String> replicas = new HashSet<>();
         context.journal().baseline().keySet().stream()
                 .filter(name -> name.startsWith(OUT_OF_SYNC_PREFIX))
@@ -131,7 +131,7 @@ public final class Verifier {
 
     private Map<String, String> observeBaseline() {
         ClusterState state = new RequiredReads(context)
-                .state(
+                .readState(
                         "the cluster before the run",
                         observed -> context.plan().era() == Era.KRAFT
                                 ? List.of(observed.topics(), observed.topicConfigs(), observed.features())
@@ -139,7 +139,7 @@ public final class Verifier {
         // Hidden topics would be missing from the baseline. If a broker is down, it is started first, and the same
         // check before the next stop still applies.
         if (state.onlineBrokers().containsAll(context.plan().brokerIds())) {
-            new VisibilityGuard(context).require();
+            new VisibilityGuard(context).requireAllTopicsVisible();
         }
         return collectBaselineEntries(state);
     }
@@ -148,29 +148,29 @@ public final class Verifier {
         Map<String, String> entries = new TreeMap<>();
         entries.put(CLUSTER_ID_KEY, state.clusterId());
         state.features().value().ifPresent(features -> features.finalized()
-                .forEach((name, level) -> entries.put(FEATURE + name, String.valueOf(level))));
+                .forEach((name, level) -> entries.put(FEATURE_PREFIX + name, String.valueOf(level))));
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             entries.put(TOPIC_ID_PREFIX + topic.name(), topic.id().toString());
             state.minInSyncReplicas(topic.name())
-                    .ifPresent(value -> entries.put(MIN_ISR + topic.name(), String.valueOf(value)));
+                    .ifPresent(value -> entries.put(MIN_ISR_PREFIX + topic.name(), String.valueOf(value)));
             for (int index = 0; index < topic.partitionCount(); index++) {
                 TopicPartition partition = topic.topicPartition(index);
                 for (int position = 0; position < topic.replicationFactor(index); position++) {
                     int replica = topic.replica(index, position);
                     if (!topic.isInSync(index, replica)) {
-                        entries.put(OUT_OF_SYNC_PREFIX + ReadinessCriteria.replica(partition, replica), "");
+                        entries.put(OUT_OF_SYNC_PREFIX + ReadinessCriteria.replicaKey(partition, replica), "");
                     }
                 }
             }
         }
-        Committed committed = readCommittedOffsets();
+        CommittedOffsets committed = readCommittedOffsets();
         committed.offsets().forEach((name, offset) -> entries.put(name, String.valueOf(offset)));
         warnOfGaps(committed);
         return entries;
     }
 
     /** Reads the committed offsets of all groups. What this client is too old to read is noted once, and is not a gap. */
-    private Committed readCommittedOffsets() {
+    private CommittedOffsets readCommittedOffsets() {
         Observed<Map<String, ConsumerGroup>> groups = context.gateway().groups();
         List<Gap> gaps = new ArrayList<>(groups.gaps());
         Map<String, Long> offsets = new TreeMap<>();
@@ -184,8 +184,8 @@ public final class Verifier {
                     group.partitions().orElse(Map.of()).entrySet()) {
                 entry.getValue()
                         .commit()
-                        .ifPresent(commit ->
-                                offsets.put(OFFSET_PREFIX + entry.getKey() + " of group " + group.groupId(), commit.offset()));
+                        .ifPresent(commit -> offsets.put(
+                                OFFSET_PREFIX + entry.getKey() + " of group " + group.groupId(), commit.offset()));
             }
         }
         gaps.stream()
@@ -194,7 +194,7 @@ public final class Verifier {
                 .filter(notedGaps::add)
                 .forEach(gap -> context.tracker().note("Committed offsets are not compared for " + gap));
         // A group that was deleted after it was listed does not count as a gap.
-        return new Committed(
+        return new CommittedOffsets(
                 offsets,
                 gaps.stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !gap.needsNewerClient())
@@ -204,9 +204,9 @@ public final class Verifier {
     }
 
     /** The committed offsets by their keys in the baseline, and descriptions of what could not be read. */
-    private record Committed(Map<String, Long> offsets, List<String> gaps) {}
+    private record CommittedOffsets(Map<String, Long> offsets, List<String> gaps) {}
 
-    private void warnOfGaps(Committed committed) {
+    private void warnOfGaps(CommittedOffsets committed) {
         if (!committed.gaps().isEmpty()) {
             context.tracker()
                     .warn("Committed offsets were not compared where they could not be read: "
@@ -215,7 +215,7 @@ public final class Verifier {
     }
 
     /** Warns of offsets that are unreadable or gone. It is not used between waves, when a group coordinator may still be loading them. */
-    private void warnOfMissingOffsets(Committed committed) {
+    private void warnOfMissingOffsets(CommittedOffsets committed) {
         warnOfGaps(committed);
         List<String> missing = highestOffsets.keySet().stream()
                 .filter(name -> !committed.offsets().containsKey(name))
@@ -231,13 +231,13 @@ public final class Verifier {
     }
 
     /** Checks the committed offsets and the canary. That is cheap enough for every wave, and shows which wave caused a problem. */
-    void afterWave() {
+    void verifyAfterWave() {
         blockOnceOnDifferences(trackOffsetsAndFindRewinds(readCommittedOffsets()));
         blockOnCanaryProblems(checkCanary());
     }
 
     /** Returns the offsets that are below the highest value observed, except those of recreated topics, and updates the highest values. */
-    private List<Difference> trackOffsetsAndFindRewinds(Committed committed) {
+    private List<Difference> trackOffsetsAndFindRewinds(CommittedOffsets committed) {
         Map<String, Difference> rewinds = new TreeMap<>();
         committed.offsets().forEach((name, offset) -> {
             Long before = highestOffsets.get(name);
@@ -252,7 +252,8 @@ public final class Verifier {
             highestOffsets.merge(name, offset, Math::max);
         });
         if (!rewinds.isEmpty()) {
-            ClusterState state = new RequiredReads(context).state("the topic ids", observed -> List.of(observed.topics()));
+            ClusterState state =
+                    new RequiredReads(context).readState("the topic ids", observed -> List.of(observed.topics()));
             rewinds.keySet().removeIf(name -> isRecreated(state, topicOf(name)));
         }
         return List.copyOf(rewinds.values());
@@ -265,26 +266,28 @@ public final class Verifier {
     }
 
     /** Compares topic ids, {@code min.insync.replicas} and committed offsets with the baseline, and checks the canary. */
-    public void verify() {
-        context.tracker().phase(RunPhase.VERIFYING, "");
+    public void verifyAll() {
+        context.tracker().enterPhase(RunPhase.VERIFYING, "");
         ClusterState state = new RequiredReads(context)
-                .state("the cluster for verification", observed -> List.of(observed.topics(), observed.topicConfigs()));
+                .readState(
+                        "the cluster for verification",
+                        observed -> List.of(observed.topics(), observed.topicConfigs()));
         // A topic that seems to be deleted may only be hidden from this client, and then nothing has shown that it is
         // in sync.
         if (baseline.keySet().stream()
                 .anyMatch(name -> name.startsWith(TOPIC_ID_PREFIX)
                         && state.topic(name.substring(TOPIC_ID_PREFIX.length())).isEmpty())) {
-            new VisibilityGuard(context).require();
+            new VisibilityGuard(context).requireAllTopicsVisible();
         }
         List<Difference> differences = new ArrayList<>();
         baseline.forEach((name, value) -> {
             if (name.startsWith(TOPIC_ID_PREFIX)) {
                 compareTopicId(state, name.substring(TOPIC_ID_PREFIX.length()), value, differences);
-            } else if (name.startsWith(MIN_ISR)) {
-                compareMinIsr(state, name.substring(MIN_ISR.length()), value, differences);
+            } else if (name.startsWith(MIN_ISR_PREFIX)) {
+                compareMinIsr(state, name.substring(MIN_ISR_PREFIX.length()), value, differences);
             }
         });
-        Committed committed = readCommittedOffsets();
+        CommittedOffsets committed = readCommittedOffsets();
         warnOfMissingOffsets(committed);
         differences.addAll(trackOffsetsAndFindRewinds(committed));
         blockOnceOnDifferences(differences);
@@ -301,8 +304,8 @@ public final class Verifier {
                     .warn("Topic " + topic + " was recreated (id " + before + ", now " + now
                             + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
-            differences.add(
-                    new Difference(TOPIC_ID_PREFIX + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
+            differences.add(new Difference(
+                    TOPIC_ID_PREFIX + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
         }
     }
 
@@ -328,7 +331,7 @@ public final class Verifier {
                 if (isSetOnTopic(state, topic) || planChangesMinIsr()) {
                     context.tracker().warn(text);
                 } else {
-                    differences.add(new Difference(MIN_ISR + topic, String.valueOf(now), text));
+                    differences.add(new Difference(MIN_ISR_PREFIX + topic, String.valueOf(now), text));
                 }
             }
         }
@@ -337,7 +340,7 @@ public final class Verifier {
     /** No restart changes a topic's own config, so such a value is not the run's doing. */
     private static boolean isSetOnTopic(ClusterState state, String topic) {
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
-                .map(configs -> configs.values().get(MIN_ISR.strip()))
+                .map(configs -> configs.values().get(MIN_ISR_PREFIX.strip()))
                 .filter(value -> value.source() == ConfigValue.Source.DYNAMIC_TOPIC)
                 .isPresent();
     }
@@ -345,8 +348,8 @@ public final class Verifier {
     private boolean planChangesMinIsr() {
         return context.plan().nodeIds().stream()
                 .<ConfigChange>map(context.plan()::change)
-                .anyMatch(change -> change.set().containsKey(MIN_ISR.strip())
-                        || change.unset().contains(MIN_ISR.strip()));
+                .anyMatch(change -> change.set().containsKey(MIN_ISR_PREFIX.strip())
+                        || change.unset().contains(MIN_ISR_PREFIX.strip()));
     }
 
     /** A value that differs from the baseline: its key there, the value now, and the sentence for the operator. */
@@ -363,7 +366,7 @@ public final class Verifier {
         Map<String, String> accepted = new TreeMap<>();
         differences.forEach(one -> accepted.put(one.name(), one.now()));
         differences.stream().limit(MAX_REPORTED).forEach(one -> accepted.put(REPORTED_PREFIX + one.name(), one.text()));
-        context.journal().writeBaseline(accepted);
+        context.journal().recordBaseline(accepted);
         List<String> reasons =
                 new ArrayList<>(differences.stream().map(Difference::text).toList());
         reasons.add("If that was intended, repeat the call: it accepts the new values and continues."

@@ -16,11 +16,11 @@ import java.util.Map;
  * Reads the CSV tables of Kafka's releases, features and settings that are shipped in the jar, for the classes that look them up. The first
  * line names the columns. A cell that contains a comma is enclosed in double quotes; a cell cannot contain a quote or a line break.
  */
-public final class DataFile {
-    private DataFile() {}
+public final class CsvResource {
+    private CsvResource() {}
 
     /** Returns the rows of the resource that lies beside a class, each as a map from column name to cell. */
-    public static List<Map<String, String>> rows(Class<?> beside, String name) {
+    public static List<Map<String, String>> readRows(Class<?> beside, String name) {
         try (InputStream file = beside.getResourceAsStream(name)) {
             if (file == null) {
                 throw new IllegalStateException("The jar is incomplete: " + name + " is missing next to " + beside);

@@ -24,13 +24,13 @@ import java.util.TreeSet;
  * <p>{@link PreStopCheck} passes every state that it reads through this class. Only the gate's view changes, and not the cluster, so the
  * run warns that writes to those topics may stall.
  */
-final class OwnMinIsr {
+final class RaisedMinIsrExemption {
     private static final String MIN_ISR_KEY = "min.insync.replicas";
 
     private final RunContext context;
     private final Set<String> reportedTopics = new TreeSet<>();
 
-    OwnMinIsr(RunContext context) {
+    RaisedMinIsrExemption(RunContext context) {
         this.context = context;
     }
 
@@ -38,7 +38,7 @@ final class OwnMinIsr {
      * Returns the state for the gate, in which each topic that can spare no replica because of this run can spare one. The state is
      * unchanged except in the rollback of a plan that changes this key.
      */
-    ClusterState lowered(ClusterState state) {
+    ClusterState applyTo(ClusterState state) {
         if (!context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 || state.topicConfigs().value().isEmpty()
                 || context.plan().brokerIds().stream()
@@ -57,7 +57,8 @@ final class OwnMinIsr {
                     .mapToInt(Partition::targetReplicationFactor)
                     .min()
                     .orElse(0);
-            int minIsrBeforeRun = Integer.parseInt(baseline.getOrDefault(Verifier.MIN_ISR + topic.name(), "1"));
+            int minIsrBeforeRun =
+                    Integer.parseInt(baseline.getOrDefault(BaselineVerifier.MIN_ISR_PREFIX + topic.name(), "1"));
             // The run is the cause if the value comes from a broker's file, and the topic had a replica to spare
             // before the run. A topic that the policy lets go offline needs no exemption.
             if (currentMinIsr != null
@@ -67,7 +68,9 @@ final class OwnMinIsr {
                     && !context.plan().request().policy().interruptibleTopics().contains(topic.name())) {
                 configs.put(
                         topic.name(),
-                        new ConfigSet(Map.of(MIN_ISR_KEY, new ConfigValue(String.valueOf(replicationFactor - 1), currentMinIsr.source()))));
+                        new ConfigSet(Map.of(
+                                MIN_ISR_KEY,
+                                new ConfigValue(String.valueOf(replicationFactor - 1), currentMinIsr.source()))));
                 exemptedTopics.add(topic.name());
             }
         }

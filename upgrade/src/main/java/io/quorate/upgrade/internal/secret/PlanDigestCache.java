@@ -14,22 +14,23 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The cache holds only names of settings, salts and digests, as a journal does. It does not keep the plan from being garbage collected.
  */
-public final class Digests {
-    private static final Map<Plan, Digests> BY_PLAN = Collections.synchronizedMap(new WeakHashMap<>());
+public final class PlanDigestCache {
+    private static final Map<Plan, PlanDigestCache> BY_PLAN = Collections.synchronizedMap(new WeakHashMap<>());
 
     private record Input(Set<String> keys, String salt) {}
 
     private final Map<Input, String> digestsByInput = new ConcurrentHashMap<>();
 
-    private Digests() {}
+    private PlanDigestCache() {}
 
     /** The cache of this plan. Equal plans share one, so plans with different secrets must not be equal. */
-    public static Digests of(Plan plan) {
-        return BY_PLAN.computeIfAbsent(plan, unused -> new Digests());
+    public static PlanDigestCache of(Plan plan) {
+        return BY_PLAN.computeIfAbsent(plan, unused -> new PlanDigestCache());
     }
 
     /** The {@link Secrets#digest} of some or all of this plan's secrets. It is computed once for each set of keys and each salt. */
-    public String get(Secrets secrets, String salt) {
-        return digestsByInput.computeIfAbsent(new Input(Set.copyOf(secrets.keys()), salt), unused -> secrets.digest(salt));
+    public String digest(Secrets secrets, String salt) {
+        return digestsByInput.computeIfAbsent(
+                new Input(Set.copyOf(secrets.keys()), salt), unused -> secrets.digest(salt));
     }
 }

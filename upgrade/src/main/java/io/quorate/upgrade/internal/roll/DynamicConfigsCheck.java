@@ -36,7 +36,7 @@ import java.util.Map;
  * <p>A migration also stops before a broker's first start in KRaft mode, if {@link KraftStart} finds that it would lose records or
  * listeners.
  */
-record ClusterDefaultsCheck(RunContext context, Roll roll) {
+record DynamicConfigsCheck(RunContext context, Roll roll) {
     /** How long a change of the defaults may take to reach a broker. */
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(10);
 
@@ -49,14 +49,14 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
         RunJournal journal = context.journal();
         // A second attempt keeps the entry of the first, because the first restart may have caused the loss.
         boolean isRepeatedRestart =
-                journal.interrupted().contains(step.nodeId()) && journal.isIntended(Action.SWAP, restartKey(step));
+                journal.interruptedNodes().contains(step.nodeId()) && journal.hasIntent(Action.SWAP, restartKey(step));
         if (step.role().isBroker()
                 && !isRepeatedRestart
                 && context.status(step.nodeId()).isRunning()) {
             String ignoredKeys = String.join(
                     ",", context.gateway().ignoredDefaults(step.nodeId()).orElse(List.of()));
             if (!ignoredKeys.equals(recordedIgnoredKeys(step))) {
-                journal.intend(Action.IGNORED_DEFAULTS, restartKey(step), Map.of("keys", ignoredKeys));
+                journal.recordIntent(Action.IGNORED_DEFAULTS, restartKey(step), Map.of("keys", ignoredKeys));
             }
         }
     }
@@ -71,8 +71,9 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
         if (!brokers.containsKey(node)) {
             return;
         }
-        List<PreflightFinding> findings =
-                new KraftStart(brokers, context.plan().request().overrides()).findings(this::readSurveyWithOldestRecords);
+        List<PreflightFinding> findings = new KraftStart(
+                        brokers, context.plan().request().overrides())
+                .findings(this::readSurveyWithOldestRecords);
         if (findings.stream().anyMatch(PreflightFinding::blocks)) {
             List<String> reasons = new ArrayList<>();
             findings.forEach(finding -> reasons.add(finding.describe()));
@@ -83,7 +84,7 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
     }
 
     private UpgradeSurvey readSurveyWithOldestRecords() {
-        ClusterState state = new RequiredReads(context).state("the topics", observed -> List.of(observed.topics()));
+        ClusterState state = new RequiredReads(context).readState("the topics", observed -> List.of(observed.topics()));
         return UpgradeSurvey.builder(state, Era.KRAFT)
                 .oldestRecords(Observed.present(context.gateway()
                         .oldestRecords(state.topics().orElse(Map.of()).values())))
@@ -100,7 +101,10 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
         // A change that is still spreading looks like a loss, so give new keys some time to disappear.
         Observed<List<String>> ignored = context.poller()
                 .timeout(PROPAGATION_TIMEOUT)
-                .until("the cluster's defaults", () -> readIgnoredKeys(node), observed -> ignoredBeforeStop.containsAll(observed.orElse(List.of())))
+                .until(
+                        "the cluster's defaults",
+                        () -> readIgnoredKeys(node),
+                        observed -> ignoredBeforeStop.containsAll(observed.orElse(List.of())))
                 .last();
         ignored.gaps().forEach(gap -> context.tracker()
                 .warn("Could not check whether broker " + node + " uses its dynamic configs: " + gap.describe() + "."));
@@ -109,10 +113,11 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
             return;
         }
         String text = "After its restart, broker " + node + " does not use the dynamic "
-                + Text.plural(ignoredKeys.size(), "value", "values") + " of " + Text.list(ignoredKeys) + ": " + IgnoredDefaults.REMEDY
+                + Text.plural(ignoredKeys.size(), "value", "values") + " of " + Text.list(ignoredKeys) + ": "
+                + IgnoredDefaults.REMEDY
                 + ".";
         if (!ignoredBeforeStop.containsAll(ignoredKeys) && !NodeUpdate.leavesKraft(roll)) {
-            throw FailedRestart.CHECK_AGAIN.end(
+            throw FailedRestart.CHECK_AGAIN.prepareEndOfRoll(
                     context,
                     roll,
                     step,
@@ -127,7 +132,8 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
     /** Reads the keys that the broker ignores, and waits out a transient failure. A denied or unsupported read is returned as a gap. */
     private Observed<List<String>> readIgnoredKeys(int node) {
         Observed<List<String>> observed = context.gateway().ignoredDefaults(node);
-        return observed.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
+        return observed.gaps().stream()
+                        .allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
                 ? observed
                 : Observed.present(
                         new RequiredReads(context).read("the configs of broker " + node, () -> context.gateway()

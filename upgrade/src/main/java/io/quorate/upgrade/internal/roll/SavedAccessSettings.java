@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * <p>{@link NextStartCheck} records the entry before it lets a roll change the node's settings, and {@link RollbackCheck} asks for the
  * edits. An empty text stands for a key that is not set, and an omitted key is unknown.
  */
-record SavedAccess(RunContext context, int node) {
+record SavedAccessSettings(RunContext context, int node) {
     private static final Set<String> ACCESS_KEYS =
             Set.of("authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found");
 
@@ -37,15 +37,16 @@ record SavedAccess(RunContext context, int node) {
         Map<String, String> values = new TreeMap<>(recordedValues().orElseGet(this::readCurrentValues));
         ACCESS_KEYS.stream()
                 .filter(Changes.keys(change)::contains)
-                .forEach(key -> values.put(WRITTEN_BY_RUN_PREFIX + key, change.set().getOrDefault(key, "")));
-        context.journal().intend(Action.EXPECTED_SETTINGS, journalKey(), values);
+                .forEach(key ->
+                        values.put(WRITTEN_BY_RUN_PREFIX + key, change.set().getOrDefault(key, "")));
+        context.journal().recordIntent(Action.EXPECTED_SETTINGS, journalKey(), values);
     }
 
     /**
      * Returns the keys that have neither their saved value nor the run's. Warns of those that cannot be compared, unless the node is known
      * to have no authorizer.
      */
-    Set<String> editedKeys() {
+    Set<String> findEditedKeys() {
         Map<String, String> saved = recordedValues().orElse(Map.of());
         Map<String, String> current = readCurrentValues();
         Set<String> edited = new TreeSet<>();
@@ -53,9 +54,14 @@ record SavedAccess(RunContext context, int node) {
         for (String key : ACCESS_KEYS) {
             String savedValue = saved.get(key);
             String currentValue = current.get(key);
-            if (savedValue != null && currentValue != null && differs(savedValue, currentValue) && differs(saved.getOrDefault(WRITTEN_BY_RUN_PREFIX + key, savedValue), currentValue)) {
+            if (savedValue != null
+                    && currentValue != null
+                    && differs(savedValue, currentValue)
+                    && differs(saved.getOrDefault(WRITTEN_BY_RUN_PREFIX + key, savedValue), currentValue)) {
                 edited.add(key);
-            } else if (savedValue == null || currentValue == null || List.of(savedValue, currentValue).contains(Secrets.HIDDEN)) {
+            } else if (savedValue == null
+                    || currentValue == null
+                    || List.of(savedValue, currentValue).contains(Secrets.HIDDEN)) {
                 incomparable.add(key);
             }
         }
@@ -77,11 +83,11 @@ record SavedAccess(RunContext context, int node) {
     /** Reads the values in the node's file. Where that is unreadable, a running broker reports at least which of them are set. */
     private Map<String, String> readCurrentValues() {
         Map<String, String> values = new TreeMap<>();
-        context.nextStart(node, ACCESS_KEYS).ifPresent(file -> ACCESS_KEYS.stream()
+        context.readNextStart(node, ACCESS_KEYS).ifPresent(file -> ACCESS_KEYS.stream()
                 .filter(key -> !file.unreadable().containsKey(key))
                 .forEach(key -> values.put(key, file.settings().getOrDefault(key, ""))));
         if (values.size() < ACCESS_KEYS.size() && context.plan().brokerIds().contains(node)) {
-            Map<String, Optional<String>> loaded = NextStartCheck.loaded(context, node, ACCESS_KEYS);
+            Map<String, Optional<String>> loaded = NextStartCheck.readLoadedSettings(context, node, ACCESS_KEYS);
             if (!loaded.isEmpty()) {
                 ACCESS_KEYS.forEach(key -> values.putIfAbsent(
                         key,
@@ -97,6 +103,6 @@ record SavedAccess(RunContext context, int node) {
     }
 
     private String journalKey() {
-        return "access/" + context.update().savedCopy(context, node) + "/" + node;
+        return "access/" + context.nodeUpdate().savedCopyName(context, node) + "/" + node;
     }
 }

@@ -18,26 +18,26 @@ import java.util.function.IntPredicate;
  * that broker answers, a request for its own configs. The principal may never have had the ACL for the probe, so a denial counts only if
  * the probe, or another read that is now denied, was allowed before the stop.
  */
-record Denials(RunContext context, Roll roll) {
+record AuthorizerLockout(RunContext context, Roll roll) {
     /** A key in the journal's intent to stop a broker, present if the broker allowed the probe. The text is stored in journals. */
-    static final String ADMITTED = "admitted";
+    static final String ALLOWED_BEFORE_STOP = "admitted";
 
     /**
      * Whether the broker answers and allows the probe. False, without a probe, unless the node is a broker that gets settings in this roll.
      */
-    boolean isAdmittedBeforeNewSettings(int nodeId) {
+    boolean allowsProbeBeforeStop(int nodeId) {
         return isBrokerWithNewSettings(nodeId)
-                && context.gateway().answers(nodeId, SignsOfLife.PROBE)
-                && context.gateway().denial(nodeId, SignsOfLife.PROBE).isEmpty();
+                && context.gateway().answers(nodeId, SignsOfLife.PROBE_TIMEOUT)
+                && context.gateway().denial(nodeId, SignsOfLife.PROBE_TIMEOUT).isEmpty();
     }
 
     /** Returns a clause for each of these brokers that allowed the probe before its stop, and denies it now. */
-    List<String> sinceTheStop(List<NodeStep> steps) {
+    List<String> describeNewDenials(List<NodeStep> steps) {
         return describeDenials(steps, node -> context.journal()
                 .intent(
                         RunJournal.Action.STOP,
                         RunJournal.restartKey(roll.purpose().name(), node))
-                .filter(values -> values.containsKey(ADMITTED))
+                .filter(values -> values.containsKey(ALLOWED_BEFORE_STOP))
                 .isPresent());
     }
 
@@ -45,7 +45,7 @@ record Denials(RunContext context, Roll roll) {
      * Returns a clause for each of these brokers that got new settings and denies the probe. Call it when another read, which was allowed
      * before the stop, has been denied: that already shows the denial to be new.
      */
-    List<String> afterADeniedRead(List<NodeStep> steps) {
+    List<String> describeDenialsAfterDeniedRead(List<NodeStep> steps) {
         return describeDenials(steps, this::isBrokerWithNewSettings);
     }
 
@@ -55,13 +55,14 @@ record Denials(RunContext context, Roll roll) {
                 .filter(shouldProbe::test)
                 .flatMap(node -> context
                         .gateway()
-                        .denial(node, SignsOfLife.PROBE)
+                        .denial(node, SignsOfLife.PROBE_TIMEOUT)
                         .map(error -> "broker " + node + " denies this client since its restart: " + error)
                         .stream())
                 .toList();
     }
 
     private boolean isBrokerWithNewSettings(int nodeId) {
-        return context.plan().brokerIds().contains(nodeId) && context.update().givesSettings(context, nodeId, roll);
+        return context.plan().brokerIds().contains(nodeId)
+                && context.nodeUpdate().appliesNewSettings(context, nodeId, roll);
     }
 }

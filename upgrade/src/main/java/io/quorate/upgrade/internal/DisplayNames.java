@@ -7,8 +7,8 @@ import java.util.Locale;
  * Translates the enum constants of eras, rolls, phases and node stages into the words that plans, progress and messages show. The constants
  * cannot simply be renamed, because plans and journals store their names.
  */
-public final class Names {
-    private Names() {}
+public final class DisplayNames {
+    private DisplayNames() {}
 
     public static String of(Enum<?> constant) {
         return of(constant.name());

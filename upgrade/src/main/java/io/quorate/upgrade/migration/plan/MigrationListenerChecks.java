@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * Finds what a broker already uses the name of the controllers' listener for. In KRaft mode it does not start with a listener of that name,
  * and Kafka notices a control plane listener only then (KAFKA-17788). Kafka ignores the case of these names.
  */
-record ListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest request) {
+record MigrationListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest request) {
     private static final List<String> NAMING =
             List.of("control.plane.listener.name", "inter.broker.listener.name", "listeners", "advertised.listeners");
 
@@ -30,7 +30,7 @@ record ListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest reque
                         + String.join(" and ", keys));
             }
             settings.value("listener.security.protocol.map")
-                    .flatMap(map -> BrokerListeners.protocol(map, request.listener()))
+                    .flatMap(map -> BrokerListeners.protocolOfFirst(map, request.listener()))
                     .filter(protocol -> !protocol.equalsIgnoreCase(request.protocol()))
                     .ifPresent(protocol -> found.add("broker " + node + " has " + request.listener() + ":" + protocol
                             + " in listener.security.protocol.map, but the controllers are to use "

@@ -14,14 +14,14 @@ import java.util.Map;
  * so a plan's text and report merge similar lines instead of cutting the list short. Tickets and runs use the causes of losses to tell
  * whether a loss is one that the plan showed.
  */
-public final class Victims {
+public final class TopicRiskFindings {
     /** The most topics that one line names when it is shown. The rest are only counted. */
-    public static final int NAMED = 100;
+    public static final int MAX_NAMED_TOPICS = 100;
 
-    private Victims() {}
+    private TopicRiskFindings() {}
 
     /** Whether the findings of this check can name topics at risk. */
-    public static boolean areNamedBy(PreflightCheck check) {
+    public static boolean namesTopicsAtRisk(PreflightCheck check) {
         return switch (check) {
             case DATA_LOSS, CLIENT_BREAK, CONFIGS, NEXT_START, REDUNDANCY, UNCLEAN_ELECTION -> true;
             default -> false;
@@ -29,30 +29,31 @@ public final class Victims {
     }
 
     /** Merges lines of the form "TOPIC has ..." that differ only in the topic. */
-    public static List<String> merged(List<String> lines) {
+    public static List<String> mergeSimilarLines(List<String> lines) {
         Map<String, List<String>> topicsByText = new LinkedHashMap<>();
         for (String line : lines.stream().distinct().toList()) {
             int topicEnd = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
-            topicsByText.computeIfAbsent(line.substring(topicEnd), any -> new ArrayList<>())
+            topicsByText
+                    .computeIfAbsent(line.substring(topicEnd), any -> new ArrayList<>())
                     .add(line.substring(0, topicEnd));
         }
         List<String> merged = new ArrayList<>();
-        topicsByText.forEach(
-                (text, names) -> merged.add((names.size() > 1 ? "each of " : "") + Text.list(names, NAMED) + text));
+        topicsByText.forEach((text, names) ->
+                merged.add((names.size() > 1 ? "each of " : "") + Text.list(names, MAX_NAMED_TOPICS) + text));
         return merged;
     }
 
     /** Returns what a line of {@code DATA_LOSS} says will happen, without its explanation and its topics. Tickets store these words. */
-    public static String cause(String line) {
+    public static String lossCause(String line) {
         return line.split(": |\\. Topics: ", 2)[0];
     }
 
     /** Returns the cause of each loss that a plan shows. */
-    public static List<String> causes(PreflightReport report) {
+    public static List<String> lossCauses(PreflightReport report) {
         return report.findings().stream()
                 .filter(finding -> finding.check() == PreflightCheck.DATA_LOSS)
                 .flatMap(finding -> finding.saw().stream())
-                .map(Victims::cause)
+                .map(TopicRiskFindings::lossCause)
                 .toList();
     }
 }

@@ -6,8 +6,8 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
-import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
@@ -46,17 +46,17 @@ import java.util.TreeSet;
  * have been raised since it was made, and a plan that was made on upgraded nodes does not know their previous release. A wrong choice would
  * install a release that cannot read the cluster's metadata.
  */
-public final class Downgrade {
+public final class UpgradeRollback {
     /** The key under which the run's first journal record holds the release that the nodes ran before the run. */
-    public static final String BACK = "back";
+    public static final String PREVIOUS_RELEASE_KEY = "back";
 
     /** The journal key of the wait for metadata snapshots. */
     private static final String SNAPSHOT_WAIT_KEY = "snapshot";
 
     private final RunContext context;
-    private final Verifier verifier;
+    private final BaselineVerifier verifier;
 
-    Downgrade(RunContext context, Verifier verifier) {
+    UpgradeRollback(RunContext context, BaselineVerifier verifier) {
         this.context = context;
         this.verifier = verifier;
     }
@@ -67,7 +67,7 @@ public final class Downgrade {
      *
      * @param state the cluster; empty if it could not be read, in which case the plan and the journal decide
      */
-    public static Rollback available(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
+    public static Rollback availableRollback(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
         int metadataVersion = state.flatMap(observed -> observed.features().value())
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
@@ -79,17 +79,18 @@ public final class Downgrade {
                     + " outside this plan, so the previous release may not start. Plan a downgrade to check that."));
         }
         // A level that was raised outside this run counts as a finalization too.
-        boolean isAnyLevelRaised = state.filter(observed -> plan.finalization().stream().anyMatch(step -> isRaised(step, observed)))
+        boolean isAnyLevelRaised = state.filter(
+                        observed -> plan.finalization().stream().anyMatch(step -> isRaised(step, observed)))
                 .isPresent();
         if (!isAnyLevelRaised && !hasBegunFinalization(journal)) {
-            return before(plan, journal);
+            return rollbackBeforeFinalization(plan, journal);
         }
         // The steps after a finalization lower the levels for one release, which must be the one in the journal.
         Rollback afterFinalization = plan.rollbackAfterFinalization();
         return afterFinalization.isPossible() && !leadsToJournaledRelease(afterFinalization, journal)
                 ? new Rollback.Refused(List.of(
                         "This plan was made after nodes had been upgraded, so it does not know which feature levels "
-                                + journal.begun(BACK)
+                                + journal.runValue(PREVIOUS_RELEASE_KEY)
                                 + " needs. Roll back with the plan that started the run."))
                 : afterFinalization;
     }
@@ -104,9 +105,11 @@ public final class Downgrade {
      */
     private static Optional<Integer> highestCoveredMetadataVersion(UpgradePlan plan, RunJournal journal) {
         String feature = ReleaseTable.METADATA_VERSION;
-        Optional<ReleaseLine> previousLine =
-                roll(plan.rollbackBeforeFinalization()).flatMap(Roll::version).map(KafkaVersion::line);
-        if (previousLine.isEmpty() || previousLine.equals(plan.request().target().map(KafkaVersion::line))) {
+        Optional<ReleaseLine> previousLine = undoRollOf(plan.rollbackBeforeFinalization())
+                .flatMap(Roll::version)
+                .map(KafkaVersion::line);
+        if (previousLine.isEmpty()
+                || previousLine.equals(plan.request().target().map(KafkaVersion::line))) {
             return Optional.empty();
         }
         return plan.finalization().stream()
@@ -124,9 +127,9 @@ public final class Downgrade {
      * intent is enough, because the action may have taken effect without its result being recorded.
      */
     public static boolean hasBegunFinalization(RunJournal journal) {
-        return journal.hasBegun(Action.FEATURE)
-                || journal.touched().stream()
-                        .anyMatch(node -> journal.isIntended(
+        return journal.hasAnyIntent(Action.FEATURE)
+                || journal.nodesWithStopIntent().stream()
+                        .anyMatch(node -> journal.hasIntent(
                                 Action.STOP, RunJournal.restartKey(Roll.Purpose.PROTOCOL.name(), node)));
     }
 
@@ -134,7 +137,7 @@ public final class Downgrade {
      * Returns the rollback of a run that has not been finalized. That is normally the plan's own. But a plan that was made again on
      * upgraded nodes does not know their previous release, so the undo roll is then built from the release in the journal.
      */
-    static Rollback before(UpgradePlan plan, RunJournal journal) {
+    static Rollback rollbackBeforeFinalization(UpgradePlan plan, RunJournal journal) {
         Rollback planned = plan.rollbackBeforeFinalization();
         boolean changesSettingsOnly =
                 plan.request().target().isEmpty() && plan.request().changesSettings();
@@ -142,24 +145,27 @@ public final class Downgrade {
         // journaled release nor a mere change of settings to undo.
         if (plan.rolls().isEmpty()
                 || (planned.isPossible() && leadsToJournaledRelease(planned, journal))
-                || (journal.begun(BACK).isEmpty() && !changesSettingsOnly)) {
+                || (journal.runValue(PREVIOUS_RELEASE_KEY).isEmpty() && !changesSettingsOnly)) {
             return planned;
         }
         return new Rollback.Possible(List.of(new RollbackStep.RollBack(new Roll(
                 Roll.Purpose.BACK,
-                changesSettingsOnly ? Optional.empty() : Optional.of(KafkaVersion.of(journal.begun(BACK))),
+                changesSettingsOnly
+                        ? Optional.empty()
+                        : Optional.of(KafkaVersion.of(journal.runValue(PREVIOUS_RELEASE_KEY))),
                 ConfigChange.NONE,
                 plan.rolls().get(0).waves()))));
     }
 
     /** Whether the rollback installs the previous release that the journal names; also true if the journal names none. */
     private static boolean leadsToJournaledRelease(Rollback rollback, RunJournal journal) {
-        String previousRelease = journal.begun(BACK);
-        return previousRelease.isEmpty() || roll(rollback).flatMap(Roll::version).equals(Optional.of(KafkaVersion.of(previousRelease)));
+        String previousRelease = journal.runValue(PREVIOUS_RELEASE_KEY);
+        return previousRelease.isEmpty()
+                || undoRollOf(rollback).flatMap(Roll::version).equals(Optional.of(KafkaVersion.of(previousRelease)));
     }
 
     /** Returns the roll of a rollback that restarts the nodes; empty if the rollback is refused or has no such step. */
-    public static Optional<Roll> roll(Rollback rollback) {
+    public static Optional<Roll> undoRollOf(Rollback rollback) {
         return rollback instanceof Rollback.Possible possible
                 ? possible.steps().stream()
                         .filter(RollbackStep.RollBack.class::isInstance)
@@ -180,14 +186,15 @@ public final class Downgrade {
      * rollback requires, because those reads may need the quorum or the broken listener. Does nothing in a start or a finalization, or once
      * a finalization or a migration has begun.
      */
-    void restoreLockedNodes() {
+    void rollBackNodesThatBlockReads() {
         RunJournal journal = context.journal();
         if (journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 && !hasBegunFinalization(journal)
-                && !journal.hasBegun(Action.MIGRATION)) {
-            roll(before(context.plan(), journal)).ifPresent(undoRoll -> {
-                NodeRoller.restoreQuorum(context, undoRoll, verifier, () -> requireSafeWithoutQuorum(undoRoll));
-                NodeRoller.restoreLockedNodes(context, undoRoll, verifier);
+                && !journal.hasAnyIntent(Action.MIGRATION)) {
+            undoRollOf(rollbackBeforeFinalization(context.plan(), journal)).ifPresent(undoRoll -> {
+                NodeRoller.revertUntilQuorumReturns(
+                        context, undoRoll, verifier, () -> requireSafeWithoutQuorum(undoRoll));
+                NodeRoller.revertNodesThatRefuseClient(context, undoRoll, verifier);
             });
         }
     }
@@ -198,69 +205,72 @@ public final class Downgrade {
      */
     private void requireSafeWithoutQuorum(Roll undoRoll) {
         if (context.plan().request().target().isPresent()) {
-            ClusterState state =
-                    new RequiredReads(context).state("the finalized features", observed -> List.of(observed.features()));
-            if (!available(context.plan(), context.journal(), Optional.of(state))
-                    .equals(before(context.plan(), context.journal()))) {
+            ClusterState state = new RequiredReads(context)
+                    .readState("the finalized features", observed -> List.of(observed.features()));
+            if (!availableRollback(context.plan(), context.journal(), Optional.of(state))
+                    .equals(rollbackBeforeFinalization(context.plan(), context.journal()))) {
                 throw new RunStoppedException(
                         Outcome.BLOCKED,
                         "There is no active controller, and feature levels were raised outside this run, so the previous release may not start. Restore the controllers' settings by hand.");
             }
         }
-        new RollbackRetention(context, undoRoll).require();
+        new RollbackRetention(context, undoRoll).requireNoRecordsLost();
     }
 
     /** Performs the rollback that is possible now, or ends the run if there is none. */
     void run() {
         // The cluster may be unable to respond without a node that this run left down. In that case the read is tried
         // only once, and if it fails, the journal decides which rollback applies.
-        Optional<ClusterState> state = context.stoppedNodes().isEmpty()
+        Optional<ClusterState> state = context.stoppedNodesOfRun().isEmpty()
                 ? Optional.of(new RequiredReads(context)
-                        .state(
+                        .readState(
                                 "the finalized features",
-                                observed -> context.plan().finalization().isEmpty() ? List.of() : List.of(observed.features())))
-                : RequiredReads.attempt(() -> Observed.present(context.gateway().observe()))
+                                observed -> context.plan().finalization().isEmpty()
+                                        ? List.of()
+                                        : List.of(observed.features())))
+                : RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
                         .value();
-        Rollback rollback = available(context.plan(), context.journal(), state);
-        context.tracker().phase(RunPhase.ROLLING_BACK, "");
+        Rollback rollback = availableRollback(context.plan(), context.journal(), state);
+        context.tracker().enterPhase(RunPhase.ROLLING_BACK, "");
         if (!(rollback instanceof Rollback.Possible possible)) {
             throw new RunStoppedException(Outcome.BLOCKED, ((Rollback.Refused) rollback).reasons());
         }
         PinUpdates pins = new PinUpdates(context);
         // A shortened pin goes on deleting records, so it is raised again first, unless a node must be repaired.
-        if (context.journal().interrupted().isEmpty() && context.stoppedNodes().isEmpty()) {
-            pins.rollBack();
+        if (context.journal().interruptedNodes().isEmpty()
+                && context.stoppedNodesOfRun().isEmpty()) {
+            pins.rollBackShortenedPins();
         }
         for (RollbackStep step : possible.steps()) {
-            context.tracker().phase(RunPhase.ROLLING_BACK, step.describe());
+            context.tracker().enterPhase(RunPhase.ROLLING_BACK, step.describe());
             if (step instanceof RollbackStep.LowerFeature lowerStep) {
                 lowerFeatureLevel(lowerStep);
             } else if (step instanceof RollbackStep.AwaitSnapshots) {
                 awaitSnapshots();
             } else if (step instanceof RollbackStep.RollBack rollStep) {
-                new RollbackRetention(context, rollStep.roll()).require();
+                new RollbackRetention(context, rollStep.roll()).requireNoRecordsLost();
                 rollBackChangedNodes(rollStep.roll());
             }
         }
         // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
-        pins.rollBack();
+        pins.rollBackShortenedPins();
     }
 
     private void lowerFeatureLevel(RollbackStep.LowerFeature step) {
         RequiredReads reads = new RequiredReads(context);
-        int level = reads.level(step.feature());
+        int level = reads.readFeatureLevel(step.feature());
         if (level <= step.toLevel()) {
             return;
         }
-        context.journal().intend(Action.FEATURE, step.feature(), Map.of("to", String.valueOf(step.toLevel())));
+        context.journal().recordIntent(Action.FEATURE, step.feature(), Map.of("to", String.valueOf(step.toLevel())));
         new RunClaims(context)
-                .onCluster(
+                .changeClusterWithClaim(
                         () -> {},
                         () -> AdminCalls.writeAndRecheck(
                                 () -> context.gateway()
                                         .changeFeature(step.feature(), step.toLevel(), FeatureChange.LOWER_SAFELY),
-                                () -> Recheck.appliedIf(reads.level(step.feature()) <= step.toLevel())));
-        context.journal().done(Action.FEATURE, step.feature(), Map.of());
+                                () -> Recheck.appliedIf(reads.readFeatureLevel(step.feature()) <= step.toLevel())));
+        context.journal().recordResult(Action.FEATURE, step.feature(), Map.of());
         context.tracker().note("Lowered " + step.feature() + " from " + level + " to " + step.toLevel());
     }
 
@@ -270,9 +280,11 @@ public final class Downgrade {
      */
     private void awaitSnapshots() {
         // The offset is journaled once, so that a repeated call does not wait for a still later snapshot.
-        if (!context.journal().isIntended(Action.ROLL, SNAPSHOT_WAIT_KEY)) {
-            long highWatermark = new RequiredReads(context).quorum().leadership().highWatermark();
-            context.journal().intend(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of("offset", String.valueOf(highWatermark)));
+        if (!context.journal().hasIntent(Action.ROLL, SNAPSHOT_WAIT_KEY)) {
+            long highWatermark =
+                    new RequiredReads(context).readQuorum().leadership().highWatermark();
+            context.journal()
+                    .recordIntent(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of("offset", String.valueOf(highWatermark)));
         }
         long requiredOffset = context.journal()
                 .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
@@ -284,7 +296,7 @@ public final class Downgrade {
                 context.settings().snapshotWait(),
                 () -> pollMissingSnapshots(requiredOffset, unobservableNodes));
         waitForUnobservableSnapshots(unobservableNodes);
-        context.journal().done(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
+        context.journal().recordResult(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
     }
 
     /**
@@ -324,8 +336,9 @@ public final class Downgrade {
                             + " fixedSnapshotWait on the coordinator's builder to more than"
                             + " metadata.log.max.snapshot.interval.ms (1 h by default), then repeat the call.");
         }
-        context.tracker().note("Waiting " + Text.duration(wait) + " for the metadata snapshots of nodes " + unobservableNodes);
-        context.signals().waitFor(wait);
+        context.tracker()
+                .note("Waiting " + Text.duration(wait) + " for the metadata snapshots of nodes " + unobservableNodes);
+        context.signals().sleepUnlessDetached(wait);
     }
 
     /**
@@ -334,20 +347,21 @@ public final class Downgrade {
      */
     private void rollBackChangedNodes(Roll undoRoll) {
         Set<Integer> unchanged = new TreeSet<>();
-        Set<Integer> interrupted = context.journal().interrupted();
+        Set<Integer> interrupted = context.journal().interruptedNodes();
         for (NodeStep step : undoRoll.steps()) {
             NodeStatus status = context.status(step.nodeId());
-            boolean hasOldRelease = undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
+            boolean hasOldRelease =
+                    undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
             boolean needsStart = interrupted.contains(step.nodeId()) && !status.isRunning();
             // The journal does not show that a pod was replaced and took the changed template. So a node counts as
             // unchanged only if it can have no hidden new value and, if it runs, reports no changed setting.
             if (hasOldRelease
                     && !needsStart
-                    && !context.journal().isUpdated(step.nodeId())
-                    && !new PreviousSettings(context, step.nodeId()).mayHaveChangedUnseen(status)
+                    && !context.journal().mayBeUpdated(step.nodeId())
+                    && !new PreviousSettings(context, step.nodeId()).mayHaveUnreportedChanges(status)
                     && (!status.isRunning()
                             || new ReadBack(context, undoRoll)
-                                    .differences(step.nodeId())
+                                    .describeDifferences(step.nodeId())
                                     .isEmpty())) {
                 unchanged.add(step.nodeId());
             }
@@ -355,7 +369,7 @@ public final class Downgrade {
         new NodeRoller(context, undoRoll, verifier).run(unchanged);
         Membership membership = new Membership(context);
         membership.awaitAllUp();
-        membership.requireAddedBrokersRun(undoRoll.version(), "Repeat the call to roll it back too.");
-        new ReadBack(context, undoRoll).require();
+        membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
+        new ReadBack(context, undoRoll).requireRollInEffect();
     }
 }

@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * <p>An override only makes the plan executable. It does not relax the gate before each stop, the run's waits or the conditions of the
  * finalization. Without this class, a run could end in the middle of a roll, or after it, on a problem that the plan already showed.
  */
-final class Overrides {
+final class OverrideCheck {
     private static final String MIN_ISR = "min.insync.replicas";
 
     private final UpgradeSurvey survey;
@@ -37,7 +37,7 @@ final class Overrides {
     private final List<FinalizationStep> finalization;
     private final ClusterNodes nodes;
 
-    Overrides(UpgradeSurvey survey, UpgradeRequest request, List<FinalizationStep> finalization) {
+    OverrideCheck(UpgradeSurvey survey, UpgradeRequest request, List<FinalizationStep> finalization) {
         this.survey = survey;
         this.state = survey.state();
         this.request = request;
@@ -48,7 +48,7 @@ final class Overrides {
     /**
      * Turns an overridden finding into an {@code IMPOSSIBLE} one if the run would be blocked anyway. Returns any other finding unchanged.
      */
-    PreflightFinding judge(PreflightFinding finding) {
+    PreflightFinding refuseIneffectiveOverride(PreflightFinding finding) {
         return finding.override()
                 .flatMap(reason -> obstacleDespiteOverride(finding.check()))
                 .map(cause -> new PreflightFinding(
@@ -65,7 +65,8 @@ final class Overrides {
         return switch (check) {
             case NODES -> unlessFirstWaveRepairs(gateRefusal(Kind.NODE_DOWN).or(this::fencedBrokerObstacle));
             case AVAILABILITY -> unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.ALREADY_UNDER_MIN_ISR));
-            case REPLICATION -> unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED));
+            case REPLICATION ->
+                unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED));
             case REDUNDANCY -> gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED);
             case QUORUM -> quorumObstacle();
             case MIGRATION -> migrationObstacle();
@@ -106,7 +107,7 @@ final class Overrides {
 
     private RestartGate newRestartGate() {
         Set<Integer> brokers = new TreeSet<>(nodes.roles().keySet());
-        nodes.of(NodeRole.CONTROLLER).forEach(brokers::remove);
+        nodes.nodeIdsWithRole(NodeRole.CONTROLLER).forEach(brokers::remove);
         return new RestartGate(survey.era(), brokers, request.policy());
     }
 
@@ -120,7 +121,7 @@ final class Overrides {
             state.quorum().value().ifPresent(quorum -> quorum.voters().stream()
                     .filter(voter -> !quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
                     .forEach(voter -> downNodes.add(voter.nodeId())));
-            List<Wave> waves = new RollOrder(survey, request, nodes).order().waves();
+            List<Wave> waves = new RollOrder(survey, request, nodes).planWaves().waves();
             Roll roll = new Roll(Roll.Purpose.RESTART, Optional.empty(), ConfigChange.NONE, waves);
             return downNodes.isEmpty()
                     || NextWave.choose(newRestartGate(), roll, state, Set.of())
@@ -160,7 +161,8 @@ final class Overrides {
 
     private Optional<String> quorumObstacle() {
         Optional<MetadataQuorum> quorum = state.quorum().value();
-        if (quorum.filter(observed -> observed.notCaughtUp(QuorumImpact.TOLERANCE).isEmpty())
+        if (quorum.filter(
+                        observed -> observed.notCaughtUp(QuorumImpact.TOLERANCE).isEmpty())
                 .isPresent()) {
             // Every voter is caught up, so the run has none to wait for. Only the gate can block it, for example
             // because there are too few voters.
@@ -186,7 +188,7 @@ final class Overrides {
         boolean changesLevelOrProtocol = !finalization.isEmpty()
                 || (survey.era() == Era.ZOOKEEPER
                         && !survey.oldestRelease().equals(request.target().map(target -> target.line())));
-        return changesLevelOrProtocol && new MigrationCheck(survey, request.target()).isInProgress()
+        return changesLevelOrProtocol && new MigrationCheck(survey, request.target()).isMigrationInProgress()
                 ? Optional.of("metadata.version and the inter-broker protocol cannot change during a migration")
                 : Optional.empty();
     }
@@ -203,9 +205,14 @@ final class Overrides {
         Map<Integer, String> minIsrByBroker = new TreeMap<>();
         Map<Integer, ConfigSet> brokers = state.brokerConfigs().orElse(Map.of());
         brokers.forEach((node, configs) -> {
-            ConfigChange change = Changes.of(request, node, nodes.roles().getOrDefault(node, NodeRole.BROKER));
-            Optional<String> retainedValue = change.unset().contains(MIN_ISR) ? Optional.empty() : configs.value(MIN_ISR);
-            minIsrByBroker.put(node, change.set().getOrDefault(MIN_ISR, retainedValue.orElse("1")).strip());
+            ConfigChange change = Changes.forNode(request, node, nodes.roles().getOrDefault(node, NodeRole.BROKER));
+            Optional<String> retainedValue =
+                    change.unset().contains(MIN_ISR) ? Optional.empty() : configs.value(MIN_ISR);
+            minIsrByBroker.put(
+                    node,
+                    change.set()
+                            .getOrDefault(MIN_ISR, retainedValue.orElse("1"))
+                            .strip());
         });
         return Set.copyOf(minIsrByBroker.values()).size() > 1
                 ? Optional.of("ELR uses one " + MIN_ISR + " for all brokers, but they have " + minIsrByBroker)

@@ -26,7 +26,7 @@ import java.util.OptionalInt;
  * <p>A broker is identified by its <em>position</em> in the sorted array of broker ids. The data is kept in arrays and bit sets, because a
  * cluster can have a million partitions, and the waves are filled more than once.
  */
-final class PartitionTable {
+final class WaveConstraints {
     private final int[] nodeIds;
     /** For each position, the positions of the brokers that must not be down at the same time. */
     private final BitSet[] conflicts;
@@ -42,13 +42,15 @@ final class PartitionTable {
      * {@link #countedPartitionCountByBroker} has the number of its entries.
      */
     private final int[][] countedPartitionsByBroker;
+
     private final int[] countedPartitionCountByBroker;
 
     /** The largest number of waves that any single partition requires. {@link #minWavesReason} names that partition for the plan. */
     private int minWaves = 1;
+
     private String minWavesReason = "no partition limits the parallelism";
 
-    private PartitionTable(int[] nodeIds) {
+    private WaveConstraints(int[] nodeIds) {
         this.nodeIds = nodeIds;
         this.conflicts = new BitSet[nodeIds.length];
         Arrays.setAll(conflicts, i -> new BitSet(nodeIds.length));
@@ -61,8 +63,8 @@ final class PartitionTable {
      * Collects the constraints among the given brokers, whose ids must be in ascending order. Topics that the policy allows to be
      * interrupted add none, and there are none at all if its safety level does not protect partitions.
      */
-    static PartitionTable of(ClusterState state, int[] nodeIds, RestartPolicy policy) {
-        PartitionTable constraints = new PartitionTable(nodeIds);
+    static WaveConstraints of(ClusterState state, int[] nodeIds, RestartPolicy policy) {
+        WaveConstraints constraints = new WaveConstraints(nodeIds);
         if (!policy.level().demands(SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY)) {
             return constraints;
         }
@@ -92,8 +94,8 @@ final class PartitionTable {
         int wavesNeeded = (replicasToRestart + spareReplicas - 1) / spareReplicas;
         if (wavesNeeded > minWaves) {
             minWaves = wavesNeeded;
-            minWavesReason = topic.name() + "-" + index + " has " + replicasToRestart + " replicas to restart and can spare " + spareReplicas
-                    + " at a time";
+            minWavesReason = topic.name() + "-" + index + " has " + replicasToRestart
+                    + " replicas to restart and can spare " + spareReplicas + " at a time";
         }
         if (spareReplicas >= replicasToRestart) {
             // All its brokers that are restarted may be down together.
@@ -125,7 +127,8 @@ final class PartitionTable {
             int position = positionOf(topic.replica(index, replica));
             if (position >= 0) {
                 if (countedPartitionCountByBroker[position] == countedPartitionsByBroker[position].length) {
-                    countedPartitionsByBroker[position] = Arrays.copyOf(countedPartitionsByBroker[position], countedPartitionCountByBroker[position] * 2);
+                    countedPartitionsByBroker[position] = Arrays.copyOf(
+                            countedPartitionsByBroker[position], countedPartitionCountByBroker[position] * 2);
                 }
                 countedPartitionsByBroker[position][countedPartitionCountByBroker[position]++] = countedPartitionCount;
             }
@@ -138,34 +141,34 @@ final class PartitionTable {
         return Arrays.binarySearch(nodeIds, nodeId);
     }
 
-    int lowerBound() {
+    int minWaves() {
         return minWaves;
     }
 
-    String bound() {
+    String minWavesReason() {
         return minWavesReason;
     }
 
     /** How many brokers conflict with this one. One of the passes that fill the waves begins with the brokers that have the most. */
-    int degree(int position) {
+    int conflictCount(int position) {
         return conflicts[position].cardinality();
     }
 
-    Together together() {
-        return new Together();
+    WaveCandidate newWaveCandidate() {
+        return new WaveCandidate();
     }
 
     /**
      * A wave that is being filled: it accepts brokers as long as they may be down together. {@link #clear} empties it for the next wave.
      */
-    final class Together {
+    final class WaveCandidate {
         /** The positions of the brokers that conflict with a member of the wave. */
         private final BitSet excluded = new BitSet(nodeIds.length);
         /** For each counted partition, how many of its replicas the wave takes down. */
         private final int[] downReplicasByPartition = new int[countedPartitionCount];
 
         /** Adds the broker if it may be down together with those added before. Otherwise changes nothing and returns {@code false}. */
-        boolean add(int position) {
+        boolean tryAdd(int position) {
             if (excluded.get(position)) {
                 return false;
             }
