@@ -152,6 +152,31 @@ class FollowerCheckTest {
         simulation.rollBack(plan).throwIfFailed();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRollbackOfARaisedMinIsrStillRespectsUncleanElections(boolean allowsUncleanElection) {
+        runWith("security.inter.broker.protocol", "SSL");
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .change(1, ConfigChange.of(Map.of(KEYSTORE, "wrong", "min.insync.replicas", "3"), Set.of()))
+                        .build())
+                .plan(simulation.survey());
+        simulation.start(plan).throwIfFailed();
+        cluster.sleep(Duration.ofMinutes(1));
+        ConfigSet configs = new ConfigSet(Map.of(
+                "min.insync.replicas",
+                new ConfigValue("3", ConfigValue.Source.STATIC_BROKER),
+                "unclean.leader.election.enable",
+                new ConfigValue(String.valueOf(allowsUncleanElection), ConfigValue.Source.DYNAMIC_TOPIC)));
+        cluster.details = state -> state.topicConfigs(Observed.present(
+                cluster.partitions.stream().collect(Collectors.toMap(one -> one.topic, one -> configs))));
+        int starts = cluster.node(1).starts;
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        assertThat(result.isSuccess()).as(result.describe()).isEqualTo(!allowsUncleanElection);
+        assertThat(cluster.node(1).starts).isEqualTo(allowsUncleanElection ? starts : starts + 1);
+    }
+
     @Test
     void aSoundRollWaitsForTheIsrsOnlyOnceAndOnlyIfItIsSecuredAndIdle() {
         long plain = seconds(same -> same);

@@ -50,9 +50,9 @@ final class RaisedMinIsrExemption {
         Map<String, ConfigSet> configs = new HashMap<>(state.topicConfigs().orElse(Map.of()));
         Set<String> exemptedTopics = new TreeSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            ConfigValue currentMinIsr = configs.getOrDefault(topic.name(), new ConfigSet(Map.of()))
-                    .values()
-                    .get(MIN_ISR_KEY);
+            Map<String, ConfigValue> values = new HashMap<>(
+                    configs.getOrDefault(topic.name(), new ConfigSet(Map.of())).values());
+            ConfigValue currentMinIsr = values.get(MIN_ISR_KEY);
             int replicationFactor = topic.partitions().stream()
                     .mapToInt(Partition::targetReplicationFactor)
                     .min()
@@ -66,11 +66,9 @@ final class RaisedMinIsrExemption {
                     && minIsrBeforeRun < replicationFactor
                     && replicationFactor <= Integer.parseInt(currentMinIsr.value())
                     && !context.plan().request().policy().interruptibleTopics().contains(topic.name())) {
-                configs.put(
-                        topic.name(),
-                        new ConfigSet(Map.of(
-                                MIN_ISR_KEY,
-                                new ConfigValue(String.valueOf(replicationFactor - 1), currentMinIsr.source()))));
+                // The other configs stay, because a repair must see whether the topic allows unclean elections.
+                values.put(MIN_ISR_KEY, new ConfigValue(String.valueOf(replicationFactor - 1), currentMinIsr.source()));
+                configs.put(topic.name(), new ConfigSet(values));
                 exemptedTopics.add(topic.name());
             }
         }
