@@ -296,6 +296,7 @@ final class ControllerFailback {
         long writtenOffset = ZooKeeperTexts.copiedUpTo(
                         zooKeeper.read(Place.MIGRATION).orElse(""))
                 .orElse(-1);
+        // The last committed record has the offset highWatermark - 1.
         boolean isBehind = lag.map(behind -> behind > 0).orElse(writtenOffset < highWatermark - 1);
         return isBehind
                 ? List.of("ZooKeeper has the changes up to offset " + writtenOffset + " of " + highWatermark)

@@ -29,14 +29,14 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param signs asks the given brokers for their modes, and the controllers for their migration flags
  * @param quorum reads the quorum from the controllers
  * @param zooKeeper the user's access to ZooKeeper, which callers wrap in a {@link RetryingZooKeeper}
- * @param details the reads that only checks need
+ * @param details the reads of settings and of the whole cluster
  */
 public record MigrationAccess(
         Function<Set<Integer>, MigrationSigns> signs,
         Supplier<Observed<MetadataQuorum>> quorum,
         ZooKeeperNodes zooKeeper,
         Details details) {
-    /** Reads that only the checks before a change need. */
+    /** The reads for the checks before a change, and for the preparation of a rollback's steps. */
     public interface Details {
         /** Observes the cluster as for a new plan. If it is empty, as in some simulations, the checks that plan again are skipped. */
         Optional<MigrationSurvey> survey();

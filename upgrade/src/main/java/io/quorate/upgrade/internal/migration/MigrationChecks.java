@@ -28,8 +28,9 @@ import java.util.function.Supplier;
  * controllers that lack the brokers' settings. The plan's preflight checks are not enough, because a plan may be old, or be run with other
  * clients.
  *
- * <p>Every call, including a rollback, checks that the controllers and ZooKeeper belong to the plan's cluster. The other checks run before
- * the forward step or the finalization that they protect. A failed check ends the run as {@code BLOCKED}.
+ * <p>Every call, including a rollback, checks that the controllers and ZooKeeper belong to the plan's cluster; a finalization checks
+ * ZooKeeper only while every controller has the migration flag. The other checks run before the forward step or the finalization that they
+ * protect. A failed check ends the run as {@code BLOCKED}.
  */
 final class MigrationChecks {
     /** The preflight checks that {@link #replan} enforces again, because neither the gate nor another check of the run covers them. */

@@ -18,15 +18,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Carries out {@code rollBack} for a migration: repairs what an interrupted call left behind, and then chooses and takes steps until the
- * controllers are removed. It never begins a forward step.
+ * controllers are removed. It never begins a forward step, but may have to complete an interrupted restart of one.
  *
  * <p>It does not need the phase, which is unknown while the controllers are down. The brokers' modes and {@code /controller} in ZooKeeper
- * determine the next step:
+ * determine the next step. The first rule that matches applies:
  *
  * <ul>
  *   <li>The quorum is in charge, and some brokers are in KRaft mode: {@code BACK_TO_MIGRATION}. Without a running quorum this is
  *       refused, because these brokers cannot restart safely.
  *   <li>The quorum is in charge, and no broker is in KRaft mode: {@code HAND_OVER}.
+ *   <li>A broker is the controller, and some brokers are in KRaft mode: refused. The operator must restart these brokers by hand.
+ *   <li>A broker is the controller, and the journal shows an interrupted failback: {@code HAND_OVER} again, to complete it.
  *   <li>A broker is the controller, and some brokers are in migration mode: {@code BACK_TO_ZOOKEEPER}.
  *   <li>A broker is the controller, and all brokers are in ZooKeeper mode: {@code REMOVE_CONTROLLERS}.
  * </ul>
@@ -108,16 +110,21 @@ final class MigrationRollback {
      * back the broker whose restart was interrupted: the choice of a step needs the mode of every broker.
      */
     private void recoverFromInterruptedCall() {
-        // An interrupted failback has stopped the quorum, and no broker was elected yet.
+        // An earlier call began the failback and stopped the quorum, but ended before a broker was elected. The cluster
+        // has no controller, so hold that election now.
         if (journal.isInFailback()
                 && !steps().controllers().hasRunningMajority()
                 && !steps().failback().isBrokerInCharge()) {
             steps().failback().stopQuorumAndElectBroker();
         }
+        // Start the controller that an interrupted ZooKeeperSync has left down, if there is one. That cannot finalize
+        // the migration, because this call writes the migration flag to the controller's file before it starts it.
         steps().completeControllerRestart();
         if (journal.interruptedNodes().isEmpty()) {
             return;
         }
+        // A controller that FINALIZE has stopped may have lost the flag from its file. Refuse here, because the code
+        // below starts stopped controllers with their files as they are.
         if (journal.interruptedStep().equals(Optional.of(MigrationStep.FINALIZE))
                 && !steps().controllers().stoppedIds().isEmpty()) {
             MigrationChecks.refuseIfAny(List.of("a controller was stopped for the finalization, and starting it"
@@ -129,15 +136,20 @@ final class MigrationRollback {
             steps().controllers().startStoppedWithExistingStorage();
             steps().controllers().awaitLeaderWhileMajorityRuns();
         }
+        // Undoing ENTER_KRAFT needs zookeeper.connect if the broker's previous file was not saved.
         scope = checks.withZooKeeperConnect(scope);
         switch (journal.interruptedStep().orElseThrow()) {
             case ENTER_MIGRATION -> {
                 // While a broker is the controller, the interrupted broker can go straight back to ZooKeeper mode.
+                // The undo first stops the quorum, which takes over by itself once all brokers have registered in
+                // migration mode. If the quorum took over just before that stop, the undo restarts no broker, and
+                // leaves the quorum stopped but in charge.
                 if (!isQuorumInCharge) {
                     steps().undoInterruptedRestarts(MigrationStep.BACK_TO_ZOOKEEPER);
                 }
-                // The restart was not undone, and the quorum is in charge, perhaps only since the attempt above, which
-                // stopped it. Only a broker in migration mode can rejoin then, so complete the forward restart.
+                // An undo that restarts a broker records its own step, so ENTER_MIGRATION here means "not undone".
+                // If the quorum is in charge, from before this call or as just described, a broker cannot rejoin in
+                // ZooKeeper mode. So start the stopped controllers, and complete the restart into migration mode.
                 if (journal.interruptedStep().equals(Optional.of(MigrationStep.ENTER_MIGRATION))
                         && steps().failback().isQuorumInCharge()) {
                     steps().controllers().startStoppedWithExistingStorage();
@@ -146,6 +158,7 @@ final class MigrationRollback {
             }
             case ENTER_KRAFT -> steps().undoInterruptedRestarts(MigrationStep.BACK_TO_MIGRATION);
             case BACK_TO_MIGRATION, BACK_TO_ZOOKEEPER -> steps().completeInterruptedRestarts();
+            // Only FINALIZE is left, with no controller stopped. awaitBrokerModes() checks if it has taken effect.
             default -> {}
         }
     }
@@ -257,6 +270,7 @@ final class MigrationRollback {
         if (controllers.hasRunningMajority()) {
             return controllers.awaitLeaderWhileMajorityRuns();
         }
+        // No broker needs the quorum, and this run has already made its one attempt.
         if (signs.in(BrokerMode.KRAFT).isEmpty()
                 && context.journal().hasIntent(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY)) {
             return false;

@@ -127,8 +127,11 @@ final class MigrationSteps {
     }
 
     /**
-     * For a rollback: restarts the brokers that a forward step left down or unresponsive in their previous mode, with the roll of
-     * {@code rollbackStep}. Restarts nothing if that mode is ZooKeeper mode and the quorum has just taken over.
+     * For a rollback: returns the brokers that a forward step left down or unresponsive to their previous mode. It begins
+     * {@code rollbackStep} in the journal, and runs that step's roll for these brokers only.
+     *
+     * <p>Before a return to ZooKeeper mode, it stops a running quorum. If the quorum took over before that stop, it begins no step and
+     * restarts no broker, and the quorum stays stopped.
      */
     void undoInterruptedRestarts(MigrationStep rollbackStep) {
         Set<Integer> nodes = journal.interruptedNodes();
@@ -277,8 +280,8 @@ final class MigrationSteps {
 
     /**
      * Gives the brokers a controller again if a {@link Takeover} has failed, and does nothing otherwise. A rollback lets a broker become
-     * the controller; a start restarts the controllers with the request's corrected settings. This precedes the run's other checks, because
-     * the brokers' metadata is of no use to them until then.
+     * the controller; a start restarts the controllers with the request's corrected settings, but only once the copy has ended. This
+     * precedes the run's other checks, because they need current metadata from the brokers.
      */
     void endFailedTakeover(RunJournal.Mode mode) {
         if (journal.isRollbackCommitted() || !takeover().isStuck() || !allNodesStillUseZooKeeper()) {
@@ -395,8 +398,8 @@ final class MigrationSteps {
     }
 
     /**
-     * Stops a quorum that is waiting for the brokers, because it could take over in the middle of the rollback. Returns false if it took
-     * over before it stopped. The cluster has no controller then, so an abort or a pause stays deferred.
+     * Stops a quorum that is waiting for the brokers, because it could take over in the middle of the rollback. Returns false if the quorum
+     * took over before the stop. The cluster has no controller then, so an abort or a pause stays deferred.
      */
     private boolean tryStopQuorumBeforeTakeover() {
         if (controllers().hasRunningMajority()) {
@@ -411,8 +414,8 @@ final class MigrationSteps {
     }
 
     /**
-     * Runs the roll for the nodes that do not report its result yet. The observed mode wins over the journal, because a node may have been
-     * reverted since its restart.
+     * Runs the roll for the nodes that do not report its target mode yet. The observed mode wins over the journal, because a node may have
+     * been reverted since its restart.
      */
     private void runRoll(Roll roll) {
         Set<Integer> finishedNodes = nodesInTargetMode(roll.purpose(), readSigns());
@@ -424,7 +427,7 @@ final class MigrationSteps {
                         .describeSettingMismatches(rollContext, node, roll)
                         .isEmpty());
         // The roller skips a node whose restart the journal records as done. Renew the intent for each running node
-        // that this run has already tried to restart, and that still lacks the result.
+        // that this run has already tried to restart, and that still lacks the roll's mode or settings.
         for (NodeStep step : roll.steps()) {
             if (!finishedNodes.contains(step.nodeId())
                     && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {

@@ -47,7 +47,7 @@ final class PartitionEpochs {
      */
     private static final int VERSION_MARGIN = 4;
 
-    /** The number of writes doubles after each failed attempt, so these attempts cover a difference of 500. */
+    /** The number of writes doubles after each failed attempt, so these attempts raise a znode's version by about 500. */
     private static final int MAX_ATTEMPTS = 7;
 
     /**

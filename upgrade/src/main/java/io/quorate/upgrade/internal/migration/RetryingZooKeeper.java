@@ -13,9 +13,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Repeats a call while ZooKeeper does not respond, and ends the run only after the node timeout. The checks and steps of this package reach
- * ZooKeeper through this class. During a rollback the cluster has no controller for a moment, and a run that ended there on one failed call
- * would leave it so. Every call is idempotent.
+ * Repeats a call that throws a {@link ZooKeeperException}, whatever its cause, and ends the run as {@code BLOCKED} if the call still fails
+ * after the node timeout. The checks and steps of this package reach ZooKeeper through this class. During a rollback the cluster has no
+ * controller for a moment, and a run that ended there on one failed call would leave it so.
+ *
+ * <p>A write that failed may have taken effect, so each must be safe to repeat. The epoch is written with the same value. A second deletion
+ * finds no znode or, for {@code /controller}, causes one more election. For the partition states, see {@link #writePartitionStates}.
  */
 record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements ZooKeeperNodes {
     @Override
@@ -49,6 +52,10 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
         return retryUntilAnswered(() -> delegate.readPartitionStates(partitions));
     }
 
+    /**
+     * A repeat writes no znode twice, because each write requires the version that was read. A znode that the failed attempt has written
+     * has a newer version, so the result omits it like any other conflict, and {@link PartitionEpochs} reads it again.
+     */
     @Override
     public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
         return retryUntilAnswered(() -> delegate.writePartitionStates(states));
@@ -61,6 +68,7 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
 
     private <T> T retryUntilAnswered(Supplier<T> call) {
         List<T> answer = new ArrayList<>();
+        // await() polls until the lambda returns an empty list. Any other list says why the wait goes on.
         context.await("ZooKeeper to respond", context.settings().nodeTimeout(), () -> {
             try {
                 answer.add(call.get());

@@ -38,6 +38,7 @@ record ZooKeeperSync(
     /**
      * Syncs ZooKeeper before the KRaft brokers restart in migration mode, unless that would needlessly endanger the quorum. Either way it
      * sees the quorum write to ZooKeeper, which proves that the migration is not finalized, whatever flag the controllers have.
+     * Refuses the rollback if the cluster has client metrics subscriptions, on which Kafka's sync fails.
      */
     void syncBeforeBrokersLeaveKraft() {
         List<String> subscriptions =
@@ -49,8 +50,8 @@ record ZooKeeperSync(
                                     + Text.and(subscriptions)
                                     + " by removing every key of Configs.clientMetrics(name) with configs(), then repeat the call"));
         }
-        // KRaft brokers cannot be rolled back without the quorum. So if a weakened quorum still writes to ZooKeeper,
-        // and nothing differs, do not restart one of its controllers.
+        // KRaft brokers cannot be rolled back without the quorum. So skip the sync if its restart would cost the quorum
+        // its majority, provided that the quorum still writes to ZooKeeper and the comparison finds no difference.
         if (controllers.isDegradedWithoutSpare()
                 && awaitOffsetAbove(readWrittenOffset())
                 && comparison.lastingDifferences().isEmpty()) {

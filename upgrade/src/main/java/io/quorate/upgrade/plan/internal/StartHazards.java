@@ -16,13 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Predicts the effect of two Kafka bugs through which a starting KRaft broker uses a shorter retention than its configs say. The preflight
- * uses it for the restarts of a plan, and the run before a rollback. Without it, a restart that changes nothing could delete records.
+ * Predicts the settings that a KRaft broker really uses after a start, when one of two Kafka bugs makes it ignore some of its configs. The
+ * broker may then delete records that its configured retention would keep. The preflight asks this class for the restarts of a plan, and
+ * the run before a rollback. Without it, a restart that changes no config could delete records.
  *
  * <ul>
- *   <li>{@link RetentionReset}: a broker with a dynamic log config uses seven days instead of a retention in hours or minutes.
- *   <li>{@link ThreadCounts}: a broker rejects a dynamic thread count that is too far from its file's, and its other dynamic configs with
- *       it.
+ *   <li>{@link RetentionReset}: a broker with any dynamic log config uses seven days instead of a retention that its file gives in hours
+ *       or minutes. A <i>pin</i> prevents that: a dynamic {@code log.retention.ms} that repeats the file's time.
+ *   <li>{@link ThreadCounts}: a broker rejects a dynamic thread count that is more than twice or less than half the count in its file,
+ *       and its other dynamic configs with it.
  * </ul>
  */
 public final class StartHazards {
@@ -38,7 +40,11 @@ public final class StartHazards {
         return RetentionReset.affects(release.major(), release.minor(), release.patch());
     }
 
-    /** Returns the retention that the broker loses on a release with the {@link RetentionReset}, if it is above seven days or unlimited. */
+    /**
+     * Returns the configured retention that the {@link RetentionReset} would cut to seven days, in milliseconds; -1 is unlimited. Empty if
+     * these settings do not trigger the bug, or if their retention is below seven days, so that the reset deletes nothing. The caller must
+     * check that the release has the bug.
+     */
     public static Optional<Long> lostRetention(BrokerSettings broker) {
         Map<String, Long> lost = RetentionReset.lost(broker);
         return Optional.ofNullable(lost.get(RetentionReset.RETENTION))
@@ -64,8 +70,9 @@ public final class StartHazards {
 
     /**
      * Returns the settings that delete the most records after a thread count was rejected. A broker applies its own dynamic values and the
-     * cluster's defaults in two steps, in no fixed order, and a rejected count also fails the second step. So it can lose both, or keep
-     * only the cluster's defaults if their counts are valid.
+     * cluster's defaults in two steps, in no fixed order, and a rejected count also fails the second step. So there are two outcomes: the
+     * broker is left with its file alone or, if the cluster's counts are valid, with its file and the cluster's defaults. The result
+     * combines the worse retention time, size limit and cleanup policy of the two.
      */
     public static BrokerSettings worstCaseAfterRejection(BrokerSettings broker) {
         Set<String> keys = broker.values().keySet();
@@ -75,13 +82,16 @@ public final class StartHazards {
         if (!ThreadCounts.rejected(withClusterDefaults).isEmpty()) {
             return fileOnly;
         }
-        // With only the cluster's defaults, the broker may also meet the retention reset.
+        // The rejection can cost the broker its pin, and so expose it to the retention reset. That needs three things:
+        // the broker has a dynamic log.retention.ms (the pin), its release line may have the bug, and without the
+        // broker's own dynamic values the cluster's defaults trigger a reset that cuts the retention to seven days.
         if (broker.isDynamic(RetentionReset.RETENTION)
                 && RetentionReset.mayAffect(broker)
                 && lostRetention(withClusterDefaults).isPresent()) {
-            withClusterDefaults = withSevenDayRetention(withClusterDefaults); // the broker's own pin is gone
+            withClusterDefaults = withSevenDayRetention(withClusterDefaults);
         }
-        // Either outcome is possible, so take the cluster's default wherever it deletes more than the file.
+        // Start from the file alone. Take the other outcome's retention time if it is shorter than the file's, and its
+        // size limit if it is smaller than the file's.
         Map<String, Optional<ConfigValue>> worseDefaults = new HashMap<>();
         if (RetentionReset.keepsLess(withClusterDefaults, fileOnly)) {
             worseDefaults.put(RetentionReset.RETENTION, withClusterDefaults.strongest(RetentionReset.RETENTION));
@@ -89,7 +99,9 @@ public final class StartHazards {
         if (sizeLimit(withClusterDefaults) < sizeLimit(fileOnly)) {
             worseDefaults.put(RETENTION_BYTES, withClusterDefaults.strongest(RETENTION_BYTES));
         }
-        // If the file adds no cleanup policy to the current ones, only the cluster's default can add one.
+        // Gaining a cleanup policy ("delete" or "compact") removes records. If the file has one that the broker does
+        // not use at present, the file's value stays as the worst case. If it has none, the file is harmless, so take
+        // the cluster's default, if there is one, which may add a policy.
         if (cleanupPolicies(broker).containsAll(cleanupPolicies(fileOnly))) {
             worseDefaults.put(CLEANUP_POLICY, withClusterDefaults.at(Source.DYNAMIC_CLUSTER_DEFAULT, CLEANUP_POLICY));
         }

@@ -32,6 +32,7 @@ public final class TopicRiskFindings {
     public static List<String> mergeSimilarLines(List<String> lines) {
         Map<String, List<String>> topicsByText = new LinkedHashMap<>();
         for (String line : lines.stream().distinct().toList()) {
+            // A line of another form gets an empty topic, and so stays as it is.
             int topicEnd = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
             topicsByText
                     .computeIfAbsent(line.substring(topicEnd), any -> new ArrayList<>())
