@@ -28,12 +28,13 @@ import org.jspecify.annotations.Nullable;
  * Calls the KRaft controllers directly ({@code bootstrap.controllers}). A migration needs that when it is observed and while it runs,
  * because brokers that use ZooKeeper cannot describe the quorum.
  *
- * <p>An {@code Admin} that has met a controller which does not know its {@code metadata.version} yet fails forever. So the client is closed
- * after each failure, and the next call creates a new one. Thread-safe.
+ * <p>An {@code Admin} that has met a controller which does not know its {@code metadata.version} yet fails forever. So {@link #call} closes
+ * the client whenever a request throws, and the next call creates a new one. Thread-safe.
  */
 public final class QuorumClient implements AutoCloseable {
     /**
-     * The timeout of the check of the cluster id. It is short because no controller listens before a migration, so each plan waits it out.
+     * The timeout of {@link #findClusterMismatch(String)}. It is short because no controller listens before a migration, so the observer
+     * waits this long for each plan.
      */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -58,7 +59,10 @@ public final class QuorumClient implements AutoCloseable {
         }
     }
 
-    /** Returns a reason if the controllers belong to another cluster; empty if they do not, or if none responds promptly. */
+    /**
+     * Returns a reason only if the controllers report another cluster id. Any Kafka error, including a timeout or a denial, gives an empty
+     * result, which therefore does not prove a match. {@link #quorum} compares the ids again, and does report errors.
+     */
     public Optional<String> findClusterMismatch(String clusterId) {
         try {
             return findClusterMismatch(clusterId, PROBE_TIMEOUT);
@@ -80,7 +84,11 @@ public final class QuorumClient implements AutoCloseable {
                         + ", but the brokers belong to cluster " + clusterId + ". Check bootstrap.controllers");
     }
 
-    /** The effective settings of a controller, without secrets. A private key in its file is listed as hidden. */
+    /**
+     * The effective settings of a controller. Secrets are omitted, except that an {@code ssl.keystore.key} in its file is listed with a
+     * placeholder. {@code InterBrokerAccess} needs to know that this key is set, because the controller then has a certificate without an
+     * {@code ssl.keystore.location}.
+     */
     public Observed<Map<String, String>> controllerConfig(int nodeId) {
         try {
             Map<String, String> values = new TreeMap<>();
@@ -105,7 +113,7 @@ public final class QuorumClient implements AutoCloseable {
 
     /**
      * The dynamic configs of topics or of the cluster as the controllers hold them. A broker in migration mode would report those in
-     * ZooKeeper.
+     * ZooKeeper. A resource that cannot be read becomes a gap without an exception, so that failure does not close the client.
      */
     public Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources) {
         try {

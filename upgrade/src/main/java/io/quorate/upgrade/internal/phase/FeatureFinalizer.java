@@ -108,6 +108,8 @@ public final class FeatureFinalizer {
                 .anyMatch(node -> journal.hasIntent(Action.STOP, RunJournal.restartKey(purpose.name(), node)));
         Optional<Roll> plannedRoll =
                 rolls.stream().filter(roll -> roll.purpose() == purpose).findFirst();
+        // The journal calls for the roll if the finalization has begun, and either this roll has begun too or the plan
+        // that began the run included it.
         boolean isJournaled = UpgradeRollback.hasBegunFinalization(journal)
                 && (hasRollBegun || journal.runValue(ROLL_PURPOSES_KEY).contains(purpose.name()));
         if (plannedRoll.isEmpty() && !isJournaled) {
@@ -175,6 +177,7 @@ public final class FeatureFinalizer {
             return;
         }
         if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
+            // Enabling eligible leader replicas (ELR) could otherwise override the brokers' min.insync.replicas.
             new MinIsrGuard(context).ensureClusterWideValue();
         }
         // A dry run comes before the intent, so that a refusal by the controller does not count as the beginning of the

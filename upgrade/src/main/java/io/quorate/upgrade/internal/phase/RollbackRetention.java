@@ -143,6 +143,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
         Set<String> affectedTopics = new TreeSet<>();
         for (InheritedChange change : changes) {
             Instant oldestRecord = oldestRecordByTopic.get(change.topic().name());
+            // Log sizes are not read here, so every log is assumed to exceed a limit in bytes.
             if (oldestRecord != null && change.losesRecords(oldestRecord, state.observedAt(), bytes -> true)) {
                 affectedTopics.add(change.topic().name());
             }

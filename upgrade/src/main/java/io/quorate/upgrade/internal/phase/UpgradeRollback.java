@@ -141,8 +141,9 @@ public final class UpgradeRollback {
         Rollback planned = plan.rollbackBeforeFinalization();
         boolean changesSettingsOnly =
                 plan.request().target().isEmpty() && plan.request().changesSettings();
-        // The plan's answer stands if it has no waves to reuse, if it agrees with the journal, or if there is neither a
-        // journaled release nor a mere change of settings to undo.
+        // The plan's rollback stands in three cases. The plan has no rolls, and so no waves for another undo roll. Or
+        // its rollback is possible and agrees with the journal on the release. Or no other undo roll can be built: the
+        // journal names no previous release, and the request is not a mere change of settings.
         if (plan.rolls().isEmpty()
                 || (planned.isPossible() && leadsToJournaledRelease(planned, journal))
                 || (journal.runValue(PREVIOUS_RELEASE_KEY).isEmpty() && !changesSettingsOnly)) {
@@ -236,7 +237,8 @@ public final class UpgradeRollback {
             throw new RunStoppedException(Outcome.BLOCKED, ((Rollback.Refused) rollback).reasons());
         }
         PinUpdates pins = new PinUpdates(context);
-        // A shortened pin goes on deleting records, so it is raised again first, unless a node must be repaired.
+        // A shortened pin (a dynamic retention or roll time) goes on deleting records, so it is raised again first. If
+        // a node is interrupted or down, the raise waits until the steps below have repaired that node.
         if (context.journal().interruptedNodes().isEmpty()
                 && context.stoppedNodesOfRun().isEmpty()) {
             pins.rollBackShortenedPins();
@@ -353,8 +355,10 @@ public final class UpgradeRollback {
             boolean hasOldRelease =
                     undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
             boolean needsStart = interrupted.contains(step.nodeId()) && !status.isRunning();
-            // The journal does not show that a pod was replaced and took the changed template. So a node counts as
-            // unchanged only if it can have no hidden new value and, if it runs, reports no changed setting.
+            // A node is skipped only if it has the previous release, was not left down in a restart, and the journal
+            // shows no update of it. The last two conditions cover a pod that was replaced and took the changed
+            // template, which the journal does not show: the node can have no new value that it would not report and,
+            // if it runs, it reports no changed setting.
             if (hasOldRelease
                     && !needsStart
                     && !context.journal().mayBeUpdated(step.nodeId())

@@ -60,7 +60,8 @@ public final class UpgradeRun {
         Outcome run(BaselineVerifier verifier);
 
         /**
-         * Undoes the change on nodes that keep the run from reading the cluster. Called before the baseline, which may need such a read.
+         * Repairs what keeps the run from reading the cluster. Called before the baseline, which may need such a read. Only a migration
+         * implements it. For an upgrade or a restart, {@link UpgradeRollback#rollBackNodesThatBlockReads} has that task.
          */
         default void regainClusterAccess(BaselineVerifier verifier) {}
     }
@@ -157,6 +158,8 @@ public final class UpgradeRun {
         if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED || outcome == Outcome.DETACHED) {
             warnOfChangesInEffect(outcome);
         }
+        // Hides the plan's secrets. A reason can carry an exception type, which is attached to that String instance, so
+        // Reasons.from copies the type from the original to the redacted text.
         reasons.replaceAll(reason -> Reasons.from(context.tracker().redact(reason), reason));
         recordEnd(outcome, reasons);
         return new UpgradeResult(
@@ -219,6 +222,9 @@ public final class UpgradeRun {
 
     private Outcome runWorkAndVerify() {
         context.tracker().enterPhase(RunPhase.PREPARING, "");
+        // The run's own change may have made the cluster unreadable, so two repairs precede the baseline. The first
+        // checks the mode itself, and acts only in the rollback of an upgrade or a restart that has not begun its
+        // finalization. The second acts only in a migration.
         new UpgradeRollback(context, verifier).rollBackNodesThatBlockReads();
         work.regainClusterAccess(verifier);
         verifier.prepareBaselineAndCanary();

@@ -19,7 +19,13 @@ import org.apache.kafka.common.TopicPartition;
  * it from the follower's own high watermark.
  */
 record ReplicaLag(AdminCalls calls) {
-    /** The sum over all its out-of-sync replicas that have a leader; empty if the log dirs of any broker involved cannot be read. */
+    /**
+     * Sums the leader's log size minus the broker's log size over the broker's out-of-sync replicas that have a leader. A missing log has
+     * size 0. Returns empty if the log dirs of the broker or of one of those leaders cannot be read.
+     *
+     * <p>The sum may be negative, because a follower's log can be larger than its leader's, for example if only the leader has compacted
+     * it. So zero does not mean that the broker has caught up. The run only checks whether the sum falls.
+     */
     OptionalLong bytesBehind(int brokerId, ClusterState state) {
         Map<TopicPartition, Integer> leadersOfLaggingReplicas = new HashMap<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {

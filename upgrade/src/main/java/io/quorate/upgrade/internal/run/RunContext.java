@@ -61,7 +61,10 @@ public record RunContext(
         return PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY));
     }
 
-    /** The end of a sentence that tells the operator how to go on from a blocked run. It offers a rollback only if there is one. */
+    /**
+     * The end of a sentence that tells the operator how to go on from a blocked run. It offers a rollback unless the run is a plain
+     * restart, and does not check whether that rollback is still possible.
+     */
     public String adviceOnNextCall() {
         return isPlainRestart() ? "repeat the call." : "repeat the call, or call rollBack(plan).";
     }

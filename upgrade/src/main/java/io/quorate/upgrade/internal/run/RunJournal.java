@@ -164,6 +164,10 @@ public final class RunJournal {
 
     private static final String REASON_PREFIX = "reason/";
     private static final int BASELINE_VALUES_PER_RECORD = 1000;
+    /**
+     * The rolls that a revert or a rollback undoes: {@code BINARIES} in an upgrade, and {@code RESTART} in a rolling restart. This class
+     * does not check which kind of run it holds, so it always considers both.
+     */
     private static final List<Roll.Purpose> FORWARD_ROLLS = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
     /** Null if this instance is read-only. */
@@ -218,6 +222,8 @@ public final class RunJournal {
                 endValues = Map.of();
                 mode = Optional.empty();
                 outcome = Optional.empty();
+                // An earlier release of Quorate may have written secrets into the plan key. They are hidden in memory,
+                // so that they reach no message and the key still matches its plan. The stored record stays as it is.
                 runValues.putAll(PlanKeys.hideExposedSecrets(record.values()));
                 runValues.forEach(this::decodeInheritedIntent);
             }
@@ -298,6 +304,7 @@ public final class RunJournal {
             runValues.put(PlanKeys.PLAN_KEY, record.value(PlanKeys.PLAN_KEY));
             runValues.put(PlanKeys.SECRETS_DIGEST, record.value(PlanKeys.SECRETS_DIGEST));
             runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
+            // As for RUN_BEGUN: an earlier release of Quorate may have written this plan key with secrets in it.
             runValues.putAll(PlanKeys.hideExposedSecrets(Map.copyOf(runValues)));
             nodesWithStopIntent().forEach(node -> FORWARD_ROLLS.forEach(roll -> cancelRestartResults(roll, node)));
             approvals.clear();
@@ -368,6 +375,8 @@ public final class RunJournal {
      * completed since. The update may be that of an earlier run of the same plan, from which this run has inherited the previous settings.
      */
     public synchronized boolean mayBeUpdated(int nodeId) {
+        // Only the SETTINGS intents of nodes that may be updated are inherited. Every intent stores its subject as the
+        // value "of", so that value exists exactly if this node's intent was inherited.
         boolean wasUpdatedByEarlierRun = runValues.containsKey(
                 String.join("/", INHERITED, actionKey(Action.SETTINGS, String.valueOf(nodeId)), "of"));
         return (wasUpdatedByEarlierRun

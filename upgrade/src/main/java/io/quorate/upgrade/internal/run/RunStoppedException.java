@@ -22,6 +22,7 @@ public final class RunStoppedException extends RuntimeException {
     private final ArrayList<String> reasons;
 
     public RunStoppedException(Outcome outcome, List<String> reasons) {
+        // Reasons.from gives the message the exception type that is attached to the first reason, if there is one.
         super(Reasons.from(
                 outcome + ": " + String.join(" ", reasons), reasons.stream().limit(1)));
         this.outcome = outcome;

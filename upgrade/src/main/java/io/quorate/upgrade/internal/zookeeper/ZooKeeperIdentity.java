@@ -24,8 +24,11 @@ public final class ZooKeeperIdentity {
     private ZooKeeperIdentity() {}
 
     /**
-     * Returns why this is not the cluster's ZooKeeper; empty if nothing shows that. The cluster id decides if it can be read. Only
-     * otherwise is the supplier called, which reads the nodes that may be the active controller.
+     * Returns why this is not the cluster's ZooKeeper; empty if nothing shows that. A read that fails throws its exception.
+     *
+     * <p>If ZooKeeper returns a cluster id, that alone decides. It returns none if {@code /cluster/id} does not exist, or if the
+     * implementation does not override {@link ZooKeeperNodes#readClusterId}. Only then may {@code controllerCandidates} be called, which
+     * supplies the nodes that may be the active controller.
      */
     public static Optional<String> findMismatch(
             ZooKeeperNodes zooKeeper, String clusterId, Supplier<Set<Integer>> controllerCandidates) {
@@ -36,13 +39,13 @@ public final class ZooKeeperIdentity {
                     .map(id -> "/cluster/id in ZooKeeper is " + id + ", but the brokers belong to cluster " + clusterId
                             + REMEDY);
         }
-        // Without the cluster id, use weaker evidence: a cluster must use this path, and its controller must be one of
-        // ours.
+        // Without the cluster id, use weaker evidence: some Kafka cluster must use this path, and the node that
+        // /controller names, if any, must be a candidate.
         if (zooKeeper.read(Place.CONTROLLER_EPOCH).isEmpty()) {
             return Optional.of("ZooKeeper has no /controller_epoch, so no Kafka cluster uses this path" + REMEDY);
         }
-        // Report only a mismatch that is found twice: an election between the two reads of one comparison looks like
-        // one.
+        // An election between reading the candidates and reading /controller looks like a mismatch, so a mismatch
+        // counts only if a second comparison finds one too.
         return findUnexpectedController(zooKeeper, controllerCandidates)
                 .flatMap(first -> findUnexpectedController(zooKeeper, controllerCandidates));
     }
