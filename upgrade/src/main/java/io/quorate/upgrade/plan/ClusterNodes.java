@@ -34,14 +34,16 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
         Optional<MetadataQuorum> quorum = state.quorum().value();
         quorum.ifPresent(observedQuorum -> {
             observedQuorum.voters().stream().map(QuorumReplica::nodeId).forEach(node -> addControllerRole(roles, node));
-            // Dedicated brokers observe the quorum. An observer that is not a broker is a controller without a vote.
+            // An observer fetches the metadata log without a vote, as every dedicated broker does. An observer that has
+            // no role yet is not a listed broker, so it is taken to be a controller.
             observedQuorum.observers().stream()
                     .filter(observer -> isObserverAlive(survey, observedQuorum, observer))
                     .map(QuorumReplica::nodeId)
                     .forEach(node -> roles.putIfAbsent(node, NodeRole.CONTROLLER));
         });
         namedControllers.forEach(node -> addControllerRole(roles, node));
-        // Before Kafka 4.0 a broker that is down is not listed, so a combined node would look like a controller.
+        // Before Kafka 4.0 a broker that is down is not listed, so a combined node would look like a dedicated
+        // controller. The replicas that are assigned to it show that it is a broker too.
         if (roles.containsValue(NodeRole.CONTROLLER)) {
             state.topics().orElse(Map.of()).values().forEach(topic -> markReplicaHostsAsCombined(roles, topic));
         }

@@ -59,7 +59,10 @@ final class ConfigChecks {
     /** The settings after the request's changes alone. */
     private final RestartedSettings requestedSettings;
 
-    /** The settings after the request's changes and the pending edits. A problem that only a pending edit causes is just a warning. */
+    /**
+     * The settings after the request's changes and the pending edits, which somebody has made to a broker's file since it started. In
+     * {@code CONFIGS}, a problem that only a pending edit causes is just a warning.
+     */
     private final RestartedSettings settingsWithEdits;
 
     ConfigChecks(
@@ -130,7 +133,8 @@ final class ConfigChecks {
                 .forEach(problem -> failures.add(MUST_CHANGE + "node " + node + ": " + problem.message())));
         new ListenerChecks(survey.state(), changes).problems().forEach(text -> failures.add(MUST_CHANGE + text));
         findMalformedThrottles().forEach(text -> failures.add(MUST_CHANGE + text));
-        // Check twice: what breaks with the request alone fails, and what the pending edits add only warns.
+        // EffectChecks runs twice, as SettingChecks does below. A failure with the request alone fails the check. A
+        // failure that appears only with the pending edits is a warning.
         List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).failures();
         effectFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
         EffectChecks effects = new EffectChecks(survey, request, settingsWithEdits);
@@ -195,8 +199,9 @@ final class ConfigChecks {
     }
 
     /**
-     * Advises removing the pins (see {@link PinChange}) if the upgrade reaches Kafka 3.9 or later from an older release. Before 3.9,
-     * {@code quorate.configs()} cannot tell whether a broker has the fix for {@link RetentionReset}, so it keeps a pin.
+     * Advises removing the pins, the dynamic retention and roll times that repeat those in the files (see {@link PinChange}), if the
+     * upgrade reaches Kafka 3.9 or later from an older release. Before 3.9, {@code quorate.configs()} cannot tell whether a broker has the
+     * fix for the bug that resets these times to seven days ({@link RetentionReset}), so it keeps a pin.
      */
     private Optional<String> describeObsoletePins() {
         ReleaseLine firstFixedLine = new ReleaseLine(3, 9);
@@ -206,6 +211,8 @@ final class ConfigChecks {
                 && survey.oldestRelease()
                         .filter(from -> !from.isAtLeast(firstFixedLine))
                         .isPresent();
+        // A key is pinned if some broker has a dynamic value, and each such value equals the time in that broker's
+        // file.
         List<String> pinnedKeys = PinChange.KEYS.stream()
                 .filter(key -> {
                     List<BrokerSettings> pinned = requestedSettings.brokers().values().stream()
@@ -217,6 +224,7 @@ final class ConfigChecks {
                                     .equals(PinChange.millisInFile(broker, key)));
                 })
                 .toList();
+        // The files' times are known only if the survey has read the brokers' settings with their synonyms.
         return gainsFix && !pinnedKeys.isEmpty() && !survey.brokerSettings().isEmpty()
                 ? Optional.of(
                         AFTER_ROLL + "once the upgrade is finalized, you can remove the pin of " + Text.and(pinnedKeys)

@@ -122,6 +122,8 @@ final class EphemeralStorage {
      * brokers to be down together.
      */
     private boolean hasOtherCopy(int node, TopicPartition replica) {
+        // Two brokers with a replica may be down together if a wave can have several nodes, and the policy protects
+        // either no topic or not this one.
         boolean mayStopTogether = request.parallelism().maxNodes() > 1
                 && (request.policy().level() == SafetyLevel.NONE
                         || request.policy().interruptibleTopics().contains(replica.topic()));

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 /**
  * Decides which feature levels the finalization of a KRaft upgrade raises, in which order, and whether each step can be undone.
  * {@code metadata.version} comes first, because other features require a minimum level of it. The features that the target release enables
- * by default follow, and those that the request opts in to come last.
+ * by default follow, and the opt-in features that the request names come last.
  *
  * <p>The planner calls it for an upgrade of a KRaft cluster. The steps are carried out later, one by one, once every node runs the target
  * release. The first irreversible step is the plan's point of no return.
@@ -130,20 +130,30 @@ final class FinalizationRules {
     }
 
     /**
-     * Selects the highest level to enable of each feature other than {@code metadata.version}. The target release must support the level,
-     * and the given {@code metadata.version} must allow it. Features that are enabled by default come before those that are only requested.
+     * Selects the highest level to enable of each feature other than {@code metadata.version}, in the order of the steps. The features that
+     * the request does not name come first. Those that it names come last, even if they would also be enabled by default.
+     *
+     * <p>The table sorts the levels by the {@code metadata.version} from which they are the default, and then by number. This method
+     * assumes that a feature's levels ascend in that order, so that the last one put into a map is the highest.
+     *
+     * @param metadataVersion the level of {@code metadata.version} after its own step
      */
     private Map<String, FeatureLevel> selectFeatureLevels(
             ReleaseFacts targetFacts, int metadataVersion, Set<String> requestedFeatures) {
         Map<String, FeatureLevel> selected = new LinkedHashMap<>();
         Map<String, FeatureLevel> requestedLevels = new LinkedHashMap<>();
         for (FeatureLevel level : table.features()) {
+            // Skip a level that the target release does not support, or whose minimum metadata.version, needs(), is not
+            // reached.
             if (targetFacts.maxLevel(level.feature()) < level.level() || metadataVersion < level.needs()) {
                 continue;
             }
             if (requestedFeatures.contains(level.feature()) && canBeRaisedOnRunningCluster(level, targetFacts)) {
+                // The request names the feature, so it does not matter whether this level is a default.
                 requestedLevels.put(level.feature(), level);
             } else if (level.handling() == Handling.USUAL && metadataVersion >= level.defaultFrom()) {
+                // USUAL means that the level needs no opt-in. It is enabled if a new cluster would have it too, which
+                // is so from the metadata.version that defaultFrom() returns.
                 selected.put(level.feature(), level);
             }
         }
@@ -151,7 +161,7 @@ final class FinalizationRules {
         return selected;
     }
 
-    /** Before 4.1 the update of kraft.version is accepted and does nothing (KAFKA-18979). */
+    /** False only for {@code kraft.version} with a target below 4.1, which accepts the update and does nothing (KAFKA-18979). */
     private static boolean canBeRaisedOnRunningCluster(FeatureLevel level, ReleaseFacts targetFacts) {
         return !level.feature().equals(ReleaseTable.KRAFT_VERSION)
                 || targetFacts.line().isAtLeast(FIRST_LINE_THAT_RAISES_KRAFT_VERSION);

@@ -89,9 +89,9 @@ final class Findings {
     }
 
     /**
-     * Cuts the observations off after {@link #MAX_LINES} lines, except for the checks that name topics at risk, because an approver must see all
-     * of those. {@code DATA_LOSS} is cut off nevertheless: the stored facts of a plan derive from its remaining lines, each of which lists
-     * all its topics.
+     * Cuts the observations off after {@link #MAX_LINES} lines, except for the checks that can name topics at risk, because an approver
+     * must see all those topics. {@code DATA_LOSS} is such a check, but is cut off nevertheless: the facts that a plan's ticket stores are
+     * derived from the lines that are kept. Each of its lines describes one loss, with all the topics affected.
      */
     private static List<String> limitLines(PreflightCheck check, List<String> observations) {
         return TopicRiskFindings.namesTopicsAtRisk(check) && check != PreflightCheck.DATA_LOSS

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * settings? {@link Preflight} runs it for every plan, on what the survey has read from the hosts. Without it, a run would notice such a
  * problem only when it reaches that node, in the middle of a roll.
  *
- * <p>A known problem fails the check. Something that could not be checked is only a warning.
+ * <p>A known problem fails the check, and so does a status that the lifecycle reports as unknown. Anything else that could not be checked
+ * is only a warning.
  */
 final class HostChecks {
     private final UpgradeSurvey survey;
@@ -120,7 +121,7 @@ final class HostChecks {
         }
     }
 
-    /** Whether the target is another minor release than the one that the node runs, or that one is unknown. */
+    /** Whether the node's minor release differs from the target's, or is unknown. */
     private boolean mayChangeMinorRelease(int node, KafkaVersion target) {
         DetectedVersion version = survey.versions().get(node);
         return version == null || !version.line().equals(Optional.of(target.line()));

@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
  * Finds a broker's per-listener values ({@code listener.name.NAME.KEY}) that stay in force although a request changes the general key.
  * {@link EffectChecks} calls it for each broker during the preflight. Without it, a listener could keep its old certificate unnoticed.
  *
- * <p>Such a value may be intended, so it is normally a warning. The two cases below fail the check, because a KRaft broker may open its
- * listeners from its file and then apply its dynamic configs, all or none. So one rejected store can cost it every dynamic config.
+ * <p>Such a value may be intended, so it is normally a warning. The two cases below fail the check, the first only with KRaft, because a
+ * KRaft broker may open its listeners from its file and then apply its dynamic configs, all or none. So one rejected keystore or truststore
+ * can cost the broker every dynamic config.
  *
  * <ol>
  *   <li>A certificate reload has left a dynamic copy of the keystore's path, and the file gets another path. Kafka rejects the copy if the
@@ -73,10 +74,11 @@ record ListenerValues(
             if (listenerKey.startsWith(prefix)
                     && BrokerKeys.withoutListener(listenerKey).contains(key)
                     && isUnrequestedOverride(listenerKey, key)) {
+                // After the change, a KRaft broker would have a dynamic keystore path that is not the one in its file.
                 boolean mayDropDynamicConfigs =
                         key.equals(KEYSTORE) && era == Era.KRAFT && !usesValueInFile(broker.after(), listener, key);
-                // A dynamic path that matched the file until now is the copy that a reload leaves. One that differed
-                // already only warns.
+                // If that path matched the file before the change, it is the copy that a reload leaves, and fails the
+                // check. If it differed already, it only warns.
                 (mayDropDynamicConfigs && usesValueInFile(broker.before(), listener, key) ? refuse : warn)
                         .accept(describeValue(listenerKey) + ", so listener " + listener
                                 + " would ignore the change of " + key

@@ -106,8 +106,8 @@ final class MigrationCheck {
 
     /**
      * Whether a migration could be in progress although no broker shows it. Brokers in KRaft mode look the same before and after the
-     * finalization of a migration; only the controllers know. It is ruled out if every node runs 4.0 or later, or if
-     * {@code metadata.version} is too low.
+     * finalization of a migration; only the controllers know. The question arises only with KRaft. A migration is ruled out if every node
+     * is known to run 4.0 or later, or if {@code metadata.version} is known to be below 3.4-IV0.
      */
     private boolean mayHaveUndetectedMigration() {
         boolean mayHaveNodeBelowKafka4 = survey.versions().values().stream()

@@ -37,6 +37,7 @@ final class NewerRelease {
 
     static ReleaseFacts newestKnownRelease(ReleaseTable table) {
         List<ReleaseFacts> all = List.copyOf(table.releases());
+        // The table lists its releases oldest first.
         return all.get(all.size() - 1);
     }
 
@@ -65,8 +66,8 @@ final class NewerRelease {
      * Derives the facts of a newer release from those of the newest known one, and from the cluster's feature levels. A release that a node
      * runs supports every finalized level, and so does any later release.
      *
-     * <p>Empty if a finalized level is above those of the newest known release, and the given release may be older than all that the nodes
-     * run, as in a downgrade. It is then unknown whether it supports that level.
+     * <p>Empty if a feature is finalized at a higher level than the newest known release supports, and {@code line} is not known to be at
+     * least the oldest release that a node runs, as in a downgrade. It is then unknown whether {@code line} supports that level.
      */
     private static Optional<ReleaseFacts> assumedFacts(ReleaseFacts newest, UpgradeSurvey survey, ReleaseLine line) {
         Map<String, Integer> maxLevels = new HashMap<>(newest.maxFeatureLevels());

@@ -32,7 +32,8 @@ import java.util.TreeSet;
  *   <li>{@code DATA_LOSS} reports the records and replicas that would be lost, through those changes or through the request itself.
  * </ul>
  *
- * <p>{@link Preflight} calls it for every plan. A run also gets its verdict on a single node's start, through {@code StartVerdict}.
+ * <p>{@link Preflight} calls it for every plan. During a run, {@code StartVerdict} repeats the preflight to judge the next start of a
+ * single node.
  */
 final class NextStartChecks {
 
@@ -42,8 +43,9 @@ final class NextStartChecks {
     private final EphemeralStorage storage;
 
     /**
-     * The nodes to restart that are already stopped. These checks must not delay their start, so if there is one, the plan only warns of
-     * what the nodes would start with. The run then still refuses a harmful stop of another node.
+     * The nodes to restart that are already stopped. These checks must not delay their start, so if there is one, {@code NEXT_START} at
+     * most warns. So does {@code DATA_LOSS}, with the exceptions in {@link #checkDataLoss}. The run then still refuses a harmful stop of
+     * another node.
      */
     private final List<Integer> stoppedNodes;
 
@@ -134,6 +136,8 @@ final class NextStartChecks {
         Optional<DetectedVersion> running =
                 Optional.ofNullable(survey.versions().get(node));
         boolean isStoppedByRun = settings.nextStarts().containsKey(node);
+        // Compare the exact releases, or the minor releases if the running one is known only that far. An unknown
+        // running release counts as kept.
         boolean keepsRelease = running.flatMap(
                         known -> known.exact().map(nextRelease::equals).or(() -> known.line()
                                 .map(nextRelease.line()::equals)))
@@ -219,8 +223,9 @@ final class NextStartChecks {
         List<String> lines = new ArrayList<>();
         losses.forEach((text, topics) -> lines.add(text + PreflightFinding.TOPICS + String.join(", ", topics)));
         remedies.add("To accept this, add override(PreflightCheck.DATA_LOSS, reason) to the request.");
-        // A loss fails the check, which an override accepts. It only warns if a node is down and must be started, there
-        // is no override, and the request alone loses nothing.
+        // A loss fails the check. The exception is a plan that has to start a stopped node, which only warns. But that
+        // plan fails too if the request itself causes a loss, or if it overrides the check: only a failed finding
+        // carries the override.
         if (stoppedNodes.isEmpty()
                 || request.overrides().containsKey(PreflightCheck.DATA_LOSS)
                 || !new SettingRisks(survey, requestedSettings).losses().isEmpty()) {

@@ -91,7 +91,8 @@ final class NodeChecks {
             remedies.add("Start it, or unregister it if it was decommissioned (Reassignments.unregister):"
                     + " a registered node on an old release blocks the finalization of feature levels.");
         } else if (!notes.isEmpty() && hasReplicasOnUnlistedBrokers()) {
-            // Brokers that are down are not listed, but the replica assignments show that one is missing.
+            // A note at this point means that brokers which are down cannot be listed. The replica assignments show
+            // that one is missing.
             warnings.add("a broker that hosts replicas is not listed");
             remedies.add("Make sure that no broker is down.");
         }
@@ -116,8 +117,9 @@ final class NodeChecks {
         }
         for (Gap gap : survey.registeredControllers().gaps()) {
             if (!finalization.isEmpty() && gap.kind() != Gap.Kind.NOT_ASKED) {
-                // Secured controllers do not answer this read, so UNSUPPORTED and DENIED are only notes. If a former
-                // controller does block the finalization, that refusal gives the remedy.
+                // A secured controller does not answer this read (UNSUPPORTED with SASL, DENIED without the ACL), so
+                // those two gaps are only notes. If a former controller does block the finalization, the refusal of the
+                // finalization gives the remedy.
                 (gap.kind() == Gap.Kind.UNSUPPORTED || gap.kind() == Gap.Kind.DENIED ? notes : warnings)
                         .add("a former controller, if any, can block the finalization: could not read "
                                 + gap.describe());

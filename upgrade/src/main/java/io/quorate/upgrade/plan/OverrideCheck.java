@@ -93,7 +93,8 @@ final class OverrideCheck {
 
     /**
      * Asks the gate about each node that the request restarts, and describes the first refusal that has one of the given kinds or is due to
-     * unread data. Only the {@link RestartPolicy} relaxes the gate; an override does not.
+     * unread data. The gate ({@link RestartGate}) is the run's safety check before each stop. Only the {@link RestartPolicy} relaxes it; an
+     * override does not.
      */
     private Optional<String> gateRefusal(Kind... kinds) {
         return nodes.restartedBy(request).stream()
@@ -123,6 +124,7 @@ final class OverrideCheck {
                     .forEach(voter -> downNodes.add(voter.nodeId())));
             List<Wave> waves = new RollOrder(survey, request, nodes).planWaves().waves();
             Roll roll = new Roll(Roll.Purpose.RESTART, Optional.empty(), ConfigChange.NONE, waves);
+            // True keeps the obstacle: no node is down, or there is no first wave that has all the nodes that are down.
             return downNodes.isEmpty()
                     || NextWave.choose(newRestartGate(), roll, state, Set.of())
                             .wave()

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
  * ({@code REASSIGNMENTS}).
  *
  * <p>{@link Preflight} runs them for every plan. Without them, the operator would learn of such a partition only when the gate refuses a
- * stop in the middle of a roll. An unhealthy partition fails a check only if it matters under the request's policy and for the brokers that
- * are restarted; otherwise it is a warning.
+ * stop in the middle of a roll. An unhealthy partition fails a check if the policy's safety level protects partitions and a restarted
+ * broker has a replica of it. Otherwise it is a warning, except that {@code FULLY_REPLICATED} fails {@code REPLICATION} for any replica
+ * that is out of sync.
  */
 final class PartitionChecks {
     private static final String THROTTLE_REMEDY =
@@ -107,7 +108,10 @@ final class PartitionChecks {
         return nonBlockingProblems.computeIfAbsent(check, any -> new ArrayList<>());
     }
 
-    /** Whether the gate protects this partition before a stop: the policy covers partitions, and a restarted broker has a replica of it. */
+    /**
+     * Whether the gate, the run's safety check before each stop, protects this partition: the safety level covers partitions, and a
+     * restarted broker has a replica of it. The policy's interruptible topics are not taken into account here.
+     */
     private boolean isProtectedByGate(Topic topic, int index) {
         return policy.level().demands(SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY)
                 && (chosenNodes.isEmpty()
@@ -197,6 +201,8 @@ final class PartitionChecks {
             return;
         }
         int minIsr = settings.highestMinIsr(topic.name(), currentMinIsr);
+        // While a broker is down, the min ISR (capped at the number of replicas) plus the policy's margin must stay in
+        // sync, and always at least one replica.
         int requiredInSync = Math.max(Math.min(minIsr, replicationFactor) + policy.isrMargin(), 1);
         if (replicationFactor <= requiredInSync) {
             redundancyProblems.add(topic.name() + " has " + Text.count(replicationFactor, "replica")

@@ -32,9 +32,10 @@ import java.util.function.Predicate;
  * Predicts each broker's settings after a request's restarts, and which configs of topics change because they inherit them. It reports
  * nothing itself: the preflight checks judge its prediction, and {@link UpgradePlanner} takes the plan's pin changes from it.
  *
- * <p>The request alone does not show what a broker will use. The prediction therefore includes the pins that the run changes
- * ({@link PinRules}) and the Kafka bugs that can shorten the retention at a start ({@link StartHazards}). {@link Preflight} makes one
- * prediction for the request alone, and one that also has the {@link PendingEdits}.
+ * <p>The request alone does not show what a broker will use. The prediction therefore includes the pins that the run changes (dynamic
+ * retention or roll times that repeat those in the files; see {@link PinRules}) and the Kafka bugs that can shorten the retention at a
+ * start ({@link StartHazards}). {@link Preflight} makes one prediction for the request alone, and one that also has the
+ * {@link PendingEdits}: changes that somebody has made to a broker's file since it started.
  */
 final class RestartedSettings {
     private static final String MIN_ISR = "min.insync.replicas";
@@ -121,6 +122,7 @@ final class RestartedSettings {
             BrokerSettings afterStart = survey.era() == Era.KRAFT && request.restarts(node)
                     ? predictStartAndRecordHazards(survey, request, node, broker)
                     : broker.after();
+            // Skip a broker whose file does not change, and which starts with the settings that it has now.
             if ((broker.isRead() || !anyRead) && (!changeFor(node).isEmpty() || !afterStart.equals(broker.before()))) {
                 defaultsInRun.put(node, InheritedChange.Defaults.of(broker.before(), afterStart));
                 // A rollback undoes the request, but keeps the pending edits and the raised pins.
@@ -142,6 +144,7 @@ final class RestartedSettings {
             topicKeys.addAll(StartHazards.RETENTION_KEYS);
         }
         this.inheritedChanges = InheritedChange.of(survey.state(), topicKeys, defaultsInRun, Optional.empty());
+        // 6. Record the highest new min.insync.replicas that each visible topic inherits.
         inheritedChanges.stream()
                 .filter(change -> change.key().equals(MIN_ISR) && !change.isOfUnseenTopics())
                 .forEach(change -> change.after()
@@ -152,8 +155,8 @@ final class RestartedSettings {
     }
 
     /**
-     * Whether the run will stop this node. It does not stop a node that is down, nor a KRaft node that already runs the target and gets no
-     * new settings.
+     * Whether the run will stop this node. Of the nodes that the request restarts, it does not stop one that is down, nor a KRaft node that
+     * already runs the target and gets no new settings.
      */
     private boolean isStoppedByRun(UpgradeSurvey survey, UpgradeRequest request, int node) {
         NodeRole role = roles.get(node);
@@ -211,6 +214,8 @@ final class RestartedSettings {
             UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
         Optional<DetectedVersion> running =
                 Optional.ofNullable(survey.versions().get(node));
+        // A release "resets" if it has the RetentionReset bug. If the exact running release is unknown, the broker's
+        // settings decide whether it may have the bug.
         boolean runningReleaseResets = running.flatMap(DetectedVersion::exact)
                 .map(StartHazards::resetsRetention)
                 .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
@@ -229,7 +234,8 @@ final class RestartedSettings {
             startBugs.add(ThreadCounts.BUG);
             return StartHazards.worstCaseAfterRejection(broker.after());
         }
-        // The retention falls to seven days. That is no change if the running broker has already lost it.
+        // The bug shortens a longer or unlimited retention to seven days. That is no change if the bug has already
+        // reset the retention of the running broker.
         boolean isLostAlready =
                 runningReleaseResets && RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION);
         if (nextReleaseResets

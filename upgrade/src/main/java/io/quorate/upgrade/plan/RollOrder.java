@@ -22,8 +22,8 @@ import java.util.TreeSet;
  * is a forecast: during the run, {@link NextWave} chooses each wave again from the state of the cluster.
  *
  * <p>Controllers and combined nodes restart one at a time, and so do brokers unless the request allows more. Among such nodes of one role,
- * those that are down go first, because their restart costs no availability. The active controller goes last, because each change of the
- * active controller is a short interruption. Brokers that may restart in parallel are grouped by {@link RestartWaves}.
+ * those that are down go first, because their restart costs no availability. The active controller goes last in its role, because each
+ * change of the active controller is a short interruption. Brokers that may restart in parallel are grouped by {@link RestartWaves}.
  */
 final class RollOrder {
     private final UpgradeSurvey survey;
@@ -50,6 +50,7 @@ final class RollOrder {
         List<Wave> combinedWaves = singleNodeWaves(NodeRole.COMBINED, nodesToRestart(NodeRole.COMBINED));
         waves.addAll(combinedWaves);
         Set<Integer> brokers = new TreeSet<>(nodesToRestart(NodeRole.BROKER));
+        // This is needed without parallelism too: the groups are then unused, but their count gives the lower bound.
         RestartWaves brokerGroups = RestartWaves.of(survey.state(), brokers, request.policy(), request.parallelism());
         List<Wave> brokerWaves = request.parallelism().maxNodes() == 1
                 ? singleNodeWaves(NodeRole.BROKER, List.copyOf(brokers))
@@ -77,6 +78,7 @@ final class RollOrder {
         int activeController = activeControllerId();
         List<NodeStep> steps = ids.stream()
                 .map(id -> nodeStep(id, role))
+                // In both comparisons, false sorts before true.
                 .sorted(Comparator.comparing((NodeStep step) -> step.nodeId() == activeController)
                         .thenComparing(step -> isUp(step)))
                 .toList();

@@ -21,8 +21,8 @@ final class RollTerms {
     /** Returns the plan's terms, and the rules for those differences from a ticket that do not void the approval. */
     static Approval approvalOf(UpgradePlan plan) {
         Approval approval = SafetyFacts.approval(plan.preflight())
-                // Earlier Quorate releases did not read the previous values for a blocked plan, so a ticket may lack
-                // them.
+                // Earlier Quorate releases did not read the previous values of the changed settings for a blocked plan,
+                // so a ticket may lack them.
                 .tolerating((subject, approved) -> subject.startsWith("previous value of ") && approved.isEmpty())
                 // Only earlier Quorate releases needed this override, so it does not matter whether a plan has it.
                 .tolerating((subject, approved) -> subject.equals("check " + PreflightCheck.CLIENT_BREAK.name()));

@@ -94,7 +94,8 @@ final class RollbackRules {
             } else if (new FinalizationRules(table)
                     .metadataFormatChanges(maxOldMetadataVersion, metadataVersion)
                     .isEmpty()) {
-                // No level in between is known to change the format, so the table lacks one of them.
+                // No level in between is known to change the format, so the downgrade was ruled out because one of
+                // those levels is missing from the table.
                 refusalReasons.add("Quorate has no data on whether metadata.version " + metadataVersion
                         + " can be lowered to " + maxOldMetadataVersion + ", which " + oldRelease.line() + " needs.");
             } else {
@@ -116,7 +117,9 @@ final class RollbackRules {
                 : new Rollback.Possible(List.of(new RollbackStep.RollBack(undoRoll)));
     }
 
-    /** Refuses the rollback of a ZooKeeper cluster after the pin of {@code inter.broker.protocol.version} was removed. */
+    /**
+     * Refuses the rollback of a ZooKeeper cluster after {@code inter.broker.protocol.version}, which kept the old protocol, was removed.
+     */
     static Rollback refuseAfterProtocolChange() {
         return new Rollback.Refused(List.of("Once a broker has started without"
                 + " inter.broker.protocol.version, it uses the new protocol. Brokers on the"

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
  * Checks the settings of brokers and topics against the target release: values outside its limits, keys that it ignores or does not know,
  * and changed defaults. It judges the settings as they will be after the roll's own changes.
  *
- * <p>{@link ConfigChecks} uses it during the preflight, for a plain restart with the oldest running release as the target. The constructor
- * runs the checks. Without them, a node could fail only after its upgrade. For example, {@code segment.bytes=1000000} on a topic is refused
- * from 4.1 on: a broker that finds it exits while it loads its logs.
+ * <p>{@link ConfigChecks} uses it during the preflight. For a plain restart, the oldest running release serves as the target. The
+ * constructor runs the checks. Without them, a node could fail only after its upgrade. For example, {@code segment.bytes=1000000} on a
+ * topic is refused from 4.1 on: a broker that finds it exits while it loads its logs.
  */
 final class SettingChecks {
     private static final SettingTable TABLE = SettingTable.builtIn();
@@ -89,7 +89,8 @@ final class SettingChecks {
         settings.changes().keySet().stream()
                 .filter(node -> survey.state().broker(node).isEmpty())
                 .forEach(this::checkController);
-        // The new limit on timestamps gets remarks of its own, instead of an entry in the list of new defaults.
+        // If a broker relies on the changed default of the limit on timestamps, take it off the list of new defaults.
+        // It gets remarks of its own instead, unless this is a downgrade.
         if (defaultsInUse.remove(BROKER_TIMESTAMP_LIMIT) != null && to.isAtLeast(from)) {
             checkFutureTimestamps();
         }
@@ -156,6 +157,8 @@ final class SettingChecks {
         oauth.findMissingClaims(from, to).forEach(text -> addRemark(Kind.BREAKS, text, nodeId));
         oauth.findUrlsToAllow(from, to).forEach(text -> addRemark(Kind.DIFFERS, text, nodeId));
         String reporters = planned.get(REPORTERS);
+        // The newer release has JmxReporter as the default of this list, so a list that is set must name it. That does
+        // not apply to a downgrade.
         if (reporters != null
                 && !reporters.contains("JmxReporter")
                 && changedDefaults.containsKey(REPORTERS)
@@ -253,7 +256,6 @@ final class SettingChecks {
             // Such a key should go before the roll, because some releases refuse every change to a topic that has one
             // (KAFKA-19851).
             if (isNewlyRemoved(Of.TOPIC, key)) {
-                // Before the roll: some releases refuse every change to a topic that has such a key (KAFKA-19851).
                 addRemark(
                         Kind.DIFFERS,
                         "topic " + name + " has " + key + ", which " + to + " ignores" + noteSuffix(Of.TOPIC, key)

@@ -113,7 +113,7 @@ final class SettingRisks {
         }
     }
 
-    /** Warns if a rollback would delete records. It needs no consent to restore the previous values, because it must always be possible. */
+    /** Warns if a rollback would delete records. That is never a loss that needs consent, because a rollback must always be possible. */
     private void warnOfRollback(InheritedChange rollbackChange) {
         if (rollbackChange.before().isPresent()
                 && rollbackChange.after().isPresent()
@@ -201,7 +201,10 @@ final class SettingRisks {
                         > bytes);
     }
 
-    /** Before Kafka 3.7, {@code min.insync.replicas} is not capped at the number of replicas. */
+    /**
+     * Whether a partition would have fewer replicas than the new {@code min.insync.replicas} while a node runs a release before 3.7. Such a
+     * release does not cap the value at the number of replicas.
+     */
     private boolean rejectsEveryWrite(InheritedChange change) {
         long newMinIsr = change.numberAfter().orElse(0L);
         return survey.oldestRelease()
@@ -232,8 +235,8 @@ final class SettingRisks {
     }
 
     /**
-     * Judges a change of the broker's switch for tiered storage. Without tiered storage, a log starts at its first local record. When it is
-     * turned on again, everything before that record is deleted.
+     * Judges a change of the broker's switch for tiered storage. Without tiered storage, a log starts at its first local record. When
+     * tiered storage is turned on again, everything before that record is deleted.
      */
     private void checkTieredStorage(int node, RestartedSettings.Broker broker) {
         if (!Changes.keys(settings.changeFor(node)).contains(Tiering.BROKER_KEY)) {

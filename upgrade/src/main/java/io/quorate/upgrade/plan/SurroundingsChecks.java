@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /**
  * The preflight checks of what surrounds Kafka: the hosts' Java ({@code JAVA}), disks ({@code DISK}), consumer groups and transactions
  * ({@code GROUPS}), old clients ({@code CLIENTS}), the present load ({@code TRAFFIC}), and what cannot be verified ({@code ASSUMPTIONS}).
- * It also warns, under {@code NODES}, of claims that would hold up the run.
+ * It also warns, under {@code NODES}, of claims that would hold up the run: markers by which other tools announce that they are working on
+ * the cluster.
  *
  * <p>{@link Preflight} runs them for every plan. Without them, a run could stop a node that cannot start the target release with its Java,
  * or move to a release that rejects clients which are still in use.
@@ -60,7 +61,8 @@ final class SurroundingsChecks {
 
     /**
      * The {@code JAVA} check. A node that would start with too old a Java makes the plan impossible. An unknown Java version is a warning,
-     * but only if the target needs Java 17 or later and some node is not known to run Kafka 4.0 or later already.
+     * but only if the target needs Java 17 or later (Kafka 4.0 raised the minimum from 8 to 17) and some node is not known to run Kafka 4.0
+     * or later already.
      */
     private void checkJava(Findings findings, ReleaseLine targetLine, int requiredJava) {
         List<String> tooOld = new ArrayList<>();
@@ -74,6 +76,7 @@ final class SurroundingsChecks {
             } else if (javaVersion.get() < requiredJava
                     && host != null
                     && !host.java().isComplete()) {
+                // This is only the Java of the running process. The next start may use a newer one.
                 unknown.add("node " + node + " runs Java " + javaVersion.get()
                         + ", and the Java of its next start is unknown");
             } else if (javaVersion.get() < requiredJava) {

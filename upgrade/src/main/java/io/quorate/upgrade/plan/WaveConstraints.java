@@ -91,6 +91,7 @@ final class WaveConstraints {
         for (int replica = 0; replica < replicationFactor; replica++) {
             replicasToRestart += positionOf(topic.replica(index, replica)) >= 0 ? 1 : 0;
         }
+        // Each wave restarts at most the spare replicas, so divide and round up.
         int wavesNeeded = (replicasToRestart + spareReplicas - 1) / spareReplicas;
         if (wavesNeeded > minWaves) {
             minWaves = wavesNeeded;
