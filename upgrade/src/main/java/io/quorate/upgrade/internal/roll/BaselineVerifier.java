@@ -136,8 +136,8 @@ public final class BaselineVerifier {
                         observed -> context.plan().era() == Era.KRAFT
                                 ? List.of(observed.topics(), observed.topicConfigs(), observed.features())
                                 : List.of(observed.topics(), observed.topicConfigs()));
-        // Hidden topics would be missing from the baseline. If a broker is down, it is started first, and the same
-        // check before the next stop still applies.
+        // Topics that ACLs hide from this client would be missing from the baseline. The check is skipped while a
+        // broker is offline, so that it cannot keep that broker down. NodeRoller makes it before any stop anyway.
         if (state.onlineBrokers().containsAll(context.plan().brokerIds())) {
             new VisibilityGuard(context).requireAllTopicsVisible();
         }

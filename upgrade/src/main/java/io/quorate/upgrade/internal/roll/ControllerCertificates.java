@@ -33,8 +33,9 @@ import java.util.regex.Pattern;
  *
  * <ul>
  *   <li>If it has expired or does not name its host, and the leader's has neither fault, the roll ends at this controller.
- *   <li>If it has another authority, only an election shows whether the nodes trust it. The leader is then restarted before the remaining
- *       followers, while the majority still has the old authority. {@link PostStopCheck} judges that election.
+ *   <li>If the plan has changed its keystore and it has another authority, only an election shows whether the nodes trust it. The leader
+ *       is then restarted before the remaining followers, while the majority still has the old authority. {@link PostStopCheck} judges
+ *       that election.
  * </ul>
  *
  * <p>The run's own truststore plays no part.
@@ -207,6 +208,8 @@ final class ControllerCertificates {
                 .toList());
         int voterCountOfRole = pendingVoters.size();
         pendingVoters.removeIf(context.journal()::mayBeUpdated);
+        // The difference is the number of updated voters. remove() is true if the leader is still pending, and leaves
+        // only the followers in the set.
         if (voterCountOfRole - pendingVoters.size() == (quorum.voters().size() - 1) / 2
                 && pendingVoters.remove(quorum.leadership().leaderId())) {
             deferredFollowers = pendingVoters;

@@ -34,7 +34,8 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>The journal gets an intent before each of the actions {@code STOP}, {@code SWAP} (the update) and {@code START}, and a result after
  * it. Each action can be repeated, so a run that was killed in between can be resumed. If the update or a write to the journal fails after
- * the stop, the node is still started, because the run would otherwise end with the node down.
+ * the stop, the node is still started, because the run would otherwise end with the node down. The exception is a {@link RestoredFile} that
+ * could not be corrected, since a start with that file could delete records.
  */
 final class NodeRestart {
     private static final int STATUS_ATTEMPTS = 3;
@@ -241,7 +242,8 @@ final class NodeRestart {
 
     private void update() {
         context.tracker().setNodeStage(nodeId, NodeStage.SWAPPING, "");
-        // Prepare again, because a resumed restart has not been through recordStopIntent() with this plan.
+        // Record again what an undo needs, because a resumed restart has not been through recordStopIntent() with this
+        // plan.
         context.nodeUpdate().prepareUndo(context, nodeId, roll);
         context.journal().recordIntent(Action.SWAP, restartKey, Map.of());
         new NextStartCheck(context, roll).reinstallRunningReleaseIfNeeded(nodeId);

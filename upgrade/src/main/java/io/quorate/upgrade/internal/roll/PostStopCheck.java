@@ -26,15 +26,15 @@ import java.util.function.Supplier;
 /**
  * Decides whether a node that has just been stopped must be started again unchanged. Another node may have died since the last poll, so
  * that a partition or the quorum went down with this stop. Without this check, the outage would last through the update, and its end would
- * depend on an untried release or setting. It also notices a lifecycle that stopped the process of another cluster.
+ * depend on an untried release or setting. It first asks {@link StopProof} whether the lifecycle has stopped the wrong process.
  *
  * <p>{@link PreStopCheck} creates it from the last poll before the stop. {@link NodeRestart} calls {@link #pollForLoss} between the stop and the
  * update. If there is a loss, it starts the node and ends the run as {@code BLOCKED}. The call is skipped for a lifecycle that updates a
  * node before its stop.
  *
  * <p>One clean poll is enough to go on. An offline partition must show in several polls, and a lost quorum or an unreadable cluster must
- * last 30 seconds, because the metadata lags. Partitions and the quorum are not checked where the policy allows their loss, or where no
- * broker is left to ask.
+ * last 30 seconds, because the metadata lags. A denied read or a rejected certificate counts as a loss at once. Partitions and the
+ * quorum are not checked where the policy allows their loss, or where no broker is left to ask.
  */
 final class PostStopCheck {
     /** No election among controllers that are alive takes this long. */

@@ -124,7 +124,8 @@ final class PreStopCheck {
             isCalm &= poll.allowsStop()
                     && disagreeingPoll.isEmpty()
                     && expectedQuorumEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
-            // A disagreement restarts the count. The polls that waited for the previous wave count too, but only once.
+            // A disagreement restarts the count. While all is calm, the polls that the previous wave's checks made
+            // count too. They are then forgotten, so that they count only once.
             agreeingPolls = 1
                     + (disagreeingPoll.isPresent() ? 0 : agreeingPolls)
                     + (isCalm ? countAgreeingRecentPolls(poll, roll, excludedNodes) : 0);
@@ -215,6 +216,7 @@ final class PreStopCheck {
         return reasons;
     }
 
+    /** Whether reassignments and {@link UnfinishedCopies} hold up a stop. An override or the safety level {@code NONE} turns that off. */
     private boolean waitsForMoves() {
         return !context.plan().request().overrides().containsKey(PreflightCheck.REASSIGNMENTS)
                 && context.plan().request().policy().level() != SafetyLevel.NONE;
@@ -258,7 +260,8 @@ final class PreStopCheck {
             return stateForRepair;
         }
         // The followers may be cut off only briefly, or for a cause that no restart removes. So wait first, and repair
-        // only if this roll changes something that can affect them.
+        // only if this roll changes something that can affect them. The wait takes at most half of the gate's timeout,
+        // so that the repair becomes due before that timeout ends the run.
         Stopwatch sinceFollowersLost = timeWithoutFollowers.computeIfAbsent(node, any -> new Stopwatch(context.time()));
         ReplicationSecurity security = ReplicationSecurity.read(context, roll, node);
         boolean hasWaited = sinceFollowersLost.hasLasted(security.isrShrinkTime())

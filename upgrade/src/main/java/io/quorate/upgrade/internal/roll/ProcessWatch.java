@@ -30,7 +30,8 @@ final class ProcessWatch {
     }
 
     /**
-     * Checks only at intervals, so that a wait can call it at every poll. Each question to the lifecycle may be a login on the node's host.
+     * Checks only at intervals, so that a wait can call it at every poll. Each question to the lifecycle may need a connection to the
+     * node's host.
      */
     void requireStillRunningIfDue() {
         if (sinceCheck.restartIfDue(context.settings().polling().longestPause().multipliedBy(2))) {

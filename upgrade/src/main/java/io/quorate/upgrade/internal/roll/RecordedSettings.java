@@ -12,30 +12,39 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A journal entry with a node's static values of {@link PendingEdits#COMPARED_KEYS}, so that they outlast the node's restart and a crash of the run.
- * {@link NextStartCheck} writes the {@link #expected} and {@link #saved} entries before a stop, and {@link RestoredFile} has one for the
- * values that it keeps.
+ * A journal entry with the values that a node's configuration file gives to {@link PendingEdits#COMPARED_KEYS} (retention, log dirs and
+ * others), so that they outlast the node's restart and a crash of the run. {@link NextStartCheck} writes the {@link #expected} and {@link
+ * #saved} entries before a stop. {@link RestoredFile} writes a third kind, with the values that must survive the restore of a file.
  *
- * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again. In
- * the maps, an empty value means that the key is not set, and an omitted key is unknown.
+ * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again.
+ * Closing only marks the entry: its values stay those of the last write. In the maps, an empty value means that the key is not set, and an
+ * omitted key is unknown.
  */
 record RecordedSettings(RunJournal journal, String journalKey) {
 
     private static final String START_ID = "startId";
     private static final String UNREADABLE = "unreadable";
 
-    /** While open, the values that the broker should start with. Once closed, those that it has started with. */
+    /**
+     * The values that the broker should start with. {@link NextStartCheck#afterStart} compares the restarted broker with them. If it
+     * accepts the start, it writes the broker's actual values where the two maps differ, and closes the entry.
+     */
     static RecordedSettings expected(RunContext context, int node) {
         return new RecordedSettings(context.journal(), String.valueOf(node));
     }
 
-    /** The values that the node's saved file is taken to hold, since the lifecycle cannot read that copy. It is never closed. */
+    /**
+     * The values that the node's <em>saved file</em> is assumed to hold. That is the copy of its configuration file which the lifecycle
+     * makes before the run's first change, and may restore later, but cannot read. This entry is never closed.
+     */
     static RecordedSettings saved(RunContext context, int node) {
         return new RecordedSettings(context.journal(), "saved/" + node);
     }
 
     /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */
     void write(String startId, Map<String, Optional<String>> settings) {
+        // NextStart serves only to split the map: into the keys that are set, and the unknown ("unreadable") ones. A
+        // key that is stored in neither group is read back as not set.
         NextStart start = PendingEdits.asNextStart(settings);
         Map<String, String> values = new TreeMap<>(start.settings());
         values.put(UNREADABLE, String.join(",", start.unreadable().keySet()));
@@ -58,6 +67,7 @@ record RecordedSettings(RunJournal journal, String journalKey) {
         return values;
     }
 
+    /** Whether this run's latest {@link #write} named the process with this start id. */
     boolean wasWrittenForProcess(String startId) {
         return startId.equals(journal.intent(Action.EXPECTED_SETTINGS, journalKey)
                 .orElse(Map.of())

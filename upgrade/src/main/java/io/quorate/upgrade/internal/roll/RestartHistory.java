@@ -41,6 +41,7 @@ record RestartHistory(RunContext context, Roll roll) {
                     .filter(node -> context.status(node).isStopped())
                     .forEach(interrupted::add);
         }
+        // In the sort below, false comes first: the waves that contain an interrupted node.
         boolean keepsPlannedOrder = !Set.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
                 .contains(roll.purpose());
         return keepsPlannedOrder

@@ -99,6 +99,8 @@ final class RevertCheck {
                 && new RunLogins(context).isClientSideFailure();
         boolean isOverdue = waited.hasLasted(WAIT_BEFORE_BLIND_STOP)
                 || waited.hasLasted(context.settings().gateTimeout());
+        // A blind stop: no poll has read the cluster in time, the failed nodes keep the client out and so may be the
+        // cause, no other node is down, and the run's own login is not at fault.
         if (!wasClusterRead
                 && isOverdue
                 && areAllUnreachableBrokers()

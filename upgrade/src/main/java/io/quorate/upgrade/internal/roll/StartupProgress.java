@@ -39,8 +39,9 @@ final class StartupProgress {
     }
 
     /**
-     * Measures every broker among the nodes, and returns whether any has advanced since the previous call. It measures catch-up if there is
-     * a {@code state}, and otherwise log recovery, during which a broker does not respond. Dedicated controllers are not measured.
+     * Measures every broker among the nodes, and returns whether any shows progress. With a {@code state}, that is a new low in what it has
+     * yet to catch up. Without one, it is ongoing log recovery, during which a broker does not respond. Dedicated controllers are not
+     * measured.
      */
     boolean pollForProgress(List<NodeStep> steps, Optional<ClusterState> state) {
         boolean advanced = false;
@@ -67,8 +68,8 @@ final class StartupProgress {
         Optional<String> loadingLine = context.lifecycle().serverLog(nodeId).orElse(List.of()).stream()
                 .filter(text -> LOG_LOADING_LINE.matcher(text).find())
                 .reduce((earlier, later) -> later);
-        // The last two signs count only if the same process showed them before. A process that a supervisor restarts
-        // again and again loads its logs each time, which is no progress.
+        // The last two signs count only if the same process showed them before (each put returns what was observed
+        // last). A process that a supervisor restarts again and again loads its logs each time, which is no progress.
         String startId = context.lifecycle().status(nodeId).startId().orElse("") + " ";
         if (hasLogsToRecover(nodeId) && startId.equals(recoveringStartIdByNode.put(nodeId, startId))) {
             return true;

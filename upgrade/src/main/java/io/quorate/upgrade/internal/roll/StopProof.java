@@ -12,21 +12,30 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects that the lifecycle has stopped another process than the intended node, because its hosts or node ids are wrong.
- * {@link PostStopCheck} asks right after the stop, before the update. Without it, the run would update and restart the nodes of another
- * cluster while the gate watches this one.
+ * Detects that the lifecycle has stopped the wrong process: it reports the node as stopped, but the cluster's node with that id still
+ * responds. The lifecycle then has the hosts of another cluster, or maps the id to another node of this one. {@link PostStopCheck} asks
+ * right after the stop, before the update. Without it, the run would update and restart processes that the gate has not judged.
+ *
+ * <p>A silent node does not prove that the right process was stopped. Ids that are mixed up among the nodes of one wave go unnoticed, and
+ * so does any mistake about a dedicated controller in a quorum of one or two.
  *
  * @param before the cluster at the last poll before the stop
  * @param wave the nodes that are stopped together
  */
 record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
-    /** A running broker responds in milliseconds. A stopped one never does, so each probe keeps it down for this much longer. */
+    /**
+     * A running broker responds in milliseconds. After a correct stop the probe waits for this whole timeout, which delays the broker's
+     * update and start by as much. So the probe is skipped where possible.
+     */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Long enough for two fetches, because voters fetch at least every 500 ms. */
+    /** The pause between two reads of a voter's last fetch time. A running voter fetches at least every 500 ms, so at least twice in it. */
     private static final Duration FETCH_WINDOW = Duration.ofMillis(1200);
 
-    /** Whether the node still takes part in the cluster although the lifecycle reports it as stopped. */
+    /**
+     * Returns true if the stop went wrong: the node still takes part in the cluster although the lifecycle reports it as stopped. False
+     * means only that there is no such evidence.
+     */
     boolean respondsAlthoughStopped(int nodeId) {
         boolean responds =
                 before.onlineBrokers().contains(nodeId) ? brokerResponds(nodeId) : controllerKeepsFetching(nodeId);
@@ -35,8 +44,8 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
 
     private boolean brokerResponds(int nodeId) {
         if (wave.containsAll(before.onlineBrokers())) {
-            // No other broker is left to list this one. If the lifecycle knows the node's cluster id, ClusterIdCheck
-            // has compared it already, which saves the slow probe.
+            // No other broker is left to list this one. If the lifecycle can read the cluster id in the node's storage,
+            // ClusterIdCheck has already ruled out the hosts of another cluster, and the slow probe is skipped.
             return ClusterIdCheck.storedClusterId(context.lifecycle(), nodeId).isEmpty()
                     && context.gateway().answers(nodeId, PROBE_TIMEOUT);
         }
@@ -64,6 +73,8 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
             return false;
         }
         context.signals().sleepUnlessDetached(FETCH_WINDOW);
+        // A running voter's last fetch is now at most 500 ms old, so it has advanced by at least 700 ms. That is more
+        // than half the window, and a smaller advance does not count.
         return lastFetch(nodeId)
                 .filter(second -> second.epoch() == first.get().epoch()
                         && second.at().isAfter(first.get().at().plus(FETCH_WINDOW.dividedBy(2))))

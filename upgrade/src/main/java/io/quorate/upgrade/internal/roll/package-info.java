@@ -6,12 +6,14 @@
  * <p>A run writes an <i>intent</i> to its journal before an action, and a <i>result</i> after it. A node is <i>interrupted</i> from the
  * intent to stop it until its restart is recorded as done. A <i>revert</i> is the run's own undoing of the change on a node that has
  * failed. A <i>rollback</i> is the operator's call that undoes the whole run. A <i>repair</i> is a restart that the gate would refuse,
- * because the fault that it mends has shrunk the ISRs.
+ * because the fault that it mends has shrunk the ISRs. A node's <i>saved file</i> is the copy of its configuration file that the lifecycle
+ * makes before the run first changes it.
  *
  * <h2>A normal restart</h2>
  *
- * <p>{@link RestartHistory} first finds the restarts that an earlier call has done or left interrupted. The interrupted ones are finished
- * first, because their nodes may be down. Then each wave has these steps, and their order is the safety rule:
+ * <p>{@link RestartHistory} first finds the restarts that an earlier call has done or left interrupted. Interrupted nodes that are down, or
+ * run their updated process already, are finished first, without the gate. Then each wave has these steps, and their order is the safety
+ * rule:
  *
  * <ol>
  *   <li><b>Wait at the gate.</b> {@link PreStopCheck} waits until several polls ({@link RecentPolls}) agree that the nodes may stop, and
@@ -22,11 +24,11 @@
  *   <li><b>Restart.</b> {@link NodeRestart} stops each node ({@link NodeStop}), runs the {@link PostStopCheck}, installs and configures,
  *       and starts the node. On Kubernetes the update comes before the stop, and there is no check in between.
  *   <li><b>Wait until they have rejoined.</b> {@link NodeReadiness} waits for proof of the new process ({@link NodeLiveness}) and for its
- *       ISRs or its place in the quorum ({@link ReadinessCriteria}). The node must report the new settings, and pass the
- *       {@link NextStartCheck}, the {@link DynamicConfigsCheck} and {@link ControllerCertificates}. From here on, {@link ProcessWatch}
+ *       ISRs or its place in the quorum ({@link ReadinessCriteria}). The node must then pass the {@link NextStartCheck}, report the new
+ *       settings, and pass the {@link DynamicConfigsCheck} and {@link ControllerCertificates}. From here on, {@link ProcessWatch}
  *       requires that the same process keeps running.
- *   <li><b>Let them lead again.</b> {@link PreferredLeaderElection} follows step 4, because followers delete what their leader has deleted.
- *       The {@link FollowerCheck} begins.
+ *   <li><b>Let them lead again.</b> {@link PreferredLeaderElection} waits for the checks of step 4: a broker with a wrong retention must
+ *       not lead, because followers delete what their leader has deleted. The {@link FollowerCheck} begins.
  *   <li><b>Watch them.</b> The cool-down, the {@link Soak} for the first node of a role, and the verdict of the {@link FollowerCheck}.
  *   <li><b>Verify the cluster.</b> {@link BaselineVerifier} requires that no committed offset has moved backwards, and that the canary
  *       topic, if there is one, works.
@@ -54,7 +56,8 @@
  *
  * <p>To <i>block</i> is to end the run as {@code BLOCKED}; the operator can repeat the call or roll back. To <i>revert</i>, a check throws
  * a {@link NodeFailedException} (directly or through {@link FailedRestart}). {@link NodeRevert} then restarts the node with its previous
- * release and settings if that is safe, and the run blocks. The tests are in the packages {@code execute} and {@code proof}.
+ * release and settings if that is safe, and the run blocks. The tables list the main cases. Their tests are in the
+ * packages {@code execute} and {@code proof}.
  *
  * <table>
  * <caption>Before the stop: the node keeps running</caption>
@@ -122,9 +125,9 @@
  * <table>
  * <caption>After the start</caption>
  * <tr><th>What is seen</th><th>Who decides</th><th>What is done</th><th>Test</th></tr>
- * <tr><td>The node exits before it has rejoined</td><td>{@link NodeReadiness}</td>
- *     <td>starts it once more, and reverts at the second
- *     exit</td><td>{@code RollingUpgradeTest.putsTheOldReleaseBackOnTheFirstNodeThatCannotRunTheNewOne}</td></tr>
+ * <tr><td>The node exits before it has rejoined</td><td>{@link NodeReadiness}, {@link NodeRestart}</td>
+ *     <td>starts it once more, and reverts at the second exit; reverts at once if the lifecycle's start itself
+ *     fails</td><td>{@code RollingUpgradeTest.putsTheOldReleaseBackOnTheFirstNodeThatCannotRunTheNewOne}</td></tr>
  * <tr><td>It is still loading logs or gaining on its leaders</td><td>{@link StartupProgress}</td>
  *     <td>waits beyond {@code nodeTimeout}</td><td>{@code NodeLeftDownTest.catchUpThatMakesProgressDoesNotTimeOut}</td></tr>
  * <tr><td>It makes no progress for {@code nodeTimeout}</td><td>{@link NodeReadiness}, {@link StallTimer}</td>
@@ -137,7 +140,8 @@
  * <tr><td>Its authorizer has begun to deny the run</td><td>{@link AuthorizerLockout}</td>
  *     <td>reverts</td><td>{@code LockedOutTest.anAuthorizerThatBeginsToDenyIsRevertedToo}</td></tr>
  * <tr><td>It does not report the new settings</td><td>{@link NodeRoller}</td>
- *     <td>blocks; the next call restarts it</td><td>{@code ReadBackTest.aSettingThatKafkaDoesNotReadEndsTheRunAtTheFirstNode}</td></tr>
+ *     <td>blocks; the next call restarts it if they still
+ *     differ</td><td>{@code ReadBackTest.aSettingThatKafkaDoesNotReadEndsTheRunAtTheFirstNode}</td></tr>
  * <tr><td>It has unexpected values that delete records</td><td>{@link NextStartCheck}</td>
  *     <td>blocks before it
  *     leads</td><td>{@code PendingEditsTest.anUnreadableEditStopsTheRunBeforeTheBrokerLeadsUntilItIsCorrected}</td></tr>
@@ -155,9 +159,9 @@
  * <tr><td>Followers cannot fetch from it, and the change may be the cause</td><td>{@link FollowerCheck}, {@link ReplicationSecurity}</td>
  *     <td>reverts</td><td>{@code FollowerCheckTest.aBrokerThatFollowersCannotReachIsRevertedAndNoOtherIsStopped}</td></tr>
  * <tr><td>Followers cannot fetch from it, and no revert can help</td><td>{@link FollowerCheck}, {@link LostFollowers}</td>
- *     <td>blocks; the next call repairs
- *     it</td><td>{@code FollowerCheckTest.aFileThatWasReplacedInPlaceIsNotRevertedAndARepeatedCallRestartsItsBroker}</td></tr>
- * <tr><td>No records pass through the canary</td><td>{@link Soak}</td>
+ *     <td>blocks; the next call repairs it if the followers are in sync with other
+ *     leaders</td><td>{@code FollowerCheckTest.aFileThatWasReplacedInPlaceIsNotRevertedAndARepeatedCallRestartsItsBroker}</td></tr>
+ * <tr><td>The first broker's partitions were in use, but no records pass through it</td><td>{@link Soak}</td>
  *     <td>warns after a minute, and continues</td><td>{@code DefaultPaceTest.soaksForAMinuteAndWarnsIfRecordsStopAtTheFirstNode}</td></tr>
  * <tr><td>It exits or is replaced after it has rejoined</td><td>{@link ProcessWatch}</td>
  *     <td>reverts</td><td>{@code DefaultPaceTest.putsTheOldReleaseBackOnANodeThatEndsAsSoonAsItLeads}</td></tr>
