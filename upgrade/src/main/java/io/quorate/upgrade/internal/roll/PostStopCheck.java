@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /**
  * Decides whether a node that has just been stopped must be started again unchanged. Another node may have died since the last poll, so
  * that a partition or the quorum went down with this stop. Without this check, the outage would last through the update, and its end would
- * depend on an untried release or setting. It first asks {@link StopProof} whether the lifecycle has stopped the wrong process.
+ * depend on an untried release or setting. It first asks {@link WrongProcessCheck} whether the lifecycle has stopped the wrong process.
  *
  * <p>{@link PreStopCheck} creates it from the last poll before the stop. {@link NodeRestart} calls {@link #pollForLoss} between the stop and the
  * update. If there is a loss, it starts the node and ends the run as {@code BLOCKED}. The call is skipped for a lifecycle that updates a
@@ -83,7 +83,7 @@ final class PostStopCheck {
         if (stateBeforeStop.isEmpty()) {
             return Optional.empty();
         }
-        StopProof proof = new StopProof(context, stateBeforeStop.get(), wave);
+        WrongProcessCheck proof = new WrongProcessCheck(context, stateBeforeStop.get(), wave);
         if (proof.respondsAlthoughStopped(nodeId)) {
             return Optional.of(new Loss(
                     "node " + nodeId + " of cluster " + stateBeforeStop.get().clusterId() + " still responds",

@@ -104,7 +104,7 @@
  *     node</td><td>{@code NodeLeftDownTest.saysThatANodeWhichHasNotStoppedYetWillBeDown}</td></tr>
  * <tr><td>The host is unreachable</td><td>{@link NodeStop}, {@link NodeRestart}</td>
  *     <td>waits, and repeats the stop if that is still safe</td><td>{@code HostOutageTest.restartsTheNodeOnceDespiteAnOutage}</td></tr>
- * <tr><td>The node still responds, so another process was stopped</td><td>{@link StopProof}</td>
+ * <tr><td>The node still responds, so another process was stopped</td><td>{@link WrongProcessCheck}</td>
  *     <td>starts that process unchanged, and blocks</td><td>{@code WrongClusterTest.endsAfterOneStopOnTheHostsOfAnotherCluster}</td></tr>
  * <tr><td>A partition or the quorum went offline with the node</td><td>{@link PostStopCheck}</td>
  *     <td>starts the node unchanged, and

@@ -22,7 +22,7 @@ import java.util.Set;
  * @param before the cluster at the last poll before the stop
  * @param wave the nodes that are stopped together
  */
-record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
+record WrongProcessCheck(RunContext context, ClusterState before, Set<Integer> wave) {
     /**
      * A running broker responds in milliseconds. After a correct stop the probe waits for this whole timeout, which delays the broker's
      * update and start by as much. So the probe is skipped where possible.
