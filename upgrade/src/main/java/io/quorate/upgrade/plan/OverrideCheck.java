@@ -185,6 +185,7 @@ final class OverrideCheck {
 
     /**
      * A migration in progress is an obstacle only if the plan would change a feature level or, with ZooKeeper, the inter-broker protocol.
+     * The latter is assumed whenever the target is not the oldest running release line, so also for a restart without a target.
      */
     private Optional<String> migrationObstacle() {
         boolean changesLevelOrProtocol = !finalization.isEmpty()

@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
  * <p>The certificate is compared with that of the quorum's leader, which the other nodes are calling:
  *
  * <ul>
- *   <li>If it has expired or does not name its host, and the leader's has neither fault, the roll ends at this controller.
+ *   <li>If it has expired or does not name its host, the leader's has neither fault, and the nodes verify certificates in
+ *       Kafka's default way, the roll ends at this controller.
  *   <li>If the plan has changed its keystore and it has another authority, only an election shows whether the nodes trust it. The leader
  *       is then restarted before the remaining followers, while the majority still has the old authority. {@link PostStopCheck} judges
  *       that election.
@@ -93,7 +94,7 @@ final class ControllerCertificates {
 
     /**
      * Throws if the node is a controller with a faulty certificate, and otherwise decides anew which followers are deferred. Checks nothing
-     * outside the reversible pass of an upgrade or a restart, if the quorum does not report the node's endpoint (a plain broker, or Kafka
+     * in a roll that is not {@linkplain NodeUpdate#isForward forward}, if the quorum does not report the node's endpoint (a plain broker, or Kafka
      * before 3.9), or if the controllers' listener has no TLS.
      */
     void checkAfterStart(NodeStep step, ClusterState state) {

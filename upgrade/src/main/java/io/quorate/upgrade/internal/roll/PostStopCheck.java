@@ -70,7 +70,7 @@ final class PostStopCheck {
         certificateRejection = rejected;
     }
 
-    /** Whether a certificate was rejected, or the brokers responded to the latest poll and found no active controller. */
+    /** Whether a certificate was rejected, or the brokers responded to the latest poll but reported no active controller. */
     boolean hasFailedElection() {
         return hasFailedElection;
     }

@@ -35,6 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>With another release line, clients and the other brokers must be compatible with the node. That is proven when the high watermark
  *       of a partition that it leads advances: a producer has written to it, and every follower in the ISR has fetched from it. The soak
  *       ends then, or after a minute. If nobody writes to the node's partitions it is skipped, because waiting would show nothing.
+ *       A resumed run does not know that, and waits the minute.
  *   <li>A new protocol between brokers, a new message format, or a step between ZooKeeper and KRaft is hard or impossible to undo, and
  *       gets the full minute.
  * </ul>

@@ -100,8 +100,8 @@ public final class StartHazards {
             worseDefaults.put(RETENTION_BYTES, withClusterDefaults.strongest(RETENTION_BYTES));
         }
         // Gaining a cleanup policy ("delete" or "compact") removes records. If the file has one that the broker does
-        // not use at present, the file's value stays as the worst case. If it has none, the file is harmless, so take
-        // the cluster's default, if there is one, which may add a policy.
+        // not use at present, the file's value stays as the worst case. If the file adds no policy, it is harmless, so
+        // take the cluster's default, if there is one, which may add a policy.
         if (cleanupPolicies(broker).containsAll(cleanupPolicies(fileOnly))) {
             worseDefaults.put(CLEANUP_POLICY, withClusterDefaults.at(Source.DYNAMIC_CLUSTER_DEFAULT, CLEANUP_POLICY));
         }
