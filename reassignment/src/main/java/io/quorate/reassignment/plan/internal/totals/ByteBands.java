@@ -5,13 +5,24 @@ import io.quorate.reassignment.plan.internal.placement.FairShares;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.Arrays;
 
-/** How many bytes each broker should hold: its share of all bytes, as even as the racks allow, give or take the tolerance. */
+/**
+ * The bands in bytes: each broker's share of all bytes, as even as the racks allow, plus or minus the request's byte tolerance.
+ * {@link BytePlacement} computes them after the drops, for {@link ByteShift} and {@link EvenBytesBound}.
+ */
 final class ByteBands {
+    /** By broker: its fair share, in bytes. */
     final double[] share;
+
+    /** By broker: the fewest bytes that it should hold. */
     final double[] low;
+
+    /** By broker: the most bytes that it should hold. */
     final double[] high;
 
-    /** Whether racks hold as even as they can: else what they have to hold is not part of what is proven. */
+    /**
+     * Whether the finished placement spreads its partitions evenly over the racks; set by {@link #widen}. Only then may the bound assume
+     * how much each rack must hold.
+     */
     boolean racksEven;
 
     private ByteBands(double[] share, double tolerance) {
@@ -25,7 +36,10 @@ final class ByteBands {
                 FairShares.of(slots, slots::size), slots.task.request.limits().byteTolerance());
     }
 
-    /** Lets every broker have what it has now: partitions are not divisible, and what was not reached is not proven. */
+    /**
+     * Widens each band to include the broker's current bytes, and sets {@link #racksEven}. Partitions cannot be split, so a band may be
+     * unreachable, and the bound must refer to the balance that was reached.
+     */
     void widen(ReplicaSlots slots) {
         racksEven = slots.racksAreEven();
         for (int broker = 0; broker < share.length; broker++) {

@@ -6,53 +6,65 @@ import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 
 /**
- * The least bytes that any placement within the bands must copy.
+ * Computes a lower bound on the bytes that any placement within the bands of replica counts must copy. {@link CountPlacement} calls it
+ * last, only to report the bound. Plans that balance bytes use {@link EvenBytesBound} instead.
  *
- * <p>What stays on no broker is copied: a partition that lacks replicas on brokers that keep copies its size for each, and
- * each replica that a broker sheds is copied elsewhere (for nothing where the factor falls). Broker b sheds at least
- * kept(b) - high(b), all together at least as many as the bound on moves says. The cheapest choice takes each broker's
- * smallest, then the smallest of all (a broker may give more than it has above its low, if it gets others): the sets are
- * nested, so the greedy choice from small to large is the least.
+ * <p>Two kinds of replicas are copied. A partition with too few keepable replicas (see {@link ClosedFormBound}) copies its size for each
+ * missing one. And each keepable replica that a broker sheds is copied elsewhere, unless its partition has more keepable replicas than it
+ * needs. Each broker must shed what it has above its high, and all brokers together must shed enough to reach the lower bound on moves.
+ *
+ * <p>The cheapest choice takes each broker's smallest replicas for its own quota, and then the smallest of all remaining replicas. These
+ * may take a broker below its low, because it could receive others in return. The quotas apply to nested sets, so the greedy choice from
+ * small to large gives the minimum. The bound ignores whether any broker can take the chosen replicas, so it is not always attainable.
  */
 final class ByteBound {
     private ByteBound() {}
 
-    static long of(ReplicaSlots slots, Bands bands, ClosedFormBound bound, long movesAtLeast, int[] order) {
+    /**
+     * Returns the bound in bytes.
+     *
+     * @param minMoves a lower bound on the number of moves
+     * @param smallFirst all partitions, from small to large
+     */
+    static long of(ReplicaSlots slots, Bands bands, ClosedFormBound moveBound, long minMoves, int[] smallFirst) {
         PlacementTask task = slots.task;
-        long[] must = new long[task.brokerCount()];
-        long[] may = new long[task.brokerCount()];
-        long spare = movesAtLeast - bound.missing();
-        for (int broker = 0; broker < must.length; broker++) {
-            must[broker] = Math.max(0, bound.kept(broker) - bands.high[broker]);
-            may[broker] = Math.min(bound.kept(broker), bands.high[broker]);
-            spare -= must[broker];
+        // By broker: the replicas that it must still shed to reach its high, and how many more it could shed.
+        long[] mustShed = new long[task.brokerCount()];
+        long[] mayShed = new long[task.brokerCount()];
+        // The replicas that must still be shed, by any brokers, in addition to mustShed.
+        long extraToShed = minMoves - moveBound.missing();
+        for (int broker = 0; broker < mustShed.length; broker++) {
+            mustShed[broker] = Math.max(0, moveBound.kept(broker) - bands.high[broker]);
+            mayShed[broker] = Math.min(moveBound.kept(broker), bands.high[broker]);
+            extraToShed -= mustShed[broker];
         }
         long bytes = 0;
-        // What a lower factor frees comes first: it costs nothing.
+        // Round 0 takes the partitions that have more replicas than they need, and counts shedding them as free.
+        // Round 1 takes the others.
         for (int round = task.changesFactor ? 0 : 1; round < 2; round++) {
-            for (int partition : order) {
-                int has = 0;
+            for (int partition : smallFirst) {
+                int keepableReplicas = 0;
                 for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                     int broker = slots.origin(slot);
-                    has += broker != ReplicaSlots.NONE && (task.keeps[broker] || task.frozen.get(partition)) ? 1 : 0;
+                    keepableReplicas += broker != ReplicaSlots.NONE && (task.keeps[broker] || task.frozen.get(partition)) ? 1 : 0;
                 }
-                boolean free = has > task.factor[partition];
-                if (free != (round == 0) || task.frozen.get(partition)) {
+                boolean hasExtraReplicas = keepableReplicas > task.factor[partition];
+                if (hasExtraReplicas != (round == 0) || task.frozen.get(partition)) {
                     continue;
                 }
-                long size = free ? 0 : Math.max(0, task.cluster.size(partition));
-                bytes += size * Math.max(0, task.factor[partition] - has);
+                long size = hasExtraReplicas ? 0 : Math.max(0, task.cluster.size(partition));
+                bytes += size * Math.max(0, task.factor[partition] - keepableReplicas);
                 for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                     int broker = slots.origin(slot);
                     if (broker == ReplicaSlots.NONE || !task.keeps[broker]) {
                         continue;
                     }
-                    if (must[broker] > 0) {
-                        must[broker]--;
+                    if (mustShed[broker] > 0) {
+                        mustShed[broker]--;
                         bytes += size;
-                    } else if (spare > 0 && may[broker] > 0) {
-                        spare--;
-                        may[broker]--;
+                    } else if (extraToShed > 0 && mayShed[broker] > 0) {
+                        extraToShed--;
+                        mayShed[broker]--;
                         bytes += size;
                     }
                 }

@@ -10,73 +10,100 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Moves replicas from brokers that hold more bytes than their band allows to brokers that hold less.
+ * Greedily moves replicas from full brokers to empty ones, to bring their bytes into the {@link ByteBands}. {@link BytePlacement}, which
+ * has an example, calls it after the holes are filled, unless the policy is {@code FORCED_ONLY}.
  *
  * <ol>
- *   <li>What is missing below the bands is taken from the fullest brokers: down to a level above which they hold just as
- *       much. Large partitions go first, each to the broker that lacks most, and only if the one does not give, nor the
- *       other get, more than it should: so the bytes that move are the bytes that are missing, and small partitions fill up
- *       what large ones leave. Where racks forbid that the fullest give, the level falls, round by round.
- *   <li>What is above the bands and found nobody who lacks it goes to whom has room.
- *   <li>A rest smaller than any partition that fits is covered by the smallest one that does.
+ *   <li><em>Fill the deficits</em>, the bytes that receivers lack below their lows. Each broker gets a floor within its band, chosen so
+ *       that the bytes above all floors cover the deficits. Replicas then move, large partitions first, each to the broker that lacks the
+ *       most. No donor goes below its floor and no receiver above its low. So no more bytes move than are missing, and small partitions
+ *       fill the gaps that large ones leave. If a deficit remains, for example because racks keep the fullest brokers from giving, another
+ *       round lowers the floors.
+ *   <li><em>Shed the surplus</em>, with {@code FULL_BALANCE} only. Bytes that are still above the highs move in the same way to brokers
+ *       with room below their highs.
+ *   <li><em>Finish with the smallest replicas.</em> The first two steps never overshoot, so they can leave a broker outside its band by
+ *       less than one partition. This step lets both brokers of a move end anywhere within their bands.
  * </ol>
  *
- * <p>A replica that was moved before moves on for nothing, so such go first.
+ * <p>In the first two steps, replicas that have already moved go first, because redirecting them copies nothing extra. Brokers can remain
+ * outside their bands.
  */
 final class ByteShift {
-    private static final int MOST_ROUNDS = 8;
-    private static final int HALVINGS = 50;
+    /** The most rounds that fill deficits. Each round makes two passes over the replicas. */
+    private static final int MAX_ROUNDS = 8;
+
+    /** How often the search for the floors halves its interval, which starts as the whole width of a band. */
+    private static final int BISECTION_STEPS = 50;
 
     private final ReplicaSlots slots;
     private final PlacementTask task;
     private final ByteBands bands;
+
+    /** All partitions, from small to large. */
     private final int[] smallFirst;
-    private final double[] give;
-    private double[] limit;
+
+    /** By broker: the bytes that it must still hold after giving a replica in the first two steps. It starts at the broker's high. */
+    private final double[] donorFloor;
+
+    /** By broker: the bytes up to which it is filled. This is its low in the first step, and its high in the second. */
+    private double[] receiverCeiling;
+
     private BrokerHeaps heaps;
+
+    /** The partition that is being processed, which {@link #takesCurrentPartition} reads. */
     private int partition;
+
+    /** The bytes of one replica of that partition. */
     private long size;
-    private final IntPredicate takes = this::mayTake;
+
+    private final IntPredicate takesCurrentPartition = this::mayTakeCurrentPartition;
 
     ByteShift(ReplicaSlots slots, ByteBands bands, int[] smallFirst) {
         this.slots = slots;
         this.task = slots.task;
         this.bands = bands;
         this.smallFirst = smallFirst;
-        this.give = bands.high.clone();
-        this.limit = bands.low;
-        this.heaps = new BrokerHeaps(task, this::load);
+        this.donorFloor = bands.high.clone();
+        this.receiverCeiling = bands.low;
+        this.heaps = new BrokerHeaps(task, this::loadRelativeToCeiling);
     }
 
     void run() {
-        double missing = missing();
-        for (int round = 0; round < MOST_ROUNDS && missing >= 1; round++) {
-            double above = above(give);
-            lower(round == 0 ? Math.max(missing, above) : missing + above);
-            pass(true);
-            pass(false);
-            double before = missing;
-            missing = missing();
-            if (missing > before / 2 && round > 0) {
+        double deficit = totalDeficit();
+        for (int round = 0; round < MAX_ROUNDS && deficit >= 1; round++) {
+            double aboveFloors = bytesAbove(donorFloor);
+            // The first round releases the deficit, or all bytes above the highs if that is more. In later rounds, the
+            // bytes that are still above the floors have failed to move, so the deficit is released on top of them.
+            lowerDonorFloors(round == 0 ? Math.max(deficit, aboveFloors) : deficit + aboveFloors);
+            shedLargestFirst(true);
+            shedLargestFirst(false);
+            double previousDeficit = deficit;
+            deficit = totalDeficit();
+            // Give up when a round after the first has not even halved the deficit.
+            if (deficit > previousDeficit / 2 && round > 0) {
                 break;
             }
         }
         if (task.request.movement() == MovementPolicy.FULL_BALANCE) {
-            System.arraycopy(bands.high, 0, give, 0, give.length);
-            limit = bands.high;
-            heaps = new BrokerHeaps(task, this::load);
-            pass(true);
-            pass(false);
+            System.arraycopy(bands.high, 0, donorFloor, 0, donorFloor.length);
+            receiverCeiling = bands.high;
+            heaps = new BrokerHeaps(task, this::loadRelativeToCeiling);
+            shedLargestFirst(true);
+            shedLargestFirst(false);
         }
-        coverRests();
+        finishWithSmallestReplicas();
     }
 
-    /** Takes the brokers that are still just outside their bands into them, with the smallest replicas. */
-    private void coverRests() {
-        int[] receivers = IntStream.range(0, give.length)
+    /**
+     * Makes one pass from small to large partitions. A replica goes to the first broker below its low that may take it. With
+     * {@code FULL_BALANCE}, it may go to any receiver if that brings its donor down into its band. No move takes a donor below its low or a
+     * receiver above its high.
+     */
+    private void finishWithSmallestReplicas() {
+        int[] receivers = IntStream.range(0, donorFloor.length)
                 .filter(broker -> task.receives[broker])
                 .toArray();
-        int[] lacking = lacking(receivers);
+        int[] belowLow = brokersBelowLow(receivers);
         for (int i = 0; i < smallFirst.length; i++) {
             partition = smallFirst[i];
             size = slots.size(partition);
@@ -85,16 +112,16 @@ final class ByteShift {
                 if (from == ReplicaSlots.NONE || slots.bytes(from) - size < bands.low[from]) {
                     continue;
                 }
-                boolean relieves = task.request.movement() == MovementPolicy.FULL_BALANCE
+                boolean bringsDonorIntoBand = task.request.movement() == MovementPolicy.FULL_BALANCE
                         && slots.bytes(from) > bands.high[from]
                         && slots.bytes(from) - size <= bands.high[from];
-                for (int to : relieves ? receivers : lacking) {
-                    long after = slots.bytes(to) + size;
-                    if (after <= bands.high[to]
+                for (int to : bringsDonorIntoBand ? receivers : belowLow) {
+                    long receiverBytesAfter = slots.bytes(to) + size;
+                    if (receiverBytesAfter <= bands.high[to]
                             && slots.count(to) < task.brokerCap
                             && slots.mayMove(partition, slot, to)) {
                         slots.put(partition, slot, to);
-                        lacking = lacking(receivers);
+                        belowLow = brokersBelowLow(receivers);
                         break;
                     }
                 }
@@ -102,48 +129,54 @@ final class ByteShift {
         }
     }
 
-    private int[] lacking(int[] receivers) {
+    private int[] brokersBelowLow(int[] receivers) {
         return Arrays.stream(receivers)
                 .filter(broker -> slots.bytes(broker) < bands.low[broker])
                 .toArray();
     }
 
-    /** Least is whom most is missing. */
-    private double load(int broker) {
-        return slots.count(broker) >= task.brokerCap ? Double.MAX_VALUE : slots.bytes(broker) - limit[broker];
+    /**
+     * Lowest for the broker with the most room below its ceiling. {@code Double.MAX_VALUE} excludes a broker that has reached the broker
+     * cap.
+     */
+    private double loadRelativeToCeiling(int broker) {
+        return slots.count(broker) >= task.brokerCap ? Double.MAX_VALUE : slots.bytes(broker) - receiverCeiling[broker];
     }
 
-    private double missing() {
-        double missing = 0;
-        for (int broker = 0; broker < give.length; broker++) {
+    private double totalDeficit() {
+        double deficit = 0;
+        for (int broker = 0; broker < donorFloor.length; broker++) {
             if (task.receives[broker]) {
-                missing += Math.max(0, bands.low[broker] - slots.bytes(broker));
+                deficit += Math.max(0, bands.low[broker] - slots.bytes(broker));
             }
         }
-        return missing;
+        return deficit;
     }
 
-    /** Sets down to what each broker gives: where as much is above it as wanted. */
-    private void lower(double wanted) {
-        double[] level = new double[give.length];
+    /**
+     * Lowers the floors until about {@code bytesToRelease} bytes are above them. A bisection finds one position within the bands for all
+     * brokers, from 0 at the low to 1 at the high. A floor never rises, and never falls below the broker's low.
+     */
+    private void lowerDonorFloors(double bytesToRelease) {
+        double[] level = new double[donorFloor.length];
         double low = 0;
         double high = 1;
-        for (int i = 0; i < HALVINGS; i++) {
+        for (int i = 0; i < BISECTION_STEPS; i++) {
             double middle = (low + high) / 2;
             for (int broker = 0; broker < level.length; broker++) {
-                double lowest = bands.low[broker] + (bands.high[broker] - bands.low[broker]) * middle;
-                level[broker] = Math.min(give[broker], lowest);
+                double levelInBand = bands.low[broker] + (bands.high[broker] - bands.low[broker]) * middle;
+                level[broker] = Math.min(donorFloor[broker], levelInBand);
             }
-            if (above(level) > wanted) {
+            if (bytesAbove(level) > bytesToRelease) {
                 low = middle;
             } else {
                 high = middle;
             }
         }
-        System.arraycopy(level, 0, give, 0, give.length);
+        System.arraycopy(level, 0, donorFloor, 0, donorFloor.length);
     }
 
-    private double above(double[] level) {
+    private double bytesAbove(double[] level) {
         double above = 0;
         for (int broker = 0; broker < level.length; broker++) {
             above += Math.max(0, slots.bytes(broker) - level[broker]);
@@ -151,7 +184,12 @@ final class ByteShift {
         return above;
     }
 
-    private void pass(boolean moved) {
+    /**
+     * Makes one pass from large to small partitions, and tries to move each replica whose broker would stay at or above its floor.
+     *
+     * @param alreadyMoved true to consider only replicas that are new on their brokers, false to consider only the original ones
+     */
+    private void shedLargestFirst(boolean alreadyMoved) {
         for (int i = smallFirst.length - 1; i >= 0; i--) {
             partition = smallFirst[i];
             size = slots.size(partition);
@@ -159,22 +197,27 @@ final class ByteShift {
                 return;
             }
             if (!task.frozen.get(partition)) {
-                // Leaders last: to move a follower disturbs less.
+                // The preferred leader comes last, because moving a follower disturbs less.
                 for (int slot = slots.end(partition) - 1; slot >= slots.first(partition); slot--) {
                     int from = slots.now(slot);
                     if (from != ReplicaSlots.NONE
-                            && slots.bytes(from) - size >= give[from]
-                            && (slots.origin(slot) != from) == moved
+                            && slots.bytes(from) - size >= donorFloor[from]
+                            && (slots.origin(slot) != from) == alreadyMoved
                             && !slots.isLocked(partition, slot)) {
-                        shed(slot, from);
+                        moveToBrokerWithMostRoom(slot, from);
                     }
                 }
             }
         }
     }
 
-    private void shed(int slot, int from) {
-        int to = heaps.inPlaceOf(from, partition, slots, Math.nextUp(-(double) size), takes);
+    /**
+     * Moves a replica of the current partition, if a broker may take it, keeps the spread over racks, and has room for it below its
+     * ceiling.
+     */
+    private void moveToBrokerWithMostRoom(int slot, int from) {
+        // The heaps compare strictly, so nextUp also admits a broker that has exactly enough room.
+        int to = heaps.inPlaceOf(from, partition, slots, Math.nextUp(-(double) size), takesCurrentPartition);
         if (to >= 0) {
             slots.put(partition, slot, to);
             heaps.changed(from);
@@ -182,7 +225,7 @@ final class ByteShift {
         }
     }
 
-    private boolean mayTake(int broker) {
+    private boolean mayTakeCurrentPartition(int broker) {
         return slots.mayTake(partition, broker);
     }
 }

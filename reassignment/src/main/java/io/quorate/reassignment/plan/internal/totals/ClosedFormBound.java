@@ -10,96 +10,118 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The least number of replicas that any placement within the bands must copy, as far as sums can tell.
+ * Computes a lower bound on the moves of any placement within the bands, from sums over brokers and racks and without a search.
+ * {@link CountPlacement} creates it right after the drops, and evaluates it after the greedy placement and again after {@link FlowRepair}.
+ * {@link EvenBytesBound} applies the same reasoning to bytes.
  *
- * <p>Let T be all replicas wanted, kept(b) the replicas that broker b has and may keep, m(p) the most replicas of partition
- * p that may all stay ({@code Drops}). The bound is the largest of
+ * <p>A replica is <em>keepable</em> if it is in the original placement, and its broker keeps replicas or its partition is frozen. A
+ * partition is <em>conflicted</em> if the drops removed one of its keepable replicas, for example from a crowded rack; the drops could then
+ * have chosen another one. The bound is the largest of three:
  *
  * <ol>
- *   <li><em>forced</em>: the sum of RF(p) - m(p).
- *   <li><em>overflow</em>: T - sum of min(high(b), kept(b)) - what the conflicts cost. For partitions with m(p) less than
- *       what they have, at most m(p) stay; all others are counted on their brokers; what does not stay is copied.
- *   <li><em>sums</em>: a broker that ends with c(b) replicas gets at least c(b) - kept(b). Over all c within the bands, with
- *       the sum T and each rack's sum between what the racks need and hold, the least sum of max(0, c(b) - kept(b)) is
- *       reached by clamping kept into the bands, then racks, then all: each step adds no more than it must. It is the sum of
- *       max(0, low - kept) over brokers, plus max(0, least(g) - clamped(g)) over racks, plus max(0, T - sum of the racks'
- *       clamped sums). Without the last two it is <em>underflow</em>.
+ *   <li><em>Forced</em>: the number of holes that the drops left.
+ *   <li><em>Overflow</em>: all replicas minus the most that can stay. A conflicted partition keeps at most as many replicas as the drops
+ *       left it. Of the other partitions' replicas, each broker keeps at most its high.
+ *   <li><em>Sums</em>: a broker must receive at least its final count minus its keepable replicas. The minimum over all final counts is
+ *       found by clamping the keepable counts into the bands, then each rack's total into the rack's limits, and then raising the grand
+ *       total to the number of all replicas. Each step adds only what it must. The first step alone is called <em>underflow</em>.
  * </ol>
+ *
+ * <p>The sums know which brokers keep and receive replicas, and the even spread over racks. They do not know the topic cap or the disks:
+ * see {@link #loosen}.
  */
 final class ClosedFormBound {
     private final PlacementTask task;
-    private final long wanted;
-    private final long forced;
-    private long lacking;
-    private boolean loose;
-    private final long[] kept;
+
+    /** The number of replicas in the finished placement: the sum of the target replication factors. */
+    private final long totalReplicas;
+
+    /** The number of holes that the drops left. */
+    private final long forcedMoves;
+
+    /** The number of replicas that partitions lack even if all their keepable replicas stay. */
+    private long unavoidableMoves;
+
+    private boolean loosened;
+
+    /** By broker: the number of its keepable replicas. */
+    private final long[] keepable;
+
+    /** By broker: the number of its replicas, after the drops, of partitions that are not conflicted. */
     private final long[] unconflicted;
-    private long conflictsKeep;
-    private final long[] rackLeast;
-    private final long[] rackMost;
 
-    /** Whether each broker that keeps replicas receives too; else what a rack can hold differs by partition. */
-    private boolean allReceive = true;
+    /** The number of replicas that the conflicted partitions have after the drops. */
+    private long keptByConflicted;
 
-    /** Takes the slots as the drops left them. */
-    ClosedFormBound(ReplicaSlots slots, long forced) {
+    /** By rack: the fewest replicas that it holds if each partition that is not frozen is spread evenly. Frozen replicas are included. */
+    private final long[] rackMin;
+
+    /** By rack: the most replicas that it holds under the same condition. */
+    private final long[] rackMax;
+
+    /** Whether every broker that keeps replicas also receives. Otherwise a rack's limits differ by partition, and are not used. */
+    private boolean allKeepersReceive = true;
+
+    /** The slots must be as the drops left them, with no hole filled yet. */
+    ClosedFormBound(ReplicaSlots slots, long forcedMoves) {
         this.task = slots.task;
-        this.forced = forced;
-        this.kept = new long[task.brokerCount()];
+        this.forcedMoves = forcedMoves;
+        this.keepable = new long[task.brokerCount()];
         this.unconflicted = new long[task.brokerCount()];
-        this.rackLeast = new long[task.rackCount];
-        this.rackMost = new long[task.rackCount];
+        this.rackMin = new long[task.rackCount];
+        this.rackMax = new long[task.rackCount];
         RackSpread spread = new RackSpread(task);
-        int[] holders = new int[task.rackCount];
-        for (int broker = 0; broker < kept.length; broker++) {
-            holders[task.rackOf[broker]] += task.receives[broker] ? 1 : 0;
-            allReceive &= task.receives[broker] || !task.keeps[broker];
+        int[] receiversPerRack = new int[task.rackCount];
+        for (int broker = 0; broker < keepable.length; broker++) {
+            receiversPerRack[task.rackOf[broker]] += task.receives[broker] ? 1 : 0;
+            allKeepersReceive &= task.receives[broker] || !task.keeps[broker];
         }
         long total = 0;
         int lastFactor = 0;
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
             total += task.factor[partition];
-            int stays = count(slots, partition);
+            int keepableReplicas = addKeepableReplicas(slots, partition);
             boolean frozen = task.frozen.get(partition);
-            lacking += Math.max(0, task.factor[partition] - stays);
-            if (stays > slots.filled(partition) && !frozen) {
-                conflictsKeep += slots.filled(partition);
+            unavoidableMoves += Math.max(0, task.factor[partition] - keepableReplicas);
+            if (keepableReplicas > slots.filled(partition) && !frozen) {
+                keptByConflicted += slots.filled(partition);
             } else {
-                countOn(slots, partition, unconflicted);
+                addCurrentReplicas(slots, partition, unconflicted);
             }
             if (frozen) {
                 for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    rackLeast[task.rackOf[slots.now(slot)]]++;
-                    rackMost[task.rackOf[slots.now(slot)]]++;
+                    rackMin[task.rackOf[slots.now(slot)]]++;
+                    rackMax[task.rackOf[slots.now(slot)]]++;
                 }
             } else {
                 if (task.factor[partition] != lastFactor) {
                     lastFactor = task.factor[partition];
-                    spread.of(holders, lastFactor);
+                    spread.of(receiversPerRack, lastFactor);
                 }
-                int more = spread.above() > 0 ? 1 : 0;
+                int extraReplica = spread.above() > 0 ? 1 : 0;
                 for (int rack = 0; rack < task.rackCount; rack++) {
-                    rackLeast[rack] += Math.min(holders[rack], spread.level());
-                    rackMost[rack] += Math.min(holders[rack], spread.level() + more);
+                    rackMin[rack] += Math.min(receiversPerRack[rack], spread.level());
+                    rackMax[rack] += Math.min(receiversPerRack[rack], spread.level() + extraReplica);
                 }
             }
         }
-        this.wanted = total;
+        this.totalReplicas = total;
     }
 
-    private int count(ReplicaSlots slots, int partition) {
-        int stays = 0;
+    /** Adds the keepable replicas of a partition to {@link #keepable}, and returns their number. */
+    private int addKeepableReplicas(ReplicaSlots slots, int partition) {
+        int added = 0;
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             int broker = slots.origin(slot);
             if (broker != ReplicaSlots.NONE && (task.keeps[broker] || task.frozen.get(partition))) {
-                kept[broker]++;
-                stays++;
+                keepable[broker]++;
+                added++;
             }
         }
-        return stays;
+        return added;
     }
 
-    private void countOn(ReplicaSlots slots, int partition, long[] counts) {
+    private void addCurrentReplicas(ReplicaSlots slots, int partition, long[] counts) {
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             if (slots.now(slot) != ReplicaSlots.NONE) {
                 counts[slots.now(slot)]++;
@@ -107,91 +129,98 @@ final class ClosedFormBound {
         }
     }
 
-    /** How many replicas a broker has that may stay. */
+    /** The number of keepable replicas on a broker. */
     long kept(int broker) {
-        return kept[broker];
+        return keepable[broker];
     }
 
-    /** All replicas wanted, less those that may stay where they are. */
+    /** The number of replicas in the finished placement minus the keepable ones. It can be negative if replication factors fall. */
     long missing() {
-        long missing = wanted;
-        for (long each : kept) {
+        long missing = totalReplicas;
+        for (long each : keepable) {
             missing -= each;
         }
         return missing;
     }
 
     long forced() {
-        return loose ? lacking : forced;
+        return loosened ? unavoidableMoves : forcedMoves;
     }
 
     /**
-     * Counts only what certainly cannot stay. Where caps or disks stand in the way, racks may have to hold more than their
-     * even share, and then what was dropped to make them even was not forced.
+     * Stops relying on the drops and on the racks' limits; called once the topic cap or a disk has blocked a move. Racks may then have to
+     * hold more than their even share, so a replica that was dropped to make them even was not a forced move.
      */
     void loosen() {
-        loose = true;
+        loosened = true;
     }
 
-    /** The least of the sums, whether or not racks are even in the end: without the racks' limits if they are not. */
+    /** The <em>sums</em> bound. The racks' limits count only if the placement spreads its partitions evenly over the racks. */
     long sums(Bands bands, boolean racksEven) {
-        return low(bands) + beyondLow(bands, racksEven);
+        return underflowBound(bands) + movesBeyondUnderflow(bands, racksEven);
     }
 
-    private long low(Bands bands) {
-        long low = 0;
-        for (int broker = 0; broker < kept.length; broker++) {
-            low += Math.max(0, bands.low[broker] - kept[broker]);
+    private long underflowBound(Bands bands) {
+        long deficit = 0;
+        for (int broker = 0; broker < keepable.length; broker++) {
+            deficit += Math.max(0, bands.low[broker] - keepable[broker]);
         }
-        return low;
+        return deficit;
     }
 
-    private long beyondLow(Bands bands, boolean racksEven) {
+    /**
+     * The moves that the <em>sums</em> bound adds to the underflow: to raise each rack to its minimum, and then to reach the total of all
+     * replicas.
+     */
+    private long movesBeyondUnderflow(Bands bands, boolean racksEven) {
         long[] clamped = new long[task.rackCount];
-        long[] least = new long[task.rackCount];
-        long[] most = new long[task.rackCount];
-        for (int broker = 0; broker < kept.length; broker++) {
+        long[] minTotal = new long[task.rackCount];
+        long[] maxTotal = new long[task.rackCount];
+        for (int broker = 0; broker < keepable.length; broker++) {
             int rack = task.rackOf[broker];
-            least[rack] += bands.low[broker];
-            most[rack] += bands.high[broker];
-            clamped[rack] += Math.max(bands.low[broker], Math.min(bands.high[broker], kept[broker]));
+            minTotal[rack] += bands.low[broker];
+            maxTotal[rack] += bands.high[broker];
+            clamped[rack] += Math.max(bands.low[broker], Math.min(bands.high[broker], keepable[broker]));
         }
-        long need = 0;
-        long sum = 0;
+        long rackDeficit = 0;
+        long clampedTotal = 0;
         for (int rack = 0; rack < task.rackCount; rack++) {
-            if (racksEven && allReceive && !loose) {
-                least[rack] = Math.max(least[rack], rackLeast[rack]);
-                most[rack] = Math.min(most[rack], rackMost[rack]);
+            if (racksEven && allKeepersReceive && !loosened) {
+                minTotal[rack] = Math.max(minTotal[rack], rackMin[rack]);
+                maxTotal[rack] = Math.min(maxTotal[rack], rackMax[rack]);
             }
-            need += Math.max(0, least[rack] - clamped[rack]);
-            sum += Math.max(least[rack], Math.min(most[rack], clamped[rack]));
+            rackDeficit += Math.max(0, minTotal[rack] - clamped[rack]);
+            clampedTotal += Math.max(minTotal[rack], Math.min(maxTotal[rack], clamped[rack]));
         }
-        return need + Math.max(0, wanted - sum);
+        return rackDeficit + Math.max(0, totalReplicas - clampedTotal);
     }
 
-    private long overflow(Bands bands) {
-        long stays = loose ? 0 : conflictsKeep;
-        for (int broker = 0; broker < kept.length; broker++) {
-            stays += Math.min(loose ? kept[broker] : unconflicted[broker], bands.high[broker]);
+    private long overflowBound(Bands bands) {
+        long maxStaying = loosened ? 0 : keptByConflicted;
+        for (int broker = 0; broker < keepable.length; broker++) {
+            maxStaying += Math.min(loosened ? keepable[broker] : unconflicted[broker], bands.high[broker]);
         }
-        return wanted - stays;
+        return totalReplicas - maxStaying;
     }
 
-    /** The bound on moves, and what proves it; bytes are left out. */
+    /**
+     * Returns the given number of moves with the largest of the three bounds, the kind of its proof, and the ids of the brokers that cause
+     * it. The figures for bytes are 0.
+     */
     MovementBound of(long moves, Bands bands, boolean racksEven) {
-        long overflow = overflow(bands);
+        long overflow = overflowBound(bands);
         long sums = sums(bands, racksEven);
         long bound = Math.max(forced(), Math.max(overflow, sums));
         MovementBound.Proof proof = MovementBound.Proof.POOLS;
         List<Integer> cut = new ArrayList<>();
         if (bound == forced()) {
             proof = MovementBound.Proof.FORCED;
-        } else if (bound == overflow || beyondLow(bands, racksEven) == 0) {
+        } else if (bound == overflow || movesBeyondUnderflow(bands, racksEven) == 0) {
             proof = bound == overflow ? MovementBound.Proof.OVERFLOW : MovementBound.Proof.UNDERFLOW;
         }
-        for (int broker = 0; broker < kept.length && proof != MovementBound.Proof.FORCED; broker++) {
-            boolean over = kept[broker] > bands.high[broker];
-            boolean under = kept[broker] < bands.low[broker];
+        for (int broker = 0; broker < keepable.length && proof != MovementBound.Proof.FORCED; broker++) {
+            boolean over = keepable[broker] > bands.high[broker];
+            boolean under = keepable[broker] < bands.low[broker];
             if ((over && proof != MovementBound.Proof.UNDERFLOW) || (under && proof != MovementBound.Proof.OVERFLOW)) {
                 cut.add(task.cluster.brokers().get(broker).id());
             }

@@ -18,26 +18,54 @@ import io.quorate.reassignment.plan.internal.placement.SizeOrder;
 import java.util.List;
 
 /**
- * Places replicas so that their number per broker is as the policy asks for, and moves the fewest.
+ * Places replicas so that each broker's replica count is within its band, with the fewest moves. {@code ReassignmentPlanner} calls it when
+ * it balances totals only, unless the request balances bytes.
+ *
+ * <p>A greedy placement comes first, and the exact search completes it only if a lower bound cannot prove it optimal:
  *
  * <ol>
- *   <li>{@link Drops}: what cannot stay is taken off.
- *   <li>{@link Bands}: how many replicas each broker should have ({@link FairShares}).
- *   <li>{@link HoleFilling}: what is missing is placed, on the least loaded brokers.
- *   <li>{@link SurplusShedding}: what is above the bands moves to what is below them.
- *   <li>{@link ClosedFormBound}: usually proves that no fewer moves are possible. If not, {@link FlowRepair} searches on
- *       until none are.
+ *   <li>{@link Drops} removes the replicas that cannot stay.
+ *   <li>{@link FairShares} computes the {@link Bands}. With {@code FORCED_ONLY}, a band allows any count up to the broker cap instead.
+ *   <li>{@link HoleFilling} places the missing replicas on the least loaded brokers. If it cannot place one, the placement fails.
+ *   <li>{@link SurplusShedding} moves replicas from full brokers to empty ones, small partitions first. With {@code NEW_BROKERS_ONLY},
+ *       {@link NewBrokerBands} adjusts the bands before that. With {@code FORCED_ONLY}, only the replicas that step 3 placed are evened
+ *       out.
+ *   <li>{@link ClosedFormBound} usually proves that no plan needs fewer moves. If it does not, or if a broker is still outside its band,
+ *       {@link FlowRepair} searches for the optimum.
+ *   <li>{@link ByteBound} computes a lower bound on the bytes. The bytes are kept low, but not minimized.
  * </ol>
+ *
+ * <p>Each step keeps the rules of {@link ReplicaSlots} for racks, the topic cap, disks, and frozen or locked replicas. The number of moves
+ * is proven to be the minimum, unless the search stops early or the topic cap or a disk has blocked a move; the result then reports the gap
+ * to the bound. A band that cannot be reached causes a warning, and a broker that stays above the broker cap is a problem. Apart from the
+ * search, the cost is a fixed number of passes over the replicas, with a heap look-up in the racks for each replica that might move.
+ *
+ * <p>Example, from {@code TotalsExamplesTest}: {@code FULL_BALANCE} on four brokers without racks, of which broker 3 is empty. There are 12
+ * replicas, so each broker's band is [3, 3].
+ *
+ * <pre>{@code
+ * size in MB    10    20    30    40    50    60    replicas on brokers 0 to 3
+ * before        0,1   1,2   2,0   0,1   1,2   2,0   4 4 4 0
+ * after         0,3   1,3   2,3   0,1   1,2   2,0   3 3 3 3
+ * }</pre>
+ *
+ * <p>Nothing is dropped. Step 4 moves one follower of each of the three smallest partitions to broker 3. Brokers 0 to 2 were each one
+ * replica above their bands, so the bound is 3 moves as well, and no search is needed. The plan copies 60 MB. The bound on bytes is 40 MB,
+ * the smallest replicas of those brokers (10 + 10 + 20); it ignores that broker 3 can hold only one replica of the first partition.
  */
 public final class CountPlacement {
-    /** Up to here the search runs to the optimum, however long it takes. */
-    private static final int EXACT_SLOTS = 200_000;
+    /** With fewer slots than this, the search has no step budget by default. {@code ReassignmentRequest.Builder} documents the number. */
+    private static final int UNLIMITED_SEARCH_SLOTS = 200_000;
 
-    /** What a search among more replicas may look at: a few passes over a million partitions, about a second. */
-    private static final long STEPS_ABOVE = 5_000_000;
+    /** The default budget in larger clusters, in replicas examined: a few passes over a million partitions, or about a second. */
+    private static final long LARGE_CLUSTER_STEP_BUDGET = 5_000_000;
 
-    /** The load of a broker at its limit: the last to get a replica, and the search may find another place for it. */
-    private static final double FULL = 1e300;
+    /**
+     * The load of a broker that has reached the broker cap, with {@code FORCED_ONLY}. It ranks the broker last, whereas
+     * {@code Double.MAX_VALUE} would exclude it. So a hole is filled even if only such brokers can take it, and the search can then make
+     * room.
+     */
+    private static final double LOAD_AT_CAP = 1e300;
 
     private final PlacementTask task;
     private final ReplicaSlots slots;
@@ -55,7 +83,7 @@ public final class CountPlacement {
     private Placement place() {
         Drops drops = new Drops(slots);
         drops.run();
-        ClosedFormBound closed = new ClosedFormBound(slots, drops.forced());
+        ClosedFormBound closedForm = new ClosedFormBound(slots, drops.forced());
         MovementPolicy policy = task.request.movement();
         Bands bands = policy == MovementPolicy.FORCED_ONLY ? Bands.open(slots) : FairShares.of(slots);
         BrokerHeaps heaps = new BrokerHeaps(
@@ -63,61 +91,77 @@ public final class CountPlacement {
                 policy == MovementPolicy.FORCED_ONLY
                         ? broker -> slots.count(broker) < task.brokerCap
                                 ? slots.count(broker) / task.capacity[broker]
-                                : FULL
+                                : LOAD_AT_CAP
                         : broker -> slots.count(broker) - bands.share[broker]);
         HoleFilling holes = new HoleFilling(slots, heaps, findings);
         holes.run();
         if (findings.areFatal()) {
-            return failed();
+            return failedPlacement();
         }
         if (policy == MovementPolicy.FORCED_ONLY) {
             holes.even();
         }
-        int[] order = SizeOrder.of(task.cluster);
+        int[] smallFirst = SizeOrder.of(task.cluster);
         if (policy == MovementPolicy.FULL_BALANCE) {
-            even(bands, bands.low, drops.forced(), order);
+            moveIntoBands(bands, bands.low, drops.forced(), smallFirst);
         } else if (policy == MovementPolicy.NEW_BROKERS_ONLY) {
-            even(bands, NewBrokerBands.narrow(slots, bands), drops.forced(), order);
+            moveIntoBands(bands, NewBrokerBands.narrow(slots, bands), drops.forced(), smallFirst);
         }
-        MovementBound bound = bound(closed, bands, drops.forcedBytes(), order);
+        MovementBound bound = repairAndComputeBound(closedForm, bands, drops.forcedBytes(), smallFirst);
         if (findings.areFatal()) {
-            return failed();
+            return failedPlacement();
         }
         return new Placement(slots.result(), bound, findings.warnings(), List.of());
     }
 
-    private void even(Bands bands, int[] keep, long forced, int[] order) {
-        SurplusShedding shedding = new SurplusShedding(slots, bands, keep);
-        shedding.runFree(order);
-        if (slots.moves() > 0 && slots.moves() == forced && !bands.hold(slots)) {
-            // One look at every replica is what finding the last of the free ways may cost.
-            new FlowRepair(slots, bands, Math.min(steps(), slots.slotCount())).runFree();
+    /**
+     * Moves brokers into their bands, first by changes that add no move, and then by moving any replicas.
+     *
+     * @param keepCounts by broker: the replica count down to which it gives replicas while it is within its band
+     * @param forcedMoves the number of holes that the drops left
+     * @param smallFirst all partitions, from small to large
+     */
+    private void moveIntoBands(Bands bands, int[] keepCounts, long forcedMoves, int[] smallFirst) {
+        SurplusShedding shedding = new SurplusShedding(slots, bands, keepCounts);
+        shedding.runFree(smallFirst);
+        // While only forced moves exist, a chain of several of them may still improve the balance at no cost.
+        if (slots.moves() > 0 && slots.moves() == forcedMoves && !bands.hold(slots)) {
+            // The budget for finding such chains is one step for each slot.
+            new FlowRepair(slots, bands, Math.min(stepBudget(), slots.slotCount())).runFree();
         }
-        shedding.run(order);
+        shedding.run(smallFirst);
     }
 
-    private Placement failed() {
+    private Placement failedPlacement() {
         return Placement.failed(task.cluster, findings.warnings(), findings.problems());
     }
 
-    private MovementBound bound(ClosedFormBound closed, Bands bands, long forcedBytes, int[] order) {
-        boolean even = slots.racksAreEven();
-        boolean exact = false;
+    /**
+     * Runs the exact search if the greedy placement misses a band or exceeds the closed-form bound, adds the final warnings and problems to
+     * the findings, and returns the moves and bytes with their lower bounds. The search changes the slots, and bands that were not reached
+     * are widened.
+     */
+    private MovementBound repairAndComputeBound(ClosedFormBound closedForm, Bands bands, long forcedBytes, int[] smallFirst) {
+        boolean racksEven = slots.racksAreEven();
+        boolean provenOptimal = false;
         if (slots.limited()) {
-            closed.loosen();
+            closedForm.loosen();
         }
-        MovementBound bound = closed.of(slots.moves(), bands, even);
-        boolean held = bands.hold(slots);
-        if (!held || bound.gap() > 0) {
-            FlowRepair repair = new FlowRepair(slots, bands, steps());
-            exact = repair.run() && !slots.limited();
-            held = bands.hold(slots) && !repair.widened();
+        MovementBound bound = closedForm.of(slots.moves(), bands, racksEven);
+        boolean bandsReached = bands.hold(slots);
+        if (!bandsReached || bound.gap() > 0) {
+            FlowRepair repair = new FlowRepair(slots, bands, stepBudget());
+            // The search proves nothing once the topic cap or a disk has blocked a move.
+            provenOptimal = repair.run() && !slots.limited();
+            bandsReached = bands.hold(slots) && !repair.widened();
+            // The bound must refer to the balance that was reached.
             bands.widen(slots);
+            // The search itself may have been the first to run into such a limit.
             if (slots.limited()) {
-                closed.loosen();
+                closedForm.loosen();
             }
-            bound = closed.of(slots.moves(), bands, even);
-            if (!exact && repair.outOfBudget() && bound.gap() > 0) {
+            bound = closedForm.of(slots.moves(), bands, racksEven);
+            if (!provenOptimal && repair.outOfBudget() && bound.gap() > 0) {
                 findings.warn(
                         PlanWarning.Kind.BUDGET,
                         "The exact search stopped after " + Text.count(repair.steps(), "step") + "; at most "
@@ -127,25 +171,27 @@ public final class CountPlacement {
         }
         findings.racks(slots);
         findings.replicasPerBroker(slots);
-        if (!held) {
+        if (!bandsReached) {
             findings.balance(slots, bands);
         }
-        long least = exact ? bound.moves() : bound.movesLowerBound();
-        boolean byFlow = exact && bound.gap() > 0;
-        long bytesLeast = Math.max(slots.limited() ? 0 : forcedBytes, ByteBound.of(slots, bands, closed, least, order));
+        long minMoves = provenOptimal ? bound.moves() : bound.movesLowerBound();
+        boolean provenOnlyByFlow = provenOptimal && bound.gap() > 0;
+        // Under those limits, the drops may have removed more than was necessary, so their bytes are no bound.
+        long minBytes = Math.max(slots.limited() ? 0 : forcedBytes, ByteBound.of(slots, bands, closedForm, minMoves, smallFirst));
         return new MovementBound(
                 bound.moves(),
-                least,
+                minMoves,
                 slots.bytes(),
-                bytesLeast,
-                byFlow ? MovementBound.Proof.FLOW_DUAL : bound.proof(),
-                byFlow ? List.of() : bound.cut());
+                minBytes,
+                provenOnlyByFlow ? MovementBound.Proof.FLOW_DUAL : bound.proof(),
+                provenOnlyByFlow ? List.of() : bound.cut());
     }
 
-    private long steps() {
+    /** The number of replicas that one {@link FlowRepair} may examine. */
+    private long stepBudget() {
         return task.request
                 .limits()
                 .searchSteps()
-                .orElse(slots.slotCount() < EXACT_SLOTS ? Long.MAX_VALUE : STEPS_ABOVE);
+                .orElse(slots.slotCount() < UNLIMITED_SEARCH_SLOTS ? Long.MAX_VALUE : LARGE_CLUSTER_STEP_BUDGET);
     }
 }

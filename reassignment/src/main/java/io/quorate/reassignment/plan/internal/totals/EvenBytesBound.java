@@ -10,72 +10,95 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The fewest bytes that any plan moves which keeps the same rules and the same bands of bytes.
+ * Computes a lower bound on the bytes that any placement within the {@link ByteBands} must copy. {@link BytePlacement} creates it right
+ * after the drops, and evaluates it for the finished placement.
  *
- * <p>T is what all replicas should hold together, held(b) what broker b holds today and may keep, [low, high] its band. The
- * bound is the largest of
+ * <p>The reasoning is that of {@link ClosedFormBound}, which also defines <em>keepable</em> and <em>conflicted</em>, with each replica
+ * weighted by its size. The bound is the largest of three:
  *
  * <ol>
- *   <li><em>forced</em>: replicas that have to be copied whatever balance is asked for;
- *   <li><em>overflow</em>: T less what can stay: of partitions that cannot keep all they have ({@code Drops}) as much as
- *       these may keep, of the others on each broker no more than its high;
- *   <li><em>sums</em>: a broker that ends with c(b) bytes gets at least c(b) - held(b). Over all c within the bands, with the
- *       sum T and each rack's sum between what the racks need and hold, the least sum of those is reached by clamping held
- *       into the bands, then racks, then all. Without the last two it is <em>underflow</em>.
+ *   <li><em>Forced</em>: the bytes of the holes that the drops left.
+ *   <li><em>Overflow</em>: all bytes minus the most that can stay. A conflicted partition keeps at most as many replicas as the drops left
+ *       it. Of the other partitions' bytes, each broker keeps at most its high.
+ *   <li><em>Sums</em>: a broker must receive at least its final bytes minus its keepable bytes. The minimum is found by clamping the
+ *       keepable bytes into the bands, then each rack's total into the rack's limits, and then raising the grand total to all bytes. The
+ *       first step alone is called <em>underflow</em>.
  * </ol>
+ *
+ * <p>{@code FULL_BALANCE} uses all three, {@code NEW_BROKERS_ONLY} uses forced and underflow, and {@code FORCED_ONLY} uses only forced. If
+ * the request has a broker cap, or the topic cap or a disk has blocked a move, only the underflow remains of these.
  */
 final class EvenBytesBound {
     private final PlacementTask task;
-    private final long forced;
-    private final double[] held;
+
+    /** The bytes of the holes that the drops left. */
+    private final long forcedBytes;
+
+    /** By broker: the bytes of its keepable replicas. */
+    private final double[] keepable;
+
+    /** By broker: the bytes of its replicas, after the drops, of partitions that are not conflicted. */
     private final double[] unconflicted;
-    private final double[] rackLeast;
-    private final double[] rackMost;
-    private double conflictsKeep;
-    private double wanted;
 
-    /** Whether each broker that keeps replicas receives too; else what a rack can hold differs by partition. */
-    private boolean allReceive = true;
+    /** By rack: the fewest bytes that it holds if each partition that is not frozen is spread evenly. Frozen replicas are included. */
+    private final double[] rackMin;
 
-    /** Takes the slots as the drops left them. */
-    EvenBytesBound(ReplicaSlots slots, long forced) {
+    /** By rack: the most bytes that it holds under the same condition. */
+    private final double[] rackMax;
+
+    /** The bytes of the replicas that the conflicted partitions have after the drops. */
+    private double keptByConflicted;
+
+    /** The bytes of all replicas in the finished placement. */
+    private double totalBytes;
+
+    /** Whether every broker that keeps replicas also receives. Otherwise a rack's limits differ by partition, and are not used. */
+    private boolean allKeepersReceive = true;
+
+    /** The slots must be as the drops left them, with no hole filled yet. */
+    EvenBytesBound(ReplicaSlots slots, long forcedBytes) {
         this.task = slots.task;
-        this.forced = forced;
-        this.held = new double[task.brokerCount()];
+        this.forcedBytes = forcedBytes;
+        this.keepable = new double[task.brokerCount()];
         this.unconflicted = new double[task.brokerCount()];
-        this.rackLeast = new double[task.rackCount];
-        this.rackMost = new double[task.rackCount];
-        int[] holders = new int[task.rackCount];
-        for (int broker = 0; broker < held.length; broker++) {
-            holders[task.rackOf[broker]] += task.receives[broker] ? 1 : 0;
-            allReceive &= task.receives[broker] || !task.keeps[broker];
+        this.rackMin = new double[task.rackCount];
+        this.rackMax = new double[task.rackCount];
+        int[] receiversPerRack = new int[task.rackCount];
+        for (int broker = 0; broker < keepable.length; broker++) {
+            receiversPerRack[task.rackOf[broker]] += task.receives[broker] ? 1 : 0;
+            allKeepersReceive &= task.receives[broker] || !task.keeps[broker];
         }
-        double[] byFactor = new double[1 + task.rackOf.length];
+        // By target replication factor: the summed sizes of the partitions that are not frozen, one replica each.
+        double[] bytesByFactor = new double[1 + task.rackOf.length];
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            wanted += (double) task.factor[partition] * slots.size(partition);
-            hold(slots, partition);
+            totalBytes += (double) task.factor[partition] * slots.size(partition);
+            addKeepableBytes(slots, partition);
             if (!task.frozen.get(partition)) {
-                byFactor[Math.min(task.factor[partition], byFactor.length - 1)] += slots.size(partition);
+                bytesByFactor[Math.min(task.factor[partition], bytesByFactor.length - 1)] += slots.size(partition);
             }
         }
-        racks(holders, byFactor);
+        addRackLimits(receiversPerRack, bytesByFactor);
     }
 
-    private void hold(ReplicaSlots slots, int partition) {
+    /**
+     * Adds a partition to {@link #keepable}, to either {@link #keptByConflicted} or {@link #unconflicted}, and, if it is frozen, to the
+     * racks' limits.
+     */
+    private void addKeepableBytes(ReplicaSlots slots, int partition) {
         long size = slots.size(partition);
         boolean frozen = task.frozen.get(partition);
-        int stays = 0;
+        int keepableReplicas = 0;
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             int broker = slots.origin(slot);
             if (broker != ReplicaSlots.NONE && (task.keeps[broker] || frozen)) {
-                held[broker] += size;
-                rackLeast[task.rackOf[broker]] += frozen ? size : 0;
-                rackMost[task.rackOf[broker]] += frozen ? size : 0;
-                stays++;
+                keepable[broker] += size;
+                rackMin[task.rackOf[broker]] += frozen ? size : 0;
+                rackMax[task.rackOf[broker]] += frozen ? size : 0;
+                keepableReplicas++;
             }
         }
-        if (stays > slots.filled(partition)) {
-            conflictsKeep += (double) size * slots.filled(partition);
+        if (keepableReplicas > slots.filled(partition)) {
+            keptByConflicted += (double) size * slots.filled(partition);
             return;
         }
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
@@ -85,98 +108,109 @@ final class EvenBytesBound {
         }
     }
 
-    private void racks(int[] holders, double[] byFactor) {
+    private void addRackLimits(int[] receiversPerRack, double[] bytesByFactor) {
         RackSpread spread = new RackSpread(task);
-        for (int factor = 1; factor < byFactor.length; factor++) {
-            if (byFactor[factor] > 0) {
-                spread.of(holders, factor);
-                int more = spread.above() > 0 ? 1 : 0;
-                for (int rack = 0; rack < holders.length; rack++) {
-                    rackLeast[rack] += byFactor[factor] * Math.min(holders[rack], spread.level());
-                    rackMost[rack] += byFactor[factor] * Math.min(holders[rack], spread.level() + more);
+        for (int factor = 1; factor < bytesByFactor.length; factor++) {
+            if (bytesByFactor[factor] > 0) {
+                spread.of(receiversPerRack, factor);
+                int extraReplica = spread.above() > 0 ? 1 : 0;
+                for (int rack = 0; rack < receiversPerRack.length; rack++) {
+                    rackMin[rack] += bytesByFactor[factor] * Math.min(receiversPerRack[rack], spread.level());
+                    rackMax[rack] += bytesByFactor[factor] * Math.min(receiversPerRack[rack], spread.level() + extraReplica);
                 }
             }
         }
     }
 
+    /**
+     * Returns the moves and bytes of the finished placement with their lower bounds. The bound on moves counts only the forced ones. The
+     * bands must have been widened to the placement.
+     */
     MovementBound of(ReplicaSlots slots, ByteBands bands, long forcedMoves) {
-        // What caps and disks allow is not known to the sums.
+        // The sums do not know what the caps and the disks allow.
         boolean limited = slots.limited() || task.brokerCap != PlacementTask.NO_CAP;
-        long bound = limited ? 0 : forced;
+        long bound = limited ? 0 : forcedBytes;
         MovementBound.Proof proof = MovementBound.Proof.FORCED;
         if (task.request.movement() == MovementPolicy.FULL_BALANCE) {
-            long overflow = limited ? 0 : overflow(bands);
-            long beyond = limited ? 0 : beyond(bands);
-            long sums = underflow(bands) + beyond;
+            long overflow = limited ? 0 : overflowBound(bands);
+            long beyondUnderflow = limited ? 0 : bytesBeyondUnderflow(bands);
+            long sums = underflowBound(bands) + beyondUnderflow;
             if (overflow > bound) {
                 bound = overflow;
                 proof = MovementBound.Proof.OVERFLOW;
             }
             if (sums > bound) {
                 bound = sums;
-                proof = beyond == 0 ? MovementBound.Proof.UNDERFLOW : MovementBound.Proof.POOLS;
+                proof = beyondUnderflow == 0 ? MovementBound.Proof.UNDERFLOW : MovementBound.Proof.POOLS;
             }
-        } else if (task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY && underflow(bands) > bound) {
-            bound = underflow(bands);
+        } else if (task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY && underflowBound(bands) > bound) {
+            bound = underflowBound(bands);
             proof = MovementBound.Proof.UNDERFLOW;
         }
         return new MovementBound(
-                slots.moves(), limited ? 0 : forcedMoves, slots.bytes(), bound, proof, cut(proof, bands));
+                slots.moves(), limited ? 0 : forcedMoves, slots.bytes(), bound, proof, brokersCausingBound(proof, bands));
     }
 
-    private long overflow(ByteBands bands) {
-        double stays = conflictsKeep;
-        for (int broker = 0; broker < held.length; broker++) {
-            stays += Math.min(unconflicted[broker], bands.high[broker]);
+    private long overflowBound(ByteBands bands) {
+        double maxStaying = keptByConflicted;
+        for (int broker = 0; broker < keepable.length; broker++) {
+            maxStaying += Math.min(unconflicted[broker], bands.high[broker]);
         }
-        return whole(wanted - stays);
+        return roundDownWithMargin(totalBytes - maxStaying);
     }
 
-    private long underflow(ByteBands bands) {
-        double missing = 0;
-        for (int broker = 0; broker < held.length; broker++) {
-            missing += task.receives[broker] ? Math.max(0, bands.low[broker] - held[broker]) : 0;
+    private long underflowBound(ByteBands bands) {
+        double deficit = 0;
+        for (int broker = 0; broker < keepable.length; broker++) {
+            deficit += task.receives[broker] ? Math.max(0, bands.low[broker] - keepable[broker]) : 0;
         }
-        return whole(missing);
+        return roundDownWithMargin(deficit);
     }
 
-    private long beyond(ByteBands bands) {
-        double[] clamped = new double[rackLeast.length];
-        double[] least = new double[rackLeast.length];
-        double[] most = new double[rackLeast.length];
-        for (int broker = 0; broker < held.length; broker++) {
+    /**
+     * The bytes that the <em>sums</em> bound adds to the underflow: to raise each rack to its minimum, and then to reach the total of all
+     * bytes.
+     */
+    private long bytesBeyondUnderflow(ByteBands bands) {
+        double[] clamped = new double[rackMin.length];
+        double[] minTotal = new double[rackMin.length];
+        double[] maxTotal = new double[rackMin.length];
+        for (int broker = 0; broker < keepable.length; broker++) {
             int rack = task.rackOf[broker];
-            least[rack] += bands.low[broker];
-            most[rack] += bands.high[broker];
-            clamped[rack] += Math.max(bands.low[broker], Math.min(bands.high[broker], held[broker]));
+            minTotal[rack] += bands.low[broker];
+            maxTotal[rack] += bands.high[broker];
+            clamped[rack] += Math.max(bands.low[broker], Math.min(bands.high[broker], keepable[broker]));
         }
-        double need = 0;
-        double sum = 0;
-        for (int rack = 0; rack < least.length; rack++) {
-            if (bands.racksEven && allReceive) {
-                least[rack] = Math.max(least[rack], rackLeast[rack]);
-                most[rack] = Math.min(most[rack], rackMost[rack]);
+        double rackDeficit = 0;
+        double clampedTotal = 0;
+        for (int rack = 0; rack < minTotal.length; rack++) {
+            if (bands.racksEven && allKeepersReceive) {
+                minTotal[rack] = Math.max(minTotal[rack], rackMin[rack]);
+                maxTotal[rack] = Math.min(maxTotal[rack], rackMax[rack]);
             }
-            need += Math.max(0, least[rack] - clamped[rack]);
-            sum += Math.max(least[rack], Math.min(most[rack], clamped[rack]));
+            rackDeficit += Math.max(0, minTotal[rack] - clamped[rack]);
+            clampedTotal += Math.max(minTotal[rack], Math.min(maxTotal[rack], clamped[rack]));
         }
-        return whole(need + Math.max(0, wanted - sum));
+        return roundDownWithMargin(rackDeficit + Math.max(0, totalBytes - clampedTotal));
     }
 
-    /** Sums of doubles are off by less than a byte for each of a million millions. */
-    private static long whole(double bytes) {
+    /**
+     * Subtracts one byte and one part in 10^12 before rounding down, so that rounding errors in sums of doubles do not make a bound too
+     * high.
+     */
+    private static long roundDownWithMargin(double bytes) {
         return (long) Math.max(0, Math.floor(bytes - 1 - bytes * 1e-12));
     }
 
-    private List<Integer> cut(MovementBound.Proof proof, ByteBands bands) {
-        List<Integer> found = new ArrayList<>();
-        for (int broker = 0; broker < held.length && proof != MovementBound.Proof.FORCED; broker++) {
-            boolean over = held[broker] > bands.high[broker];
-            boolean under = held[broker] < bands.low[broker];
+    private List<Integer> brokersCausingBound(MovementBound.Proof proof, ByteBands bands) {
+        List<Integer> brokerIds = new ArrayList<>();
+        for (int broker = 0; broker < keepable.length && proof != MovementBound.Proof.FORCED; broker++) {
+            boolean over = keepable[broker] > bands.high[broker];
+            boolean under = keepable[broker] < bands.low[broker];
             if ((over && proof != MovementBound.Proof.UNDERFLOW) || (under && proof != MovementBound.Proof.OVERFLOW)) {
-                found.add(task.cluster.brokers().get(broker).id());
+                brokerIds.add(task.cluster.brokers().get(broker).id());
             }
         }
-        return found;
+        return brokerIds;
     }
 }

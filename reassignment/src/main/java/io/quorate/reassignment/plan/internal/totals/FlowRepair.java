@@ -7,59 +7,94 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes a placement optimal: the fewest moves of all placements that keep the bands.
+ * Changes a complete placement into one with the fewest moves among all placements within the bands. This is a minimum-cost flow problem,
+ * whose graph {@link ResidualGraph} describes. {@link CountPlacement} calls {@link #run} if the greedy placement misses a band or exceeds
+ * the closed-form bound. It may call {@link #runFree} earlier, on another instance.
+ *
+ * <p>A broker's <em>surplus</em> is what it holds above its high, and its <em>deficit</em> is what it lacks below its low. Along a path,
+ * each broker gives one replica to the next, so only the counts of the first and the last broker change. The cost of a path is the change
+ * in the number of moves.
  *
  * <ol>
- *   <li>While there is a cycle of negative cost in the {@link ResidualGraph}, replicas are passed on along it. Then no
- *       placement with the same loads moves fewer.
- *   <li>While a broker is above its high or below its low, a replica is passed on along a shortest path from where one is
- *       too many to where one is missing. That keeps the first property (successive shortest paths).
+ *   <li><em>Cycle cancelling</em>: while the graph has a cycle of negative cost, replicas move along it. Afterwards, no placement with the
+ *       same replica counts has fewer moves.
+ *   <li><em>Successive shortest paths</em>: while a broker is outside its band, replicas move along a cheapest path from a surplus to a
+ *       deficit. If the two do not add up, brokers within their bands give or take the difference. Shortest paths create no negative cycle.
+ *   <li>If no path is left and a broker is still outside its band, the bands are widened to what can be reached, and the result is optimal
+ *       for those.
  * </ol>
  *
- * <p>When no cycle is left the distances prove it: they are a dual solution of the same value.
+ * <p>When no negative cycle is left, the distances are a dual solution of the same value, which proves the optimum. This does not hold if
+ * the topic cap or a disk has blocked a move, which the caller checks.
+ *
+ * <p>One search of the graph examines about as many replicas as the cluster has, and finds one cycle or several paths. The repair gives up
+ * when it has exceeded its step budget, which is checked between searches, or when it cannot apply what a search has found. The changes
+ * made until then remain.
+ *
+ * <p>Example, from {@code TotalsExamplesTest}: broker 3 leaves, and brokers 0 to 2 have the band [2, 2]. The two holes were filled so that
+ * broker 0 has a surplus and broker 2 a deficit. A star marks a replica that must be copied.
+ *
+ * <pre>{@code
+ * partition       A      B      C      replicas on brokers 0 to 2   moves
+ * original        0,3    2,3    0,1    2 1 1
+ * holes filled    0,1*   2,0*   0,1    3 2 1                        2
+ * direct move     0,1*   2,0*   2*,1   2 2 2                        3
+ * repaired        0,2*   2,1*   0,1    2 2 2                        2
+ * }</pre>
+ *
+ * <p>Broker 2 already has B, so a direct move from broker 0 must take A or C, and costs 1. Step 2 finds a path of cost 0 instead: broker 0
+ * gives B to broker 1, which gives A to broker 2. Both replicas had to be copied anyway. If the direct move of C has already been made,
+ * step 1 reaches the same result: that path and the return of C to broker 0 form a cycle of cost -1.
  */
 final class FlowRepair {
     private final ReplicaSlots slots;
     private final ReplicaLists lists;
     private final Bands bands;
     private final ResidualGraph graph;
-    private final long budget;
-    private boolean exact = true;
-    private boolean widened;
 
-    FlowRepair(ReplicaSlots slots, Bands bands, long budget) {
+    /** The number of replicas that all searches of this instance may examine together. */
+    private final long stepBudget;
+
+    /** Becomes false when the repair gives up, which ends all its loops. */
+    private boolean canProveOptimum = true;
+
+    private boolean widenedBands;
+
+    FlowRepair(ReplicaSlots slots, Bands bands, long stepBudget) {
         this.slots = slots;
         this.bands = bands;
         this.lists = new ReplicaLists(slots);
         this.graph = new ResidualGraph(slots, lists, bands);
-        this.budget = budget;
+        this.stepBudget = stepBudget;
     }
 
     /**
-     * Repairs.
+     * Runs the steps that the class comment lists. Changes the slots, and widens the bands if they cannot be reached.
      *
-     * @return {@code true} if the result is proven to be optimal
+     * @return whether the repair finished without giving up
      */
     boolean run() {
-        cancelCycles();
-        augment();
-        if (exact && !bands.hold(slots)) {
-            // Not every band can be reached. What can be is the balance that the plan is proven for.
-            acceptWhatIsStuck();
-            augment();
+        cancelNegativeCycles();
+        augmentAlongShortestPaths();
+        if (canProveOptimum && !bands.hold(slots)) {
+            // Not every band can be reached. Get as close as possible, and prove the optimum for that balance.
+            widenStuckSideOfBands();
+            augmentAlongShortestPaths();
             bands.widen(slots);
-            widened = true;
-            cancelCycles();
+            widenedBands = true;
+            cancelNegativeCycles();
         }
-        return exact;
+        return canProveOptimum;
     }
 
     /**
-     * Surplus is matched with deficits first, so a surplus that can go nowhere would keep an empty broker from getting its
-     * share from others, and the reverse. The search that just failed tells which of the two is stuck: the surplus, if it
-     * did not reach the pool.
+     * Gives up on either the surpluses or the deficits, so that the other side can still be repaired. Paths match surpluses with deficits
+     * first. A surplus that can go nowhere would therefore keep an empty broker from getting its share from other brokers, and the reverse.
+     *
+     * <p>This reads the distances of the search that has just failed. If that search did not reach the slack node, the surpluses are stuck,
+     * and the highs are raised. Otherwise the deficits are stuck, and the lows are lowered.
      */
-    private void acceptWhatIsStuck() {
+    private void widenStuckSideOfBands() {
         if (graph.distance(graph.pool()) == ResidualGraph.FAR) {
             bands.raiseHighs(slots);
         } else {
@@ -68,23 +103,24 @@ final class FlowRepair {
     }
 
     /**
-     * Evens as far as that costs nothing. To be called while no more is moved than is forced: then no path costs less than
-     * nothing, and the first that costs nothing is a shortest one.
+     * Moves replicas along paths of cost 0 until the bands are reached, no such path can be applied, or the budget is exceeded. Call it
+     * only while all moves are forced. No path then has a negative cost, so the first path of cost 0 is a shortest one and each search can
+     * stop there.
      */
     void runFree() {
         while (!bands.hold(slots) && !outOfBudget()) {
-            long wanted = pooled();
-            start(wanted);
-            int end = graph.search(0, node -> node < graph.pool() && isEnd(node, wanted));
-            if (end < 0 || !pass(path(end), false)) {
+            long netSurplus = netSurplus();
+            resetSourcesToSurpluses(netSurplus);
+            int target = graph.search(0, node -> node < graph.pool() && isTarget(node, netSurplus));
+            if (target < 0 || !tryMoveAlong(pathTo(target), false)) {
                 return;
             }
         }
     }
 
-    /** Whether some band could not be reached. */
+    /** Whether {@link #run} widened the bands because some could not be reached. */
     boolean widened() {
-        return widened;
+        return widenedBands;
     }
 
     long steps() {
@@ -92,11 +128,12 @@ final class FlowRepair {
     }
 
     boolean outOfBudget() {
-        return graph.steps() > budget;
+        return graph.steps() > stepBudget;
     }
 
-    private void cancelCycles() {
-        while (exact) {
+    /** Cancels cycles until none is left. Every node is a source, so the search finds a negative cycle anywhere in the graph. */
+    private void cancelNegativeCycles() {
+        while (canProveOptimum) {
             graph.clear();
             for (int node = 0; node <= graph.pool(); node++) {
                 graph.start(node);
@@ -105,95 +142,106 @@ final class FlowRepair {
             if (graph.cycle() < 0) {
                 return;
             }
-            cancel();
+            cancelFoundCycle();
         }
     }
 
-    private void cancel() {
-        exact = !outOfBudget() && pass(ring(), true);
+    private void cancelFoundCycle() {
+        canProveOptimum = !outOfBudget() && tryMoveAlong(arcsOfFoundCycle(), true);
     }
 
-    private void augment() {
-        while (exact && !bands.hold(slots)) {
-            long wanted = pooled();
-            start(wanted);
+    /** Moves replicas along shortest paths until the bands are reached, no target is reachable, or the repair gives up. */
+    private void augmentAlongShortestPaths() {
+        while (canProveOptimum && !bands.hold(slots)) {
+            long netSurplus = netSurplus();
+            resetSourcesToSurpluses(netSurplus);
             graph.search();
             if (graph.cycle() >= 0) {
-                cancel();
+                cancelFoundCycle();
                 continue;
             }
-            int nearest = nearest(wanted);
-            if (nearest == ResidualGraph.FAR) {
+            int nearestDistance = distanceToNearestTarget(netSurplus);
+            if (nearestDistance == ResidualGraph.FAR) {
                 return;
             }
-            exact = !outOfBudget() && augmentAll(nearest);
+            canProveOptimum = !outOfBudget() && augmentToTargetsAt(nearestDistance);
         }
     }
 
-    /** Begins paths where one unit is too many. */
-    private void start(long wanted) {
+    /**
+     * Prepares a search from all brokers with a surplus. If the deficits exceed the surpluses, the slack node is a source too, so that any
+     * broker above its low can give.
+     */
+    private void resetSourcesToSurpluses(long netSurplus) {
         graph.clear();
         for (int broker = 0; broker < graph.pool(); broker++) {
             if (slots.count(broker) > bands.high[broker]) {
                 graph.start(broker);
             }
         }
-        if (wanted < 0) {
+        if (netSurplus < 0) {
             graph.start(graph.pool());
         }
     }
 
-    /** How many units the pool lacks: what is above the highs, less what is below the lows. */
-    private long pooled() {
-        long wanted = 0;
+    /** The sum of all surpluses minus the sum of all deficits, in replicas. Brokers within their bands must make up this difference. */
+    private long netSurplus() {
+        long netSurplus = 0;
         for (int broker = 0; broker < graph.pool(); broker++) {
-            wanted += Math.max(0, slots.count(broker) - bands.high[broker]);
-            wanted -= Math.max(0, bands.low[broker] - slots.count(broker));
+            netSurplus += Math.max(0, slots.count(broker) - bands.high[broker]);
+            netSurplus -= Math.max(0, bands.low[broker] - slots.count(broker));
         }
-        return wanted;
+        return netSurplus;
     }
 
-    private boolean isEnd(int broker, long wanted) {
-        return slots.count(broker) < bands.low[broker] || (wanted > 0 && slots.count(broker) < bands.high[broker]);
+    /** Whether a path may end at a broker: it has a deficit, or the surpluses exceed the deficits and it is below its high. */
+    private boolean isTarget(int broker, long netSurplus) {
+        return slots.count(broker) < bands.low[broker] || (netSurplus > 0 && slots.count(broker) < bands.high[broker]);
     }
 
-    private int nearest(long wanted) {
-        int nearest = ResidualGraph.FAR;
+    private int distanceToNearestTarget(long netSurplus) {
+        int nearestDistance = ResidualGraph.FAR;
         for (int broker = 0; broker < graph.pool(); broker++) {
-            if (isEnd(broker, wanted)) {
-                nearest = Math.min(nearest, graph.distance(broker));
+            if (isTarget(broker, netSurplus)) {
+                nearestDistance = Math.min(nearestDistance, graph.distance(broker));
             }
         }
-        return nearest;
+        return nearestDistance;
     }
 
-    /** Distances stay right while only shortest paths are used, so one search serves many ends. */
-    private boolean augmentAll(int nearest) {
-        boolean any = false;
-        for (int end = 0; end < graph.pool(); end++) {
-            while (graph.distance(end) == nearest && isEnd(end, pooled())) {
-                List<ReplicaArc> path = path(end);
-                if (path.isEmpty() || !hasSurplus(path.get(0).from()) || !pass(path, false)) {
+    /**
+     * Moves replicas to the targets at the given distance for as long as their paths stay usable, and returns whether any path was applied.
+     * The distances stay valid while only shortest paths are used, so one search serves many targets.
+     */
+    private boolean augmentToTargetsAt(int nearestDistance) {
+        boolean augmented = false;
+        for (int target = 0; target < graph.pool(); target++) {
+            while (graph.distance(target) == nearestDistance && isTarget(target, netSurplus())) {
+                List<ReplicaArc> path = pathTo(target);
+                if (path.isEmpty() || !hasSurplus(path.get(0).from()) || !tryMoveAlong(path, false)) {
                     break;
                 }
-                any = true;
+                augmented = true;
             }
         }
-        return any;
+        return augmented;
     }
 
-    private boolean hasSurplus(int root) {
-        return root == graph.pool() ? pooled() < 0 : slots.count(root) > bands.high[root];
+    private boolean hasSurplus(int source) {
+        return source == graph.pool() ? netSurplus() < 0 : slots.count(source) > bands.high[source];
     }
 
-    /** The path to a node, with slots that are good now; empty if a part of it has been used up. */
-    private List<ReplicaArc> path(int end) {
+    /**
+     * Returns the path that the last search found to a node, with slots that are usable now. It is empty if earlier moves have used up one
+     * of its arcs.
+     */
+    private List<ReplicaArc> pathTo(int target) {
         List<ReplicaArc> arcs = new ArrayList<>();
-        for (int node = end; graph.parent(node) >= 0; node = graph.parent(node)) {
+        for (int node = target; graph.parent(node) >= 0; node = graph.parent(node)) {
             ReplicaArc arc = new ReplicaArc(graph.parent(node), graph.via(node), node);
             int slot = arc.isPooled()
                     ? ReplicaSlots.NONE
-                    : slotFor(arc, graph.distance(node) - graph.distance(graph.parent(node)));
+                    : findUsableSlot(arc, graph.distance(node) - graph.distance(graph.parent(node)));
             if (!arc.isPooled() && slot == ReplicaSlots.NONE) {
                 return List.of();
             }
@@ -202,7 +250,7 @@ final class FlowRepair {
         return arcs;
     }
 
-    private List<ReplicaArc> ring() {
+    private List<ReplicaArc> arcsOfFoundCycle() {
         List<ReplicaArc> arcs = new ArrayList<>();
         int node = graph.cycle();
         do {
@@ -212,51 +260,61 @@ final class FlowRepair {
         return arcs;
     }
 
-    /** Passes replicas on along a path or a cycle; if one cannot be, takes all of it back. */
-    private boolean pass(List<ReplicaArc> given, boolean isCycle) {
-        List<ReplicaArc> arcs = ReplicaArc.uncross(given, isCycle, slots, lists);
+    /**
+     * Moves replicas along a path or a cycle, after removing its detours. If one arc is no longer usable, undoes the moves of the earlier
+     * arcs and returns false.
+     */
+    private boolean tryMoveAlong(List<ReplicaArc> foundArcs, boolean isCycle) {
+        List<ReplicaArc> arcs = ReplicaArc.uncross(foundArcs, isCycle, slots, lists);
         int[] costs = arcs.stream().mapToInt(arc -> arc.cost(slots, lists)).toArray();
-        List<ReplicaArc> done = new ArrayList<>();
+        List<ReplicaArc> applied = new ArrayList<>();
         for (int next = 0; next < arcs.size(); next++) {
             ReplicaArc arc = arcs.get(next);
-            int slot = arc.isPooled() ? ReplicaSlots.NONE : slotFor(arc, costs[next]);
-            // Around a cycle, which was just found, the pool gets what it gives.
-            if (arc.isPooled() ? !isCycle && !isOpen(arc) : slot == ReplicaSlots.NONE) {
-                for (int i = done.size() - 1; i >= 0; i--) {
-                    lists.move(done.get(i).slot(), done.get(i).from());
+            int slot = arc.isPooled() ? ReplicaSlots.NONE : findUsableSlot(arc, costs[next]);
+            // A cycle comes straight from the search, and takes from the slack node what it gives to it. So only the
+            // slack arcs of a path need a check.
+            if (arc.isPooled() ? !isCycle && !isSlackArcUsable(arc) : slot == ReplicaSlots.NONE) {
+                for (int i = applied.size() - 1; i >= 0; i--) {
+                    lists.move(applied.get(i).slot(), applied.get(i).from());
                 }
                 return false;
             }
             if (!arc.isPooled()) {
-                done.add(new ReplicaArc(arc.from(), lists.move(slot, arc.to()), arc.to()));
+                applied.add(new ReplicaArc(arc.from(), lists.move(slot, arc.to()), arc.to()));
             }
         }
         return true;
     }
 
-    /** Whether the pool still has room for a unit, or a unit to give: a broker has got one already, or gives one next. */
-    private boolean isOpen(ReplicaArc arc) {
+    /**
+     * Whether the band of the broker on a slack arc still allows the change. On an arc into the slack node, the broker has already received
+     * its replica, so it may be at its high. On an arc out of it, the broker is about to give a replica, so it must be above its low.
+     */
+    private boolean isSlackArcUsable(ReplicaArc arc) {
         return arc.to() == graph.pool()
                 ? slots.count(arc.from()) <= bands.high[arc.from()]
                 : slots.count(arc.to()) > bands.low[arc.to()];
     }
 
-    /** The slot of an arc, or another one that costs no more if something changed since the search. */
-    private int slotFor(ReplicaArc arc, int cost) {
-        if (isGood(arc.slot(), arc, cost)) {
+    /**
+     * Returns the arc's own slot if it is still usable, or else another slot that can move between the same brokers for at most
+     * {@code maxCost}, or else {@code NONE}.
+     */
+    private int findUsableSlot(ReplicaArc arc, int maxCost) {
+        if (isUsableSlot(arc.slot(), arc, maxCost)) {
             return arc.slot();
         }
         for (int slot = lists.head(arc.from()); slot != ReplicaSlots.NONE; slot = lists.next(slot)) {
-            if (isGood(slot, arc, cost)) {
+            if (isUsableSlot(slot, arc, maxCost)) {
                 return slot;
             }
         }
         return ReplicaSlots.NONE;
     }
 
-    private boolean isGood(int slot, ReplicaArc arc, int cost) {
+    private boolean isUsableSlot(int slot, ReplicaArc arc, int maxCost) {
         return slots.now(slot) == arc.from()
                 && slots.mayMove(lists.partitionOf(slot), slot, arc.to())
-                && new ReplicaArc(arc.from(), slot, arc.to()).cost(slots, lists) <= cost;
+                && new ReplicaArc(arc.from(), slot, arc.to()).cost(slots, lists) <= maxCost;
     }
 }

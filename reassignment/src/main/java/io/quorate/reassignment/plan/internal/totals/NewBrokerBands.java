@@ -5,40 +5,45 @@ import io.quorate.reassignment.plan.internal.placement.Bands;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 
 /**
- * The bands where replicas move onto new brokers only.
+ * Adjusts the bands for {@code NEW_BROKERS_ONLY}, where replicas move only onto new brokers. {@link CountPlacement} calls it just before
+ * {@link SurplusShedding}.
  *
- * <p>A new broker gets its fair share. One that was there before never gains, keeps at least its own low, and gives what
- * is above its high if the new brokers have room for all of that. If they have not, nobody has a high: the new brokers are
- * filled up to their lows from those that are above their highs.
+ * <p>The shares were computed as if the old brokers could receive too, and a new broker keeps that band. An old broker cannot be filled up,
+ * so its low becomes at most its current count. Its high stays only if the new brokers have room for the surplus of all old brokers.
+ * Otherwise every old broker may keep what it has, and the new brokers are only filled up to their lows.
  */
 final class NewBrokerBands {
     private NewBrokerBands() {}
 
-    /** Fits the bands to the policy, and returns down to what each broker gives. */
+    /**
+     * Widens the bands of the old brokers in place, and returns, by broker, the replica count down to which it may give replicas. An old
+     * broker gives only down to its original high if the surplus of the old brokers covers the deficit of the new ones, and otherwise down
+     * to its low.
+     */
     static int[] narrow(ReplicaSlots slots, Bands bands) {
         boolean[] isNew = slots.task.receives;
-        long above = 0;
-        long missing = 0;
-        long room = 0;
+        long oldSurplus = 0;
+        long newDeficit = 0;
+        long newRoom = 0;
         for (int broker = 0; broker < isNew.length; broker++) {
             int count = slots.count(broker);
             if (isNew[broker]) {
-                missing += Math.max(0, bands.low[broker] - count);
-                room += Math.max(0, bands.high[broker] - count);
+                newDeficit += Math.max(0, bands.low[broker] - count);
+                newRoom += Math.max(0, bands.high[broker] - count);
             } else {
-                above += Math.max(0, count - bands.high[broker]);
+                oldSurplus += Math.max(0, count - bands.high[broker]);
             }
         }
-        int[] keep = new int[isNew.length];
+        int[] keepCounts = new int[isNew.length];
         for (int broker = 0; broker < isNew.length; broker++) {
             int count = slots.count(broker);
-            keep[broker] = bands.low[broker];
+            keepCounts[broker] = bands.low[broker];
             if (!isNew[broker]) {
-                keep[broker] = Math.min(count, above >= missing ? bands.high[broker] : bands.low[broker]);
+                keepCounts[broker] = Math.min(count, oldSurplus >= newDeficit ? bands.high[broker] : bands.low[broker]);
                 bands.low[broker] = Math.min(count, bands.low[broker]);
-                bands.high[broker] = above > room ? Math.max(count, bands.high[broker]) : bands.high[broker];
+                bands.high[broker] = oldSurplus > newRoom ? Math.max(count, bands.high[broker]) : bands.high[broker];
             }
         }
-        return keep;
+        return keepCounts;
     }
 }

@@ -3,26 +3,43 @@ package io.quorate.reassignment.plan.internal.totals;
 
 import java.util.Arrays;
 
-/** Nodes by their distance, the nearest first, those of one distance in the order in which they came (Dial's buckets). */
+/**
+ * The priority queue of the searches in {@link ResidualGraph}. It returns the node with the smallest distance first, and nodes of equal
+ * distance in the order in which they were put. Distances are small integers, so each has its own bucket, a doubly linked list in arrays
+ * (Dial's buckets).
+ */
 final class NodeQueue {
+    /** Stands for no node, or no bucket. */
     private static final int END = -1;
 
+    /** Added to a distance, which may be negative, to get its bucket. */
     private final int offset;
-    private final int[] head;
-    private final int[] tail;
-    private final int[] next;
-    private final int[] previous;
-    private final int[] bucketOf;
-    private int lowest;
 
-    /** For distances between -range and range. */
-    NodeQueue(int nodes, int range) {
-        this.offset = range;
-        this.head = new int[2 * range + 1];
-        this.tail = new int[2 * range + 1];
-        this.next = new int[nodes];
-        this.previous = new int[nodes];
-        this.bucketOf = new int[nodes];
+    /** By bucket: its first node. */
+    private final int[] head;
+
+    /** By bucket: its last node. */
+    private final int[] tail;
+
+    /** By node: the next node in its bucket. */
+    private final int[] next;
+
+    /** By node: the previous node in its bucket. */
+    private final int[] previous;
+
+    /** By node: its bucket, or {@code END} if it is not queued. */
+    private final int[] bucketOf;
+
+    /** All buckets below this one are empty. */
+    private int lowestBucket;
+
+    NodeQueue(int nodeCount, int maxAbsDistance) {
+        this.offset = maxAbsDistance;
+        this.head = new int[2 * maxAbsDistance + 1];
+        this.tail = new int[2 * maxAbsDistance + 1];
+        this.next = new int[nodeCount];
+        this.previous = new int[nodeCount];
+        this.bucketOf = new int[nodeCount];
         clear();
     }
 
@@ -30,10 +47,10 @@ final class NodeQueue {
         Arrays.fill(head, END);
         Arrays.fill(tail, END);
         Arrays.fill(bucketOf, END);
-        lowest = head.length;
+        lowestBucket = head.length;
     }
 
-    /** Adds a node, or moves it if it is there. */
+    /** Adds a node, or moves it to its new distance if it is already queued. */
     void put(int node, int distance) {
         if (bucketOf[node] != END) {
             unlink(node);
@@ -48,18 +65,18 @@ final class NodeQueue {
             next[tail[bucket]] = node;
         }
         tail[bucket] = node;
-        lowest = Math.min(lowest, bucket);
+        lowestBucket = Math.min(lowestBucket, bucket);
     }
 
-    /** Takes the nearest node, or -1 if there is none. */
+    /** Removes and returns the nearest node, or returns -1 if the queue is empty. */
     int poll() {
-        while (lowest < head.length && head[lowest] == END) {
-            lowest++;
+        while (lowestBucket < head.length && head[lowestBucket] == END) {
+            lowestBucket++;
         }
-        if (lowest == head.length) {
+        if (lowestBucket == head.length) {
             return END;
         }
-        int node = head[lowest];
+        int node = head[lowestBucket];
         unlink(node);
         return node;
     }

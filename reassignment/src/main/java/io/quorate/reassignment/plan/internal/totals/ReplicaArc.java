@@ -6,24 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A replica passed on from one broker to another, as a part of a path or a cycle in the {@link ResidualGraph}.
+ * One step of a path or a cycle in the {@link ResidualGraph}: a replica that one broker gives to another, or an arc into or out of the
+ * slack node. {@link FlowRepair} builds these from the result of a search, and applies them.
  *
- * @param from the broker that gives, or the pool
- * @param slot the slot of the replica; -1 where a unit goes into the pool or comes out of it
- * @param to the broker that gets, or the pool
+ * @param from the broker that gives the replica, or the slack node
+ * @param slot the slot of the replica; -1 if either end is the slack node
+ * @param to the broker that receives the replica, or the slack node
  */
 record ReplicaArc(int from, int slot, int to) {
     boolean isPooled() {
         return slot < 0;
     }
 
-    /** How many moves more this makes: -1, 0 or 1. */
+    /** The change in the number of moves if this arc is applied to the current slots: -1, 0 or 1. */
     int cost(ReplicaSlots slots, ReplicaLists lists) {
         if (isPooled()) {
             return 0;
         }
-        int given = slots.origin(slot) == from ? 0 : -1;
-        return slots.originSlot(lists.partitionOf(slot), to) == ReplicaSlots.NONE ? given + 1 : given;
+        int costOfLeaving = slots.origin(slot) == from ? 0 : -1;
+        return slots.originSlot(lists.partitionOf(slot), to) == ReplicaSlots.NONE ? costOfLeaving + 1 : costOfLeaving;
     }
 
     private boolean changesRack(ReplicaSlots slots) {
@@ -31,23 +32,25 @@ record ReplicaArc(int from, int slot, int to) {
     }
 
     /**
-     * Takes detours out of a path or a cycle. Two arcs of one partition that both change racks were each allowed by
-     * themselves, but together they can crowd a rack. Then the first broker can give to the last directly: what is left out
-     * is a cycle of its own. On a shortest path it does not cost less than nothing, so nothing is lost; of a cycle of
-     * negative cost one of the two parts has a negative cost, and that one stays.
+     * Returns a path or a cycle without detours. A detour is a pair of arcs that both move the same partition between racks. The search
+     * checked each arc by itself, but together they can crowd a rack.
+     *
+     * <p>If the first arc's replica may go directly to the last arc's receiver, the arcs split into an outer part with that shortcut, and
+     * an inner cycle. A shortest path keeps the outer part: the inner cycle has no negative cost, so nothing is lost. Of a negative cycle,
+     * at least one part has a negative cost, and that part is kept.
      */
     static List<ReplicaArc> uncross(List<ReplicaArc> arcs, boolean isCycle, ReplicaSlots slots, ReplicaLists lists) {
         for (int i = 0; i < arcs.size(); i++) {
             for (int j = i + 1; j < arcs.size(); j++) {
                 ReplicaArc first = arcs.get(i);
                 ReplicaArc last = arcs.get(j);
-                if (cross(first, last, slots, lists)) {
+                if (formDetour(first, last, slots, lists)) {
                     List<ReplicaArc> outer = new ArrayList<>(arcs.subList(0, i));
                     outer.add(new ReplicaArc(first.from, first.slot, last.to));
                     outer.addAll(arcs.subList(j + 1, arcs.size()));
                     List<ReplicaArc> inner = new ArrayList<>(arcs.subList(i + 1, j));
                     inner.add(new ReplicaArc(last.from, last.slot, first.to));
-                    boolean useOuter = !isCycle || cost(outer, slots, lists) < 0;
+                    boolean useOuter = !isCycle || totalCost(outer, slots, lists) < 0;
                     return uncross(useOuter ? outer : inner, isCycle, slots, lists);
                 }
             }
@@ -55,7 +58,7 @@ record ReplicaArc(int from, int slot, int to) {
         return arcs;
     }
 
-    private static boolean cross(ReplicaArc first, ReplicaArc last, ReplicaSlots slots, ReplicaLists lists) {
+    private static boolean formDetour(ReplicaArc first, ReplicaArc last, ReplicaSlots slots, ReplicaLists lists) {
         return !first.isPooled()
                 && !last.isPooled()
                 && lists.partitionOf(first.slot) == lists.partitionOf(last.slot)
@@ -64,7 +67,7 @@ record ReplicaArc(int from, int slot, int to) {
                 && slots.mayMove(lists.partitionOf(first.slot), first.slot, last.to);
     }
 
-    private static int cost(List<ReplicaArc> arcs, ReplicaSlots slots, ReplicaLists lists) {
+    private static int totalCost(List<ReplicaArc> arcs, ReplicaSlots slots, ReplicaLists lists) {
         return arcs.stream().mapToInt(arc -> arc.cost(slots, lists)).sum();
     }
 }

@@ -4,14 +4,29 @@ package io.quorate.reassignment.plan.internal.totals;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.Arrays;
 
-/** The slots that each broker holds and may give, as doubly linked lists in arrays: a move costs constant time. */
+/**
+ * Lists, for each broker, the slots whose replicas it holds and may give away, which excludes frozen and locked replicas. The lists are
+ * doubly linked in arrays, so a move updates them in constant time.
+ *
+ * <p>{@link FlowRepair} builds them, and {@link ResidualGraph} walks them. While they are in use, every change of the slots must go through
+ * {@link #move}.
+ */
 final class ReplicaLists {
+    /** Ends a list. Callers compare it with {@link ReplicaSlots#NONE}, so the two must be equal. */
     private static final int END = -1;
 
     private final ReplicaSlots slots;
+
+    /** By broker: the first slot of its list. */
     private final int[] head;
+
+    /** By slot: the next slot of the same broker. */
     private final int[] next;
+
+    /** By slot: the previous slot of the same broker. */
     private final int[] previous;
+
+    /** By slot: its partition. */
     private final int[] partitionOf;
 
     ReplicaLists(ReplicaSlots slots) {
@@ -45,21 +60,21 @@ final class ReplicaLists {
     }
 
     /**
-     * Moves the replica of a slot to another broker.
+     * Moves the replica in a slot to another broker, both in the slots and in these lists.
      *
-     * @return the slot that holds it now
+     * @return the slot that holds the replica now; a broker that had the partition originally returns to its original slot
      */
     int move(int slot, int to) {
         int partition = partitionOf[slot];
         unlink(slot, slots.now(slot));
-        int home = slots.put(partition, slot, to);
-        if (home != slot && slots.now(slot) != ReplicaSlots.NONE) {
-            // Who was in the home of the one that came back is in the other slot now.
-            unlink(home, slots.now(slot));
+        int newSlot = slots.put(partition, slot, to);
+        if (newSlot != slot && slots.now(slot) != ReplicaSlots.NONE) {
+            // The returning broker displaced another one from its original slot into the slot that became free.
+            unlink(newSlot, slots.now(slot));
             link(slot, slots.now(slot));
         }
-        link(home, to);
-        return home;
+        link(newSlot, to);
+        return newSlot;
     }
 
     private void link(int slot, int broker) {

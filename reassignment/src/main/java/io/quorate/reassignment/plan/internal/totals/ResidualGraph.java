@@ -8,39 +8,58 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * Shortest paths between brokers over which replicas can be passed on.
+ * Finds shortest paths and negative cycles among the possible moves of replicas, for {@link FlowRepair}. It does not change the placement.
  *
- * <p>Placing replicas is a flow of least cost: from each partition as many units as it has replicas, over at most one arc to
- * each broker, at a cost of 1 where the broker had no replica of it, to the brokers, and from those to a sink, between low
- * and high units each. Its residual graph is not built. An arc from broker a to broker b stands for any partition that can
- * give its replica on a to b; it costs 1 if b is new to the partition, 0 if b had it before, and 1 less if a was new. The
- * node {@link #pool()} stands for the room between lows and highs: who is below its high can pass a unit to it, who is
- * above its low can take one back from it, at no cost.
+ * <p>Placing replicas is a minimum-cost flow. Each partition supplies one unit for each replica, and sends at most one unit to each broker.
+ * That costs 1 if the broker did not have the partition originally. Each broker passes between its low and its high to a sink.
  *
- * <p>Arcs to new brokers lead to nearly all of a rack. They are looked at only while the rack has a broker that is
- * further away, so a search costs about as many steps as there are replicas, not replicas times brokers.
+ * <p>The residual graph is not stored; its arcs are derived from the slots during a search. Its nodes are the brokers and one slack node:
  *
- * <p>Distances are corrected until they hold (Bellman-Ford over Dial's buckets), since costs may be negative. A cycle of
- * negative cost shows itself by a node that would become its own ancestor.
+ * <ul>
+ *   <li>An arc from broker a to broker b stands for any replica on a that {@link ReplicaSlots#mayMove} allows to go to b. Its cost is the
+ *       change in the number of moves: plus 1 if b is new to the partition, and minus 1 if a was new to it.
+ *   <li>The <em>slack node</em> is the sink, and stands for the room within the bands. A broker below its high has an arc to it, which
+ *       means that the broker ends with one more replica. A broker above its low has an arc from it, which means one fewer. These arcs cost
+ *       0.
+ * </ul>
+ *
+ * <p>Costs can be negative, so the search is Bellman-Ford with a {@link NodeQueue}: a node is queued again whenever its distance falls. A
+ * node that would become its own ancestor reveals a negative cycle, which ends the search.
+ *
+ * <p>A replica has arcs to nearly all brokers of a rack. The search skips a rack if none of its brokers is far enough away to gain from
+ * such an arc. So it takes about as many steps as there are replicas, not replicas times brokers.
  */
 final class ResidualGraph {
+    /** The distance of a node that the search has not reached. */
     static final int FAR = Integer.MAX_VALUE / 2;
+
     private static final int NONE = -1;
 
     private final ReplicaSlots slots;
     private final ReplicaLists lists;
     private final PlacementTask task;
     private final Bands bands;
-    private final int[][] receivers;
+
+    /** By rack: the brokers in it that receive replicas. */
+    private final int[][] receiversByRack;
+
+    /** By node: the cost, in moves, of the cheapest known path from a source. */
     private final int[] distance;
+
+    /** By node: the node before it on that path, or {@code NONE} if the path starts here or there is none. */
     private final int[] parent;
-    private final int[] via;
-    private final int[] furthest;
+
+    /** By node: the slot whose replica the parent gives to it, or {@code NONE} if there is no parent or either node is the slack node. */
+    private final int[] reachedThroughSlot;
+
+    /** By rack: at least the largest distance of its receivers. A path that costs this much or more improves none of them. */
+    private final int[] maxDistanceInRack;
+
     private final NodeQueue queue;
-    private int cycle = NONE;
-    private int end = NONE;
-    private int enough = FAR;
-    private IntPredicate isEnd = node -> false;
+    private int nodeOnCycle = NONE;
+    private int foundTarget = NONE;
+    private int acceptableCost = FAR;
+    private IntPredicate isTarget = node -> false;
     private long steps;
 
     ResidualGraph(ReplicaSlots slots, ReplicaLists lists, Bands bands) {
@@ -51,20 +70,20 @@ final class ResidualGraph {
         int nodes = task.brokerCount() + 1;
         this.distance = new int[nodes];
         this.parent = new int[nodes];
-        this.via = new int[nodes];
-        this.furthest = new int[task.rackCount];
+        this.reachedThroughSlot = new int[nodes];
+        this.maxDistanceInRack = new int[task.rackCount];
         this.queue = new NodeQueue(nodes, nodes + 1);
-        this.receivers = new int[task.rackCount][0];
+        this.receiversByRack = new int[task.rackCount][0];
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             if (task.receives[broker]) {
                 int rack = task.rackOf[broker];
-                receivers[rack] = Arrays.copyOf(receivers[rack], receivers[rack].length + 1);
-                receivers[rack][receivers[rack].length - 1] = broker;
+                receiversByRack[rack] = Arrays.copyOf(receiversByRack[rack], receiversByRack[rack].length + 1);
+                receiversByRack[rack][receiversByRack[rack].length - 1] = broker;
             }
         }
     }
 
-    /** The node that stands for the room between lows and highs. */
+    /** The index of the slack node. It follows the brokers' indexes, so it also equals the number of brokers. */
     int pool() {
         return task.brokerCount();
     }
@@ -77,28 +96,28 @@ final class ResidualGraph {
         return parent[node];
     }
 
-    /** The slot whose replica is passed on from the parent of a node, or -1 if one of the two is the pool. */
+    /** The slot whose replica a node gets from its parent, or -1 if either of the two is the slack node. */
     int via(int node) {
-        return via[node];
+        return reachedThroughSlot[node];
     }
 
-    /** A node on a cycle of negative cost along {@link #parent}, or -1 if none was found. */
+    /** A node on the negative cycle that the search found, or -1. Following {@link #parent} from it leads around the cycle. */
     int cycle() {
-        return cycle;
+        return nodeOnCycle;
     }
 
-    /** How many replicas were looked at so far. */
+    /** The number of replicas that all searches so far have examined. */
     long steps() {
         return steps;
     }
 
-    /** Forgets all paths. */
+    /** Forgets the sources, paths and cycle of the last search. The count of steps remains. */
     void clear() {
         Arrays.fill(distance, FAR);
         Arrays.fill(parent, NONE);
-        Arrays.fill(via, NONE);
+        Arrays.fill(reachedThroughSlot, NONE);
         queue.clear();
-        cycle = NONE;
+        nodeOnCycle = NONE;
     }
 
     void start(int node) {
@@ -106,26 +125,27 @@ final class ResidualGraph {
         queue.put(node, 0);
     }
 
-    /** Finds the shortest paths from the nodes started at, or a cycle of negative cost. */
+    /** Finds the shortest paths from the sources to all nodes, or stops at a negative cycle. */
     void search() {
         search(FAR, node -> false);
     }
 
     /**
-     * The same, but ends as soon as a path to an end costs no more than is enough.
+     * Searches like {@link #search()}, but stops as soon as a target is reached for at most {@code acceptableCost}, or the nearest queued
+     * node is further away than that.
      *
-     * @return that end, or -1
+     * @return the target that was reached, or -1
      */
-    int search(int enough, IntPredicate isEnd) {
-        this.enough = enough;
-        this.isEnd = isEnd;
-        end = NONE;
-        for (int rack = 0; rack < furthest.length; rack++) {
-            furthest[rack] = furthest(rack);
+    int search(int acceptableCost, IntPredicate isTarget) {
+        this.acceptableCost = acceptableCost;
+        this.isTarget = isTarget;
+        foundTarget = NONE;
+        for (int rack = 0; rack < maxDistanceInRack.length; rack++) {
+            maxDistanceInRack[rack] = computeMaxDistance(rack);
         }
-        for (int node = queue.poll(); node != NONE && cycle == NONE; node = queue.poll()) {
-            if (distance[node] > enough || end != NONE) {
-                return end;
+        for (int node = queue.poll(); node != NONE && nodeOnCycle == NONE; node = queue.poll()) {
+            if (distance[node] > acceptableCost || foundTarget != NONE) {
+                return foundTarget;
             }
             if (node == pool()) {
                 for (int broker = 0; broker < pool(); broker++) {
@@ -134,81 +154,90 @@ final class ResidualGraph {
                     }
                 }
             } else {
-                expand(node);
+                relaxArcsFrom(node);
             }
         }
-        return end;
+        return foundTarget;
     }
 
-    private int furthest(int rack) {
-        int most = -FAR;
-        for (int broker : receivers[rack]) {
-            most = Math.max(most, distance[broker]);
+    private int computeMaxDistance(int rack) {
+        int max = -FAR;
+        for (int broker : receiversByRack[rack]) {
+            max = Math.max(max, distance[broker]);
         }
-        return most;
+        return max;
     }
 
-    private void expand(int broker) {
+    /** Relaxes the arc from a broker to the slack node, and the arcs of each replica that the broker may give. */
+    private void relaxArcsFrom(int broker) {
         if (slots.count(broker) < bands.high[broker]) {
             relax(broker, NONE, pool(), distance[broker]);
         }
-        for (int slot = lists.head(broker); slot != NONE && cycle == NONE && end == NONE; slot = lists.next(slot)) {
+        for (int slot = lists.head(broker); slot != NONE && nodeOnCycle == NONE && foundTarget == NONE; slot = lists.next(slot)) {
             steps++;
-            int given = distance[broker] - (slots.origin(slot) == broker ? 0 : 1);
-            toOrigins(broker, slot, given);
-            toNew(broker, slot, given + 1);
+            // Giving away a replica that is new on this broker saves its move.
+            int costAfterLeaving = distance[broker] - (slots.origin(slot) == broker ? 0 : 1);
+            relaxArcsToOriginalBrokers(broker, slot, costAfterLeaving);
+            relaxArcsToNewBrokers(broker, slot, costAfterLeaving + 1);
         }
     }
 
-    private void toOrigins(int broker, int slot, int cost) {
+    /** Relaxes the arcs that return a replica to a broker that had the partition originally and has lost it. That needs no copy. */
+    private void relaxArcsToOriginalBrokers(int broker, int slot, int pathCost) {
         int partition = lists.partitionOf(slot);
         for (int other = slots.first(partition); other < slots.end(partition); other++) {
             int origin = slots.origin(other);
             if (origin != NONE
                     && origin != slots.now(other)
-                    && cost < distance[origin]
+                    && pathCost < distance[origin]
                     && task.keeps[origin]
                     && slots.mayMove(partition, slot, origin)) {
-                relax(broker, slot, origin, cost);
+                relax(broker, slot, origin, pathCost);
             }
         }
     }
 
-    private void toNew(int broker, int slot, int cost) {
+    /** Relaxes the arcs that copy a replica to a receiver. {@code pathCost} already includes that move. */
+    private void relaxArcsToNewBrokers(int broker, int slot, int pathCost) {
         int partition = lists.partitionOf(slot);
-        for (int rack = 0; rack < furthest.length; rack++) {
-            if (furthest[rack] > cost && reaches(partition, task.rackOf[broker], rack)) {
-                for (int to : receivers[rack]) {
-                    if (distance[to] > cost && slots.mayMove(partition, slot, to)) {
-                        relax(broker, slot, to, cost);
+        for (int rack = 0; rack < maxDistanceInRack.length; rack++) {
+            if (maxDistanceInRack[rack] > pathCost && keepsRackSpread(partition, task.rackOf[broker], rack)) {
+                for (int to : receiversByRack[rack]) {
+                    if (distance[to] > pathCost && slots.mayMove(partition, slot, to)) {
+                        relax(broker, slot, to, pathCost);
                     }
                 }
-                furthest[rack] = furthest(rack);
+                maxDistanceInRack[rack] = computeMaxDistance(rack);
             }
         }
     }
 
-    private boolean reaches(int partition, int from, int to) {
-        return from == to || slots.inRack(partition, to) < slots.inRack(partition, from);
+    /** The rack rule of {@link ReplicaSlots#mayMove}, repeated here to skip a whole rack at once. */
+    private boolean keepsRackSpread(int partition, int fromRack, int toRack) {
+        return fromRack == toRack || slots.inRack(partition, toRack) < slots.inRack(partition, fromRack);
     }
 
-    private void relax(int from, int slot, int to, int cost) {
-        if (cost >= distance[to] || cycle != NONE || end != NONE) {
+    /**
+     * Records a path to a node if it is cheaper than the known one. The search ends if the path closes a cycle or reaches a target at an
+     * acceptable cost; otherwise the node is queued.
+     */
+    private void relax(int from, int slot, int to, int pathCost) {
+        if (pathCost >= distance[to] || nodeOnCycle != NONE || foundTarget != NONE) {
             return;
         }
-        boolean closes = false;
-        for (int node = from; node != NONE && !closes; node = parent[node]) {
-            closes = node == to;
+        boolean closesCycle = false;
+        for (int node = from; node != NONE && !closesCycle; node = parent[node]) {
+            closesCycle = node == to;
         }
-        distance[to] = cost;
+        distance[to] = pathCost;
         parent[to] = from;
-        via[to] = slot;
-        if (closes) {
-            cycle = to;
-        } else if (cost <= enough && isEnd.test(to)) {
-            end = to;
+        reachedThroughSlot[to] = slot;
+        if (closesCycle) {
+            nodeOnCycle = to;
+        } else if (pathCost <= acceptableCost && isTarget.test(to)) {
+            foundTarget = to;
         } else {
-            queue.put(to, cost);
+            queue.put(to, pathCost);
         }
     }
 }

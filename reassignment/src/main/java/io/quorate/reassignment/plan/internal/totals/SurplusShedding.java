@@ -9,63 +9,80 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * Moves replicas from brokers above their band to brokers below it, small partitions first.
+ * Greedily moves replicas from full brokers to brokers with room, small partitions first. {@link CountPlacement} calls it after the holes
+ * are filled, unless the policy is {@code FORCED_ONLY}.
  *
- * <p>What is above a band must go; where that is not enough to fill all brokers up to their lows, brokers inside their
- * bands give one more each, as many as it takes ({@link #spare}). A replica is moved at most once and only to where one is
- * missing, so that the number of moves is the least for the loads that result. Going through partitions from small to large
- * makes every broker give its smallest replicas, which is the fewest bytes for this number of moves.
+ * <p>A broker's <em>surplus</em> is what it holds above its high, and its <em>deficit</em> is what it lacks below its low. There are two
+ * passes over the partitions:
+ *
+ * <ol>
+ *   <li>Brokers with a deficit are filled up to their lows. The replicas come from brokers with a surplus. Where the surplus is not enough,
+ *       brokers within their bands also give replicas ({@link #extraDonations}).
+ *   <li>The remaining surplus goes to brokers that are below their highs.
+ * </ol>
+ *
+ * <p>Each move goes directly from a donor to a broker that needs the replica or has room for it, and starting small keeps the
+ * copied bytes low. A broker that direct moves cannot bring into its band is left to {@link FlowRepair}.
  */
 final class SurplusShedding {
     private final ReplicaSlots slots;
     private final PlacementTask task;
     private final Bands bands;
-    private final int[] keep;
-    private final long[] spare;
-    private final IntPredicate takes = this::mayTake;
+
+    /** By broker: the replica count down to which it may make extra donations. It is at least the broker's low. */
+    private final int[] keepCounts;
+
+    /** By pool: how many more replicas its brokers may give although they have no surplus. */
+    private final long[] extraDonations;
+
+    private final IntPredicate takesCurrentPartition = this::mayTakeCurrentPartition;
+
+    /** The receivers; first is the one furthest below the limit that the current pass fills them to. */
     private BrokerHeaps heaps;
+
+    /** The partition that is being processed, which {@link #takesCurrentPartition} reads. */
     private int partition;
 
-    /** The brokers give until they have {@code keep}, which is their low or more. */
-    SurplusShedding(ReplicaSlots slots, Bands bands, int[] keep) {
+    SurplusShedding(ReplicaSlots slots, Bands bands, int[] keepCounts) {
         this.slots = slots;
         this.task = slots.task;
         this.bands = bands;
-        this.keep = keep;
-        this.spare = new long[task.brokerCount()];
-        this.heaps = below(bands.low);
+        this.keepCounts = keepCounts;
+        this.extraDonations = new long[task.brokerCount()];
+        this.heaps = heapsRelativeTo(bands.low);
     }
 
-    /** Those that are below a limit have a load below 0. */
-    private BrokerHeaps below(int[] limit) {
+    /** Returns heaps in which a broker's load is its replica count minus its limit, so that exactly the brokers with room are below 0. */
+    private BrokerHeaps heapsRelativeTo(int[] limit) {
         return new BrokerHeaps(task, broker -> slots.count(broker) - limit[broker]);
     }
 
     /**
-     * Evens what costs nothing: where replicas are dropped anyway another choice of which one, and other places for replicas
-     * that are new where they are.
+     * Improves the balance without adding a move. It changes which replica a partition drops, and it redirects replicas that have to be
+     * copied anyway.
      */
-    void runFree(int[] order) {
-        swapDropped();
+    void runFree(int[] smallFirst) {
+        reconsiderDroppedReplicas();
         if (slots.moves() > 0) {
-            passes(order, slot -> slots.now(slot) != slots.origin(slot));
+            fillDeficitsThenShedSurplus(smallFirst, slot -> slots.now(slot) != slots.origin(slot));
         }
     }
 
-    void run(int[] order) {
-        passes(order, slot -> true);
+    /** Improves the balance by moving any replica that is not frozen or locked, which usually adds a move. */
+    void run(int[] smallFirst) {
+        fillDeficitsThenShedSurplus(smallFirst, slot -> true);
     }
 
-    private void passes(int[] order, IntPredicate which) {
-        heaps = below(bands.low);
-        spare();
-        pass(order, deficit(), which);
-        Arrays.fill(spare, 0);
-        heaps = below(bands.high);
-        pass(order, surplus(), which);
+    private void fillDeficitsThenShedSurplus(int[] smallFirst, IntPredicate isEligibleSlot) {
+        heaps = heapsRelativeTo(bands.low);
+        computeExtraDonations();
+        shedSmallestFirst(smallFirst, totalDeficit(), isEligibleSlot);
+        Arrays.fill(extraDonations, 0);
+        heaps = heapsRelativeTo(bands.high);
+        shedSmallestFirst(smallFirst, totalSurplus(), isEligibleSlot);
     }
 
-    private long deficit() {
+    private long totalDeficit() {
         long deficit = 0;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             deficit += Math.max(0, bands.low[broker] - slots.count(broker));
@@ -73,7 +90,7 @@ final class SurplusShedding {
         return deficit;
     }
 
-    private long surplus() {
+    private long totalSurplus() {
         long surplus = 0;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             surplus += Math.max(0, slots.count(broker) - bands.high[broker]);
@@ -82,91 +99,104 @@ final class SurplusShedding {
     }
 
     /**
-     * How many replicas the brokers of each pool give although they are not above their band. The pool ends with the sum of
-     * its shares, which is a whole number; the brokers below their lows need what is missing, and what comes from other
-     * pools and what must go anyway is not enough.
+     * Computes {@link #extraDonations}. Each pool should end with the sum of its shares, which is a whole number, and that determines its
+     * net inflow from other pools. Whatever part of the pool's deficit is covered neither by this inflow nor by the pool's own surplus must
+     * come from its brokers that are within their bands.
      */
-    private void spare() {
-        double[] target = new double[spare.length];
-        long[] held = new long[spare.length];
-        long[] low = new long[spare.length];
-        long[] high = new long[spare.length];
+    private void computeExtraDonations() {
+        double[] target = new double[extraDonations.length];
+        long[] held = new long[extraDonations.length];
+        long[] deficit = new long[extraDonations.length];
+        long[] surplus = new long[extraDonations.length];
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             int pool = bands.pool[broker];
             target[pool] += bands.share[broker];
             held[pool] += slots.count(broker);
-            low[pool] += Math.max(0, bands.low[broker] - slots.count(broker));
-            high[pool] += Math.max(0, slots.count(broker) - bands.high[broker]);
+            deficit[pool] += Math.max(0, bands.low[broker] - slots.count(broker));
+            surplus[pool] += Math.max(0, slots.count(broker) - bands.high[broker]);
         }
-        for (int pool = 0; pool < spare.length; pool++) {
-            long comes = Math.round(target[pool]) - held[pool];
-            spare[pool] = Math.max(0, low[pool] - comes - high[pool]);
+        for (int pool = 0; pool < extraDonations.length; pool++) {
+            long netInflow = Math.round(target[pool]) - held[pool];
+            extraDonations[pool] = Math.max(0, deficit[pool] - netInflow - surplus[pool]);
         }
     }
 
-    /** Where replicas are dropped anyway, another choice of which one evens loads for nothing. */
-    private void swapDropped() {
+    /**
+     * Where the replication factor falls, lets another broker lose its replica instead, if that improves the balance. This copies nothing.
+     */
+    private void reconsiderDroppedReplicas() {
         if (!task.changesFactor) {
             return;
         }
         for (partition = 0; partition < task.cluster.partitionCount(); partition++) {
             for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                int dropped = slots.origin(slot);
-                if (dropped != ReplicaSlots.NONE && slots.now(slot) == ReplicaSlots.NONE) {
-                    swap(dropped);
+                int droppedBroker = slots.origin(slot);
+                if (droppedBroker != ReplicaSlots.NONE && slots.now(slot) == ReplicaSlots.NONE) {
+                    dropFromFullerBrokerInstead(droppedBroker);
                 }
             }
         }
     }
 
-    private void swap(int dropped) {
+    /**
+     * Gives the current partition back to a broker that dropped it, in place of another broker. That must reduce the other broker's surplus
+     * or the returning broker's deficit, and must cause no new surplus or deficit.
+     */
+    private void dropFromFullerBrokerInstead(int droppedBroker) {
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             int broker = slots.now(slot);
             if (broker != ReplicaSlots.NONE
-                    && ((slots.count(broker) > bands.high[broker] && slots.count(dropped) < bands.high[dropped])
-                            || (slots.count(broker) > bands.low[broker] && slots.count(dropped) < bands.low[dropped]))
-                    && slots.mayMove(partition, slot, dropped)) {
-                move(slot, dropped);
+                    && ((slots.count(broker) > bands.high[broker] && slots.count(droppedBroker) < bands.high[droppedBroker])
+                            || (slots.count(broker) > bands.low[broker] && slots.count(droppedBroker) < bands.low[droppedBroker]))
+                    && slots.mayMove(partition, slot, droppedBroker)) {
+                move(slot, droppedBroker);
                 return;
             }
         }
     }
 
-    private void pass(int[] order, long wanted, IntPredicate which) {
-        long left = wanted;
-        for (int i = 0; i < order.length && left > 0; i++) {
-            partition = order[i];
+    /**
+     * Makes one pass over the partitions, and moves at most {@code maxMoves} replicas from donors to brokers with room in {@link #heaps}.
+     */
+    private void shedSmallestFirst(int[] smallFirst, long maxMoves, IntPredicate isEligibleSlot) {
+        long movesLeft = maxMoves;
+        for (int i = 0; i < smallFirst.length && movesLeft > 0; i++) {
+            partition = smallFirst[i];
             if (task.frozen.get(partition)) {
                 continue;
             }
-            // Leaders last: to move a follower disturbs less.
-            for (int slot = slots.end(partition) - 1; slot >= slots.first(partition) && left > 0; slot--) {
+            // The preferred leader comes last, because moving a follower disturbs less.
+            for (int slot = slots.end(partition) - 1; slot >= slots.first(partition) && movesLeft > 0; slot--) {
                 int broker = slots.now(slot);
                 if (broker != ReplicaSlots.NONE
-                        && gives(broker)
-                        && which.test(slot)
+                        && isDonor(broker)
+                        && isEligibleSlot.test(slot)
                         && !slots.isLocked(partition, slot)
-                        && shed(slot)) {
-                    left--;
+                        && tryMoveToBrokerWithMostRoom(slot)) {
+                    movesLeft--;
                 }
             }
         }
     }
 
-    private boolean gives(int broker) {
+    private boolean isDonor(int broker) {
         return slots.count(broker) > bands.high[broker]
-                || (slots.count(broker) > keep[broker] && spare[bands.pool[broker]] > 0);
+                || (slots.count(broker) > keepCounts[broker] && extraDonations[bands.pool[broker]] > 0);
     }
 
-    private boolean shed(int slot) {
+    /**
+     * Moves a replica to the broker that is furthest below its limit and may take it, and returns whether there was one. The donor's own
+     * rack is tried first. To keep the spread over racks, the only other candidates are in racks with fewer replicas of the partition.
+     */
+    private boolean tryMoveToBrokerWithMostRoom(int slot) {
         int from = slots.now(slot);
-        int own = task.rackOf[from];
-        int to = heaps.least(own, 0, takes);
+        int ownRack = task.rackOf[from];
+        int to = heaps.least(ownRack, 0, takesCurrentPartition);
         if (to < 0) {
-            int held = slots.inRack(partition, own);
+            int replicasInOwnRack = slots.inRack(partition, ownRack);
             for (int rack = 0; rack < task.rackCount; rack++) {
-                if (rack != own && slots.inRack(partition, rack) < held) {
-                    to = heaps.lesser(to, heaps.least(rack, 0, takes));
+                if (rack != ownRack && slots.inRack(partition, rack) < replicasInOwnRack) {
+                    to = heaps.lesser(to, heaps.least(rack, 0, takesCurrentPartition));
                 }
             }
         }
@@ -174,7 +204,7 @@ final class SurplusShedding {
             return false;
         }
         if (slots.count(from) <= bands.high[from]) {
-            spare[bands.pool[from]]--;
+            extraDonations[bands.pool[from]]--;
         }
         move(slot, to);
         return true;
@@ -187,7 +217,7 @@ final class SurplusShedding {
         heaps.changed(to);
     }
 
-    private boolean mayTake(int broker) {
+    private boolean mayTakeCurrentPartition(int broker) {
         return slots.mayTake(partition, broker);
     }
 }
