@@ -5,47 +5,71 @@ import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
 import java.util.Arrays;
 
 /**
- * Which partitions one broker leads and another could lead: a matrix of brokers, each cell with three linked lists, by what
- * handing a partition over does to the number of partitions whose leader is another one than at first.
+ * Keeps track of the partitions that each broker can hand over to each other broker. These are the arcs of {@link LeaderFlow}, which asks
+ * for them and makes the handovers. {@link LeaderBalance} creates the matrix, and calls {@link #realise} at the end. Until then, the
+ * replica order does not change.
  *
- * <p>The lists run through the slots, so that a million partitions cost no object. Not thread-safe.
+ * <p>The <em>cost</em> of a handover is its effect on the number of partitions whose preferred leader differs from the one before the plan:
+ * {@link #CHANGES}, {@link #RESTORES}, or 0 if the partition differs both before and after the handover.
+ *
+ * <p>For each pair of brokers and each of the three costs, there is a doubly linked list of slots. A movable partition has a slot in a list
+ * for each follower that may lead it: the list from its current leader to that follower. The links are arrays that are indexed by slot, so
+ * a million partitions need no objects. Not thread-safe.
  */
 final class LeadCells {
-    /** Handing over such a partition brings its first leader back. */
+    /** The cost of a handover that returns a partition to its original preferred leader. */
     static final int RESTORES = -1;
-    /** Handing over such a partition makes its first change. */
+
+    /** The cost of a handover that takes a partition from its original preferred leader. */
     static final int CHANGES = 1;
 
     private static final int NONE = -1;
-    private static final int COSTS = 3;
 
-    private final int brokers;
+    /** The number of different costs: -1, 0 and 1. */
+    private static final int COST_COUNT = 3;
+
+    private final int brokerCount;
     private final ReplicaOrder order;
-    private final double[] share;
+
+    /** By broker index: the weight. Here it matters only whether it is above 0, which means that the broker may lead. */
+    private final double[] weight;
+
+    /** By partition: the index of the broker that leads it after the handovers so far. */
     private final int[] leader;
-    private final int[] owner;
+
+    /** By slot: its partition. Filled only for movable partitions. */
+    private final int[] partitionOfSlot;
+
+    /** By {@link #listIndex}: the first slot of that list, or {@link #NONE} if the list is empty. */
     private final int[] head;
+
+    /** By slot: the next slot in its list, or {@link #NONE}. */
     private final int[] next;
+
+    /** By slot: the previous slot in its list, or {@link #NONE}. */
     private final int[] previous;
 
     /**
-     * @param movable the partitions that may be handed over, most wanted first
-     * @param share of each broker; 0 for one that may not lead
+     * Lists the handovers that are possible from the current order.
+     *
+     * @param movable the partitions that may be handed over; earlier ones come first in their lists
+     * @param weight by broker index; 0 for a broker that may not lead
      */
-    LeadCells(ReplicaOrder order, int[] movable, double[] share) {
-        this.brokers = share.length;
+    LeadCells(ReplicaOrder order, int[] movable, double[] weight) {
+        this.brokerCount = weight.length;
         this.order = order;
-        this.share = share;
+        this.weight = weight;
         this.leader = new int[order.partitionCount()];
-        this.owner = new int[order.slots.length];
-        this.head = new int[brokers * brokers * COSTS];
+        this.partitionOfSlot = new int[order.slots.length];
+        this.head = new int[brokerCount * brokerCount * COST_COUNT];
         this.next = new int[order.slots.length];
         this.previous = new int[order.slots.length];
         Arrays.setAll(leader, order::leader);
         Arrays.fill(head, NONE);
+        // Backwards, because each partition is inserted at the front of its lists.
         for (int i = movable.length - 1; i >= 0; i--) {
-            Arrays.fill(owner, order.firstSlot[movable[i]], order.firstSlot[movable[i] + 1], movable[i]);
-            enter(movable[i]);
+            Arrays.fill(partitionOfSlot, order.firstSlot[movable[i]], order.firstSlot[movable[i] + 1], movable[i]);
+            linkPartition(movable[i]);
         }
     }
 
@@ -53,25 +77,25 @@ final class LeadCells {
         return leader[partition];
     }
 
-    /** Tells whether there is a partition that can be handed over at this cost. */
+    /** Whether {@code from} leads a partition that it can hand over to {@code to} at exactly this cost. */
     boolean any(int from, int to, int cost) {
-        return head[cell(from, to, cost)] != NONE;
+        return head[listIndex(from, to, cost)] != NONE;
     }
 
-    /** Tells whether there is a partition that can be handed over at any cost. */
+    /** Whether {@code from} leads a partition that it can hand over to {@code to} at any cost. */
     boolean any(int from, int to) {
         return any(from, to, CHANGES) || any(from, to, 0) || any(from, to, RESTORES);
     }
 
-    /** Hands the first such partition over. */
+    /** Hands over the first partition of the list for these brokers and this cost. The list must not be empty. */
     void handOver(int from, int to, int cost) {
-        int partition = owner[head[cell(from, to, cost)]];
-        leave(partition);
+        int partition = partitionOfSlot[head[listIndex(from, to, cost)]];
+        unlinkPartition(partition);
         leader[partition] = to;
-        enter(partition);
+        linkPartition(partition);
     }
 
-    /** Puts the leaders that were chosen in front, and returns how many were not. */
+    /** Swaps each partition's chosen leader to the front of its replicas, and returns how many partitions that changed. */
     int realise() {
         int changed = 0;
         for (int partition = 0; partition < leader.length; partition++) {
@@ -83,30 +107,32 @@ final class LeadCells {
         return changed;
     }
 
-    private void enter(int partition) {
+    /** Inserts the slot of each follower that may lead the partition at the front of its list. */
+    private void linkPartition(int partition) {
         int from = leader[partition];
         for (int slot = order.firstSlot[partition]; slot < order.firstSlot[partition + 1]; slot++) {
             int to = order.slots[slot];
-            if (to != from && share[to] > 0 && order.mayLead(partition, to)) {
-                int cell = cell(from, to, order.cost(partition, from, to));
-                int second = head[cell];
-                next[slot] = second;
+            if (to != from && weight[to] > 0 && order.mayLead(partition, to)) {
+                int list = listIndex(from, to, order.cost(partition, from, to));
+                int oldHead = head[list];
+                next[slot] = oldHead;
                 previous[slot] = NONE;
-                head[cell] = slot;
-                if (second != NONE) {
-                    previous[second] = slot;
+                head[list] = slot;
+                if (oldHead != NONE) {
+                    previous[oldHead] = slot;
                 }
             }
         }
     }
 
-    private void leave(int partition) {
+    /** Undoes {@link #linkPartition}. It must test the same condition, and must run before the leader changes. */
+    private void unlinkPartition(int partition) {
         int from = leader[partition];
         for (int slot = order.firstSlot[partition]; slot < order.firstSlot[partition + 1]; slot++) {
             int to = order.slots[slot];
-            if (to != from && share[to] > 0 && order.mayLead(partition, to)) {
+            if (to != from && weight[to] > 0 && order.mayLead(partition, to)) {
                 if (previous[slot] == NONE) {
-                    head[cell(from, to, order.cost(partition, from, to))] = next[slot];
+                    head[listIndex(from, to, order.cost(partition, from, to))] = next[slot];
                 } else {
                     next[previous[slot]] = next[slot];
                 }
@@ -117,7 +143,7 @@ final class LeadCells {
         }
     }
 
-    private int cell(int from, int to, int cost) {
-        return (from * brokers + to) * COSTS + cost + 1;
+    private int listIndex(int from, int to, int cost) {
+        return (from * brokerCount + to) * COST_COUNT + cost + 1;
     }
 }

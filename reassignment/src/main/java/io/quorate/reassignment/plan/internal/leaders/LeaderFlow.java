@@ -5,118 +5,163 @@ import io.quorate.reassignment.plan.internal.spread.Search;
 import java.util.Arrays;
 
 /**
- * Hands leaderships along shortest paths, from brokers that lead more than their band allows to those that lead less.
+ * Hands leaderships over until every broker is within its band. {@link LeaderBalance} creates an instance for each attempt, and has the
+ * examples.
  *
- * <p>A min-cost flow by the primal-dual method: a node is a broker, an arc a partition that can be handed over, its cost what
- * that does to the number of changed partitions. What a broker leads between the ends of its band lies in a pool; a node for
- * each pool hands that out. Potentials keep every reduced cost at 0 or above, so each path is a cheapest one, and the flow
- * that is left when no path is needed any more changes the fewest partitions that any flow with these bands can.
+ * <p>This is a minimum-cost flow, solved by the primal-dual method. One unit of flow is one leadership.
+ *
+ * <ul>
+ *   <li>Each broker is a node. An arc from one broker to another is a partition that can be handed over, at a cost of -1, 0 or 1 changed
+ *       partitions ({@link LeadCells}).
+ *   <li>Each pool is a node too, because a band may allow two counts. A broker keeps the low end of its band, and may send one more
+ *       leadership to its pool's node, at no cost. That node must receive exactly {@link LeaderBands#spare} units. So the flow also decides
+ *       which brokers end at the high end. An arc to or from a pool's node hands no partition over.
+ * </ul>
+ *
+ * <p>Each phase runs Dijkstra's algorithm from all nodes with a surplus to the nearest node with a deficit, and adds the distances to the
+ * nodes' potentials. The <em>reduced cost</em> of an arc is {@code cost + potential[from] - potential[to]}. It never becomes negative,
+ * which Dijkstra's algorithm requires, and it is 0 along the cheapest paths. Such arcs are called <em>tight</em>. Depth-first searches then
+ * send as many units as they can along tight arcs. Every unit takes a cheapest path, so the finished flow changes the fewest partitions
+ * that these bands allow.
+ *
+ * <p>One run of Dijkstra's algorithm, and one round of searches, each examine up to all pairs of nodes.
  */
 final class LeaderFlow {
-    /** Whether paths look at what they cost, and where they may go. */
+    /** Which handovers a path may use, and whether their cost matters. */
     public enum Search {
-        /** Any path through any broker that changes the fewest partitions. */
+        /** Paths may lead through any broker, and the cheapest are taken first. */
         FEWEST_CHANGES,
-        /** Any path at all among the brokers of a pool. */
+
+        /** Paths stay within a pool, and every arc counts as free. This is a maximum flow, which tests whether bands can be reached. */
         WITHIN_POOLS
     }
 
-    private static final int FAR = Integer.MAX_VALUE / 2;
+    /** The distance of a node that has not been reached, and the reduced cost of an arc that does not exist. */
+    private static final int UNREACHABLE = Integer.MAX_VALUE / 2;
 
-    private final LeadCells cells;
+    private final LeadCells handovers;
     private final LeaderBands bands;
-    private final Search search;
-    private final int brokers;
-    private final int nodes;
+    private final Search pathRule;
+    private final int brokerCount;
+
+    /**
+     * The nodes are numbered with the brokers first, by broker index, and then the pools. So a node from {@code brokerCount} on is a pool.
+     */
+    private final int nodeCount;
+
+    /** By node: the leaderships that it must still give away (a surplus) or, if negative, receive (a deficit). The sum is 0. */
     private final int[] excess;
-    private final int[] pooled;
+
+    /** By broker index: the leaderships that it sends to its pool's node, from 0 to the width of its band. */
+    private final int[] flowToPool;
+
+    /**
+     * By node: its potential, in changed partitions. All can start at 0, because no handover has a change to undo yet, or costs are
+     * ignored.
+     */
     private final int[] potential;
+
+    /** By node: its distance in reduced costs from the nearest surplus, as far as the last {@link #computeDistances} got. */
     private final int[] distance;
-    private final int[] arc;
-    private final boolean[] seen;
+
+    /** By node: the neighbor that the depth-first search tries next. Those before it have been ruled out for this round. */
+    private final int[] currentArc;
+
+    /** By node: in Dijkstra's algorithm, whether its distance is final; in the depth-first search, whether it is a dead end. */
+    private final boolean[] finished;
+
+    /** By node: whether it is on the current path, which must not visit a node twice. */
     private final boolean[] onPath;
+
+    /** By position: the nodes of the current path, starting with the node that has the surplus. */
     private final int[] path;
 
-    LeaderFlow(LeadCells cells, LeaderBands bands, int[] led, Search search) {
-        this.cells = cells;
+    LeaderFlow(LeadCells handovers, LeaderBands bands, int[] leaderCounts, Search pathRule) {
+        this.handovers = handovers;
         this.bands = bands;
-        this.search = search;
-        this.brokers = led.length;
-        this.nodes = brokers + bands.pools();
-        this.excess = new int[nodes];
-        this.pooled = new int[brokers];
-        this.potential = new int[nodes];
-        this.distance = new int[nodes];
-        this.arc = new int[nodes];
-        this.seen = new boolean[nodes];
-        this.onPath = new boolean[nodes];
-        this.path = new int[nodes];
-        for (int broker = 0; broker < brokers; broker++) {
-            int above = led[broker] - bands.low(broker);
-            pooled[broker] = Math.max(0, Math.min(above, bands.width(broker)));
-            excess[broker] = above - pooled[broker];
-            excess[poolOf(broker)] += pooled[broker];
+        this.pathRule = pathRule;
+        this.brokerCount = leaderCounts.length;
+        this.nodeCount = brokerCount + bands.pools();
+        this.excess = new int[nodeCount];
+        this.flowToPool = new int[brokerCount];
+        this.potential = new int[nodeCount];
+        this.distance = new int[nodeCount];
+        this.currentArc = new int[nodeCount];
+        this.finished = new boolean[nodeCount];
+        this.onPath = new boolean[nodeCount];
+        this.path = new int[nodeCount];
+        for (int broker = 0; broker < brokerCount; broker++) {
+            int aboveLow = leaderCounts[broker] - bands.low(broker);
+            flowToPool[broker] = Math.max(0, Math.min(aboveLow, bands.width(broker)));
+            excess[broker] = aboveLow - flowToPool[broker];
+            excess[poolNodeOf(broker)] += flowToPool[broker];
         }
         for (int pool = 0; pool < bands.pools(); pool++) {
-            excess[brokers + pool] -= bands.spare(pool);
+            excess[brokerCount + pool] -= bands.spare(pool);
         }
     }
 
     /**
-     * Hands over until every broker is within its band, or what is left cannot get anywhere.
+     * Hands leaderships over until every broker is within its band, or no surplus can reach a deficit. The handovers stay in the matrix in
+     * both cases.
      *
-     * @return whether all are within their bands; if not, {@link #isStuck} tells where the rest cannot leave
+     * @return whether all brokers are within their bands; if not, {@link #isStuck} says where the remaining surplus is confined
      */
     boolean run() {
         while (Arrays.stream(excess).anyMatch(units -> units > 0)) {
-            int nearest = measure();
-            if (nearest == FAR) {
+            int distanceToDeficit = computeDistances();
+            if (distanceToDeficit == UNREACHABLE) {
                 return false;
             }
-            for (int node = 0; node < nodes; node++) {
-                potential[node] += Math.min(distance[node], nearest);
+            for (int node = 0; node < nodeCount; node++) {
+                // The search stopped at the nearest deficit, so larger distances are not final, and are capped.
+                potential[node] += Math.min(distance[node], distanceToDeficit);
             }
-            while (push()) {
-                // Arcs that a path opened are seen by the next round only.
+            while (pushAlongTightPaths()) {
+                // A handover opens new arcs, which the round may have passed already. So repeat until one finds no path.
             }
         }
         return true;
     }
 
-    /** Tells whether a broker was reached by units that found no place. */
+    /** After {@link #run} has failed: whether the remaining surplus can reach this broker. No deficit can be reached from such a broker. */
     boolean isStuck(int broker) {
-        return distance[broker] < FAR;
+        return distance[broker] < UNREACHABLE;
     }
 
-    /** How many leaderships a broker has now. */
+    /** How many partitions a broker leads after the handovers so far. */
     int led(int broker) {
-        return bands.low(broker) + pooled[broker] + excess[broker];
+        return bands.low(broker) + flowToPool[broker] + excess[broker];
     }
 
-    /** Distances from the brokers that have too many, up to the nearest that has too few (Dijkstra on a dense graph). */
-    private int measure() {
-        Arrays.fill(seen, false);
-        for (int node = 0; node < nodes; node++) {
-            distance[node] = excess[node] > 0 ? 0 : FAR;
+    /**
+     * Fills {@link #distance} by Dijkstra's algorithm, from all nodes with a surplus at once, and stops at the first node with a deficit.
+     * Returns that node's distance, or {@link #UNREACHABLE} if there is no path. The graph is dense, so a scan finds the next node, not a
+     * heap.
+     */
+    private int computeDistances() {
+        Arrays.fill(finished, false);
+        for (int node = 0; node < nodeCount; node++) {
+            distance[node] = excess[node] > 0 ? 0 : UNREACHABLE;
         }
         while (true) {
             int node = -1;
-            for (int other = 0; other < nodes; other++) {
-                if (!seen[other] && distance[other] < FAR && (node < 0 || distance[other] < distance[node])) {
+            for (int other = 0; other < nodeCount; other++) {
+                if (!finished[other] && distance[other] < UNREACHABLE && (node < 0 || distance[other] < distance[node])) {
                     node = other;
                 }
             }
             if (node < 0) {
-                return FAR;
+                return UNREACHABLE;
             }
             if (excess[node] < 0) {
                 return distance[node];
             }
-            seen[node] = true;
-            for (int to = 0; to < nodes; to++) {
-                if (!seen[to] && distance[node] < distance[to]) {
-                    int length = reduced(node, to);
-                    if (length < FAR) {
+            finished[node] = true;
+            for (int to = 0; to < nodeCount; to++) {
+                if (!finished[to] && distance[node] < distance[to]) {
+                    int length = reducedCost(node, to);
+                    if (length < UNREACHABLE) {
                         distance[to] = Math.min(distance[to], distance[node] + length);
                     }
                 }
@@ -124,34 +169,36 @@ final class LeaderFlow {
         }
     }
 
-    /** One round of units along arcs of reduced cost 0 (depth first); false if none got anywhere. */
-    private boolean push() {
-        Arrays.fill(seen, false);
-        Arrays.fill(arc, 0);
+    /** Runs one round of depth-first searches from each node with a surplus. Returns whether any unit reached a deficit. */
+    private boolean pushAlongTightPaths() {
+        Arrays.fill(finished, false);
+        Arrays.fill(currentArc, 0);
         boolean pushed = false;
-        for (int source = 0; source < nodes; source++) {
-            while (excess[source] > 0 && !seen[source] && pushFrom(source)) {
+        for (int source = 0; source < nodeCount; source++) {
+            while (excess[source] > 0 && !finished[source] && pushOneUnitFrom(source)) {
                 pushed = true;
             }
         }
         return pushed;
     }
 
-    private boolean pushFrom(int source) {
+    /** Searches depth first for a path of tight arcs to a deficit, and sends one unit along it. Returns false if there is none. */
+    private boolean pushOneUnitFrom(int source) {
         int length = 0;
         path[0] = source;
         onPath[source] = true;
         while (length >= 0) {
             int node = path[length];
-            int to = nextArc(node);
+            int to = nextTightNeighbor(node);
             if (to < 0) {
-                seen[node] = true;
+                // A dead end: skip this node for the rest of the round, and go back one step.
+                finished[node] = true;
                 onPath[node] = false;
                 length--;
             } else {
                 path[++length] = to;
                 if (excess[to] < 0) {
-                    carry(length);
+                    augmentPath(length);
                     return true;
                 }
                 onPath[to] = true;
@@ -160,75 +207,84 @@ final class LeaderFlow {
         return false;
     }
 
-    private int nextArc(int node) {
-        for (; arc[node] < nodes; arc[node]++) {
-            int to = arc[node];
-            if (!seen[to] && !onPath[to] && isTight(node, to)) {
+    /** Returns the next node that a tight arc leads to, and that is neither a dead end nor on the path; -1 if there is none. */
+    private int nextTightNeighbor(int node) {
+        for (; currentArc[node] < nodeCount; currentArc[node]++) {
+            int to = currentArc[node];
+            if (!finished[to] && !onPath[to] && isTight(node, to)) {
                 return to;
             }
         }
         return -1;
     }
 
-    private void carry(int length) {
+    /** Sends one unit along the first {@code length} arcs of {@link #path}. Each arc between two brokers hands over one partition. */
+    private void augmentPath(int length) {
         excess[path[0]]--;
         excess[path[length]]++;
         for (int i = 0; i < length; i++) {
             int from = path[i];
             int to = path[i + 1];
             onPath[from] = false;
-            if (to >= brokers) {
-                pooled[from]++;
-            } else if (from >= brokers) {
-                pooled[to]--;
-            } else if (search == Search.FEWEST_CHANGES) {
-                cells.handOver(from, to, potential[to] - potential[from]);
+            if (to >= brokerCount) {
+                // The broker keeps the leadership, and rises to the high end of its band.
+                flowToPool[from]++;
+            } else if (from >= brokerCount) {
+                // The broker falls to the low end of its band, which leaves it a leadership to pass on.
+                flowToPool[to]--;
+            } else if (pathRule == Search.FEWEST_CHANGES) {
+                // The arc is tight, so its cost is the difference of the potentials.
+                handovers.handOver(from, to, potential[to] - potential[from]);
             } else {
-                cells.handOver(from, to, anyCost(from, to));
+                handovers.handOver(from, to, cheapestHandoverCost(from, to));
             }
         }
     }
 
-    private int anyCost(int from, int to) {
+    private int cheapestHandoverCost(int from, int to) {
         int cost = LeadCells.RESTORES;
-        while (!cells.any(from, to, cost)) {
+        while (!handovers.any(from, to, cost)) {
             cost++;
         }
         return cost;
     }
 
+    /** Whether there is an arc between these nodes whose reduced cost is 0. */
     private boolean isTight(int from, int to) {
-        if (from >= brokers || to >= brokers || search == Search.WITHIN_POOLS) {
-            return reduced(from, to) == 0;
+        if (from >= brokerCount || to >= brokerCount || pathRule == Search.WITHIN_POOLS) {
+            return reducedCost(from, to) == 0;
         }
         int cost = potential[to] - potential[from];
-        return cost >= LeadCells.RESTORES && cost <= LeadCells.CHANGES && cells.any(from, to, cost);
+        return cost >= LeadCells.RESTORES && cost <= LeadCells.CHANGES && handovers.any(from, to, cost);
     }
 
-    /** The reduced cost of the cheapest arc, or {@link #FAR} if there is none. */
-    private int reduced(int from, int to) {
-        if (from >= brokers || to >= brokers) {
-            return isPoolArc(from, to) ? potential[from] - potential[to] : FAR;
+    /** The reduced cost of the cheapest arc between these nodes, or {@link #UNREACHABLE} if there is none. */
+    private int reducedCost(int from, int to) {
+        if (from >= brokerCount || to >= brokerCount) {
+            return hasPoolArc(from, to) ? potential[from] - potential[to] : UNREACHABLE;
         }
-        if (search == Search.WITHIN_POOLS) {
-            return poolOf(from) == poolOf(to) && cells.any(from, to) ? 0 : FAR;
+        if (pathRule == Search.WITHIN_POOLS) {
+            return poolNodeOf(from) == poolNodeOf(to) && handovers.any(from, to) ? 0 : UNREACHABLE;
         }
         for (int cost = LeadCells.RESTORES; cost <= LeadCells.CHANGES; cost++) {
-            if (cells.any(from, to, cost)) {
+            if (handovers.any(from, to, cost)) {
                 return cost + potential[from] - potential[to];
             }
         }
-        return FAR;
+        return UNREACHABLE;
     }
 
-    private boolean isPoolArc(int from, int to) {
-        if (to >= brokers) {
-            return from < brokers && poolOf(from) == to && pooled[from] < bands.width(from);
+    /**
+     * Whether a unit can go from a broker to its pool's node, because its band has room, or back, because the broker has sent one there.
+     */
+    private boolean hasPoolArc(int from, int to) {
+        if (to >= brokerCount) {
+            return from < brokerCount && poolNodeOf(from) == to && flowToPool[from] < bands.width(from);
         }
-        return poolOf(to) == from && pooled[to] > 0;
+        return poolNodeOf(to) == from && flowToPool[to] > 0;
     }
 
-    private int poolOf(int broker) {
-        return brokers + bands.pool(broker);
+    private int poolNodeOf(int broker) {
+        return brokerCount + bands.pool(broker);
     }
 }

@@ -11,46 +11,59 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Who leads: the goals that change nothing but the order of replicas, and the order after replicas were moved.
- *
- * <p>After moves, leaders are made even with {@link MovementPolicy#FULL_BALANCE} among all partitions that may change, with
- * {@link MovementPolicy#NEW_BROKERS_ONLY} among those that got a replica, and with {@link MovementPolicy#FORCED_ONLY} among
- * those whose leader went. A broker that takes another's place leads what that one led, and where the replication factor
- * changes, leaders stay.
+ * Translates a request into the input of {@link LeaderBalance}: which brokers may lead, and which partitions may be reordered.
+ * {@code ReassignmentPlanner} calls it when it plans by totals: {@link #place} for the goals that only reorder replicas, and {@link #after}
+ * for those that move them. Frozen partitions are never reordered.
  */
 public final class LeaderGoals {
     private LeaderGoals() {}
 
+    /**
+     * Plans {@code BalanceLeaders} or {@code EvacuateLeadership}. An evacuation reorders only the partitions whose preferred leader is one
+     * of the named brokers, and gives those brokers no leadership.
+     */
     public static Placement place(PlacementTask task) {
         ReplicaOrder order = ReplicaOrder.of(task.cluster);
-        boolean[] mayLead = mayLead(task);
+        boolean[] mayLead = brokersThatMayLead(task);
         if (task.request.goal() instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            BitSet others = (BitSet) task.frozen.clone();
+            BitSet notToReorder = (BitSet) task.frozen.clone();
             evacuate.brokers().forEach(node -> mayLead[task.cluster.brokerIndex(node)] = false);
             for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
                 int leader = task.cluster.brokers().get(order.leader(partition)).id();
                 if (!evacuate.brokers().contains(leader)) {
-                    others.set(partition);
+                    notToReorder.set(partition);
                 }
             }
-            LeaderBalance.evacuate(order, mayLead, task.capacity, others);
+            LeaderBalance.evacuate(order, mayLead, task.capacity, notToReorder);
         } else {
             LeaderBalance.balance(order, mayLead, task.capacity, task.frozen);
         }
         return new Placement(task.with(order.firstSlot, order.slots), Placement.NO_MOVES, List.of(), List.of());
     }
 
+    /**
+     * Balances the leaders of a placement whose replicas have been moved. The movement policy decides which partitions may be reordered:
+     *
+     * <ul>
+     *   <li>{@link MovementPolicy#FULL_BALANCE}: all of them;
+     *   <li>{@link MovementPolicy#NEW_BROKERS_ONLY}: those that got a new replica;
+     *   <li>{@link MovementPolicy#FORCED_ONLY}: those whose preferred leader the moves have changed.
+     * </ul>
+     *
+     * <p>Returns the placement unchanged if it has problems, or if the goal keeps the order: the replacement of a broker leads what that
+     * broker led, and a change of the replication factor leaves the leaders alone.
+     */
     public static Placement after(PlacementTask task, Placement placement) {
         if (task.keepsOrder() || !placement.problems().isEmpty()) {
             return placement;
         }
         ReplicaOrder order = ReplicaOrder.of(task.cluster, placement.after());
-        LeaderBalance.balance(order, mayLead(task), task.capacity, staying(task, placement.after()));
+        LeaderBalance.balance(order, brokersThatMayLead(task), task.capacity, partitionsNotToReorder(task, placement.after()));
         return new Placement(
                 task.with(order.firstSlot, order.slots), placement.bound(), placement.warnings(), List.of());
     }
 
-    private static boolean[] mayLead(PlacementTask task) {
+    private static boolean[] brokersThatMayLead(PlacementTask task) {
         boolean[] mayLead = new boolean[task.brokerCount()];
         for (int broker = 0; broker < mayLead.length; broker++) {
             mayLead[broker] = task.mayLead(broker);
@@ -58,29 +71,29 @@ public final class LeaderGoals {
         return mayLead;
     }
 
-    /** The partitions whose order is not touched after replicas were moved. */
-    private static BitSet staying(PlacementTask task, ReplicaMap after) {
-        BitSet staying = (BitSet) task.frozen.clone();
+    /** The frozen partitions, and those that the movement policy does not allow to be reordered after the moves. */
+    private static BitSet partitionsNotToReorder(PlacementTask task, ReplicaMap after) {
+        BitSet notToReorder = (BitSet) task.frozen.clone();
         MovementPolicy movement = task.request.movement();
         for (int partition = 0; partition < after.partitionCount(); partition++) {
             int leader = after.brokerAt(after.firstSlot(partition));
-            boolean may = movement == MovementPolicy.FORCED_ONLY
+            boolean affectedByMoves = movement == MovementPolicy.FORCED_ONLY
                     ? leader != task.cluster.brokerAt(task.cluster.firstSlot(partition))
-                    : gains(task.cluster, after, partition);
-            if (!may && movement != MovementPolicy.FULL_BALANCE) {
-                staying.set(partition);
+                    : hasNewReplica(task.cluster, after, partition);
+            if (!affectedByMoves && movement != MovementPolicy.FULL_BALANCE) {
+                notToReorder.set(partition);
             }
         }
-        return staying;
+        return notToReorder;
     }
 
-    private static boolean gains(ReplicaMap before, ReplicaMap after, int partition) {
+    private static boolean hasNewReplica(ReplicaMap before, ReplicaMap after, int partition) {
         for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
-            boolean had = false;
+            boolean hadReplica = false;
             for (int old = before.firstSlot(partition); old < before.firstSlot(partition + 1); old++) {
-                had |= before.brokerAt(old) == after.brokerAt(slot);
+                hadReplica |= before.brokerAt(old) == after.brokerAt(slot);
             }
-            if (!had) {
+            if (!hadReplica) {
                 return true;
             }
         }

@@ -6,7 +6,13 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
 
-/** The current assignment in the output of {@code --generate}. Immutable, so a goal keeps it, and its plan knows its origin. */
+/**
+ * A list of targets whose type records where it came from: it is the current assignment in the output of
+ * {@code kafka-reassign-partitions.sh --generate}, and the proposal that follows it there was skipped.
+ *
+ * <p>{@code PartitionAssignment.targets()} creates it. The list is immutable, so the goal {@code ExplicitTarget} keeps it instead of
+ * copying it. {@link TargetPlacement} recognizes the type, and reports that the caller may have meant the proposal.
+ */
 public final class BeforeProposal extends AbstractList<TargetReplicas> implements RandomAccess {
     private final List<TargetReplicas> targets;
 

@@ -24,8 +24,44 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Moves replicas between the log dirs of a broker until none holds more than its share and the tolerance. The share goes by the
- * size of the disks where it is known. Nothing crosses the network, and as few bytes are copied as can be found ({@link Cover}).
+ * Plans the two goals that move replicas between the log dirs of a broker: {@code EvenLogDirs}, which is explained here, and
+ * {@code EmptyLogDir} ({@link #empty}). No replica changes its broker, so nothing crosses the network.
+ *
+ * <p>{@code EvenLogDirs} asks that no log dir holds more than its limit, which is its share of the broker's bytes plus the byte tolerance.
+ * Shares are in proportion to the disk sizes if the broker reports them all, and equal otherwise. Pinned and out-of-scope partitions count
+ * as load, but do not move. Offline brokers and cordoned log dirs are left alone.
+ *
+ * <ol>
+ *   <li>On each broker ({@link LogDirShares}), each log dir above its limit gives replicas that are just enough to remove its excess
+ *       ({@link Shedding}). Each replica goes to the log dir with the most room, if it fits below that limit and on that disk.
+ *   <li>The plan is worthwhile if that reduces the excess of any log dir, on any broker, by {@link Shedding#negligible} or more. Otherwise
+ *       it is empty.
+ *   <li>Step 1 continues with slightly raised limits (the <em>slack</em>), to place replicas that nearly fitted.
+ *   <li>A broker keeps its moves if they reduce the excess of one of its log dirs by half the threshold of step 2 or more.
+ * </ol>
+ *
+ * <p>Steps 3 and 4 are more generous than steps 1 and 2 on purpose. A move that narrowly misses a margin could pass it after a little
+ * traffic, and the next plan would have work again.
+ *
+ * <p>The algorithm is greedy: it never takes a move back, and never exchanges two replicas. So it may copy more than the lower bound that
+ * it reports, and may leave a log dir above its limit. The plan warns of that unless the excess is small.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>A broker has 600 GB in three log dirs on disks of 1,000 GB. Each has a share of 200 GB and, with a tolerance of 5 %, a limit of 210
+ * GB.
+ *
+ * <pre>{@code
+ * log dir   replicas (GB)   before   after step 1   after step 3
+ * /d0       72, 120, 208       400            280            208
+ * /d1       139                139            139            211
+ * /d2       61                  61            181            181
+ * }</pre>
+ *
+ * <p>{@code /d0} must lose 190 GB, and {@link Cover} chooses 120 and 72. The 120 go to {@code /d2}, which has the most room. The 72 miss
+ * the room of {@code /d1} by 1 GB, and the 208 fit nowhere. A gain of 120 GB passes the threshold of 8 GB (2 % of 400), so the plan is
+ * worthwhile. Step 3 raises the limits by 1 % to 212.1 GB, and the 72 fit into {@code /d1}. The plan copies 192 GB, and its lower bound is
+ * 190 GB. {@code TargetedExamplesTest} runs this example.
  */
 public final class LogDirBalance {
     private final ReplicaMap cluster;
@@ -37,96 +73,106 @@ public final class LogDirBalance {
         this.request = request;
     }
 
-    public static Placement place(ReplicaMap cluster, ReassignmentRequest request, Set<Integer> brokers) {
-        return new LogDirBalance(cluster, request).even(brokers);
+    /** Plans {@code EvenLogDirs} for the brokers with these node ids, or for all brokers if the set is empty. */
+    public static Placement place(ReplicaMap cluster, ReassignmentRequest request, Set<Integer> brokerIds) {
+        return new LogDirBalance(cluster, request).evenOutBrokers(brokerIds);
     }
 
-    /** A plan that is worth making also takes what narrowly misses the margins, which a little traffic would give to the next plan. */
-    private Placement even(Set<Integer> brokers) {
-        List<List<Integer>> slots = slots(brokers);
-        List<LogDirShares> all = IntStream.range(0, slots.size())
-                .mapToObj(broker -> shares(broker, slots.get(broker)))
+    /** Runs the four steps of the class comment, and warns of the brokers that stay uneven. */
+    private Placement evenOutBrokers(Set<Integer> brokerIds) {
+        List<List<Integer>> slots = slotsByBroker(brokerIds);
+        List<LogDirShares> sharesByBroker = IntStream.range(0, slots.size())
+                .mapToObj(broker -> sharesOfBroker(broker, slots.get(broker)))
                 .toList();
-        all.forEach(shares -> shares.even(0));
-        boolean worthwhile = all.stream().anyMatch(shares -> shares.gains(1));
-        TreeSet<Integer> stay = new TreeSet<>();
+        // Steps 1 and 2: plan without slack, and judge the whole plan by these moves alone.
+        sharesByBroker.forEach(shares -> shares.even(0));
+        boolean worthwhile = sharesByBroker.stream().anyMatch(shares -> shares.gains(1));
+        TreeSet<Integer> unevenBrokerIds = new TreeSet<>();
         String reason = "partitions cannot be split, and pinned partitions do not move.";
-        for (int index = 0; index < all.size(); index++) {
+        for (int index = 0; index < sharesByBroker.size(); index++) {
             PlacementBroker broker = cluster.brokers().get(index);
-            LogDirShares shares = all.get(index);
+            LogDirShares shares = sharesByBroker.get(index);
+            // Steps 3 and 4.
             shares.even(LogDirShares.slack(request.limits().byteTolerance()));
             if (!worthwhile || !shares.gains(0.5)) {
                 shares.discardMoves();
             }
             shares.targets().forEach((replica, to) -> addMove(replica.slot(), broker, to));
             if (shares.staysUneven()) {
-                stay.add(broker.id());
+                unevenBrokerIds.add(broker.id());
                 if (shares.lacksSpace()) {
                     reason = "other log dirs have too little space below " + Math.round(100 * DiskSpace.HIGH_USAGE)
                             + " %. Free disk space, or plan RelieveDisks.";
                 }
             }
         }
-        List<PlanWarning> warnings = stay.isEmpty()
+        List<PlanWarning> warnings = unevenBrokerIds.isEmpty()
                 ? List.of()
                 : List.of(new PlanWarning(
                         PlanWarning.Kind.BALANCE,
-                        "A log dir stays above its share on " + Text.plural(stay.size(), "broker", "brokers") + " "
-                                + Text.and(stay) + ": " + reason));
-        return new Placement(cluster, bound(all), warnings, List.of(), moves);
+                        "A log dir stays above its share on " + Text.plural(unevenBrokerIds.size(), "broker", "brokers") + " "
+                                + Text.and(unevenBrokerIds) + ": " + reason));
+        return new Placement(cluster, movementBound(sharesByBroker), warnings, List.of(), moves);
     }
 
-    private LogDirShares shares(int broker, List<Integer> slots) {
+    private LogDirShares sharesOfBroker(int broker, List<Integer> slots) {
         return new LogDirShares(
                 cluster.brokers().get(broker).logDirs(),
                 slots.stream()
-                        .map(slot -> new LogDirShares.Replica(slot, cluster.logDirAt(slot), size(slot), mayMove(slot)))
+                        .map(slot -> new LogDirShares.Replica(slot, cluster.logDirAt(slot), replicaSize(slot), mayMove(slot)))
                         .toList(),
                 request.limits().byteTolerance());
     }
 
-    private MovementBound bound(List<LogDirShares> all) {
+    private MovementBound movementBound(List<LogDirShares> sharesByBroker) {
         return new MovementBound(
                 moves.size(),
-                all.stream().mapToLong(LogDirShares::leastMoves).sum(),
-                all.stream()
+                sharesByBroker.stream().mapToLong(LogDirShares::leastMoves).sum(),
+                sharesByBroker.stream()
                         .flatMap(shares -> shares.targets().keySet().stream())
                         .mapToLong(LogDirShares.Replica::size)
                         .sum(),
-                all.stream().mapToLong(LogDirShares::leastBytes).sum(),
+                sharesByBroker.stream().mapToLong(LogDirShares::leastBytes).sum(),
                 MovementBound.Proof.OVERFLOW,
                 moves.stream().map(LogDirMove::broker).distinct().sorted().toList());
     }
 
-    /** Moves all replicas out of one log dir: the largest first, each to where the most space is left. */
+    /**
+     * Plans {@code EmptyLogDir}: moves the replicas out of one log dir, the largest first, each to the log dir of the same broker that has
+     * the most room left (worst-fit decreasing). Shares play no part.
+     *
+     * <p>The plan fails if the broker is offline, does not have this log dir and another one, or has no room for one of the replicas. It
+     * only warns if pinned or out-of-scope replicas stay behind, or if it fills a disk beyond {@link DiskSpace#HIGH_USAGE}.
+     */
     public static Placement empty(ReplicaMap cluster, ReassignmentRequest request, ReassignmentGoal.EmptyLogDir goal) {
-        int index = cluster.brokerIndex(goal.broker());
-        PlacementBroker broker = cluster.brokers().get(index);
+        int brokerIndex = cluster.brokerIndex(goal.broker());
+        PlacementBroker broker = cluster.brokers().get(brokerIndex);
         List<String> paths = broker.logDirs().stream().map(LogDirRoom::path).toList();
-        int dir = paths.indexOf(goal.logDir());
-        if (dir < 0 || paths.size() < 2 || broker.status() == PlacementBroker.Status.OFFLINE) {
+        int dirToEmpty = paths.indexOf(goal.logDir());
+        if (dirToEmpty < 0 || paths.size() < 2 || broker.status() == PlacementBroker.Status.OFFLINE) {
             String reason =
                     "cannot empty " + goal.logDir() + ": the broker must be online, and this log dir and another"
                             + " must work; found " + paths + ". Check the path, or use RepairLogDirs or Decommission.";
             return Placement.failed(cluster, List.of(), List.of(new PlanProblem.UnusableBroker(goal.broker(), reason)));
         }
         LogDirBalance balance = new LogDirBalance(cluster, request);
-        List<Integer> there = balance.slots(Set.of(goal.broker())).get(index).stream()
-                .filter(slot -> cluster.logDirAt(slot) == dir)
-                .sorted(Comparator.comparing(balance::size).reversed())
+        List<Integer> slotsInDir = balance.slotsByBroker(Set.of(goal.broker())).get(brokerIndex).stream()
+                .filter(slot -> cluster.logDirAt(slot) == dirToEmpty)
+                .sorted(Comparator.comparing(balance::replicaSize).reversed())
                 .toList();
-        long largest = there.stream()
+        long largestReplica = slotsInDir.stream()
                 .filter(balance::mayMove)
-                .mapToLong(balance::size)
+                .mapToLong(balance::replicaSize)
                 .max()
                 .orElse(0);
+        // By log dir: the bytes that it can still take, or -1 if it may not receive at all.
         long[] room = broker.logDirs().stream()
-                .mapToLong(other -> other.cordoned() || other.path().equals(goal.logDir()) ? -1 : room(other, largest))
+                .mapToLong(other -> other.cordoned() || other.path().equals(goal.logDir()) ? -1 : roomForMoves(other, largestReplica))
                 .toArray();
-        long bytes = 0;
-        for (int slot : there.stream().filter(balance::mayMove).toList()) {
-            bytes += balance.size(slot);
-            if (!balance.move(slot, broker, room)) {
+        long movedBytes = 0;
+        for (int slot : slotsInDir.stream().filter(balance::mayMove).toList()) {
+            movedBytes += balance.replicaSize(slot);
+            if (!balance.tryMoveToDirWithMostRoom(slot, broker, room)) {
                 String reason = "its other log dirs are cordoned, or too full for the replicas in " + goal.logDir()
                         + ". Free space, uncordon them, or move replicas to other brokers first.";
                 return Placement.failed(cluster, List.of(), List.of(new PlanProblem.NoRoom(goal.broker(), reason)));
@@ -134,16 +180,17 @@ public final class LogDirBalance {
         }
         int moved = balance.moves.size();
         List<PlanWarning> warnings = new ArrayList<>();
-        if (moved < there.size()) {
+        if (moved < slotsInDir.size()) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.BALANCE,
-                    goal.logDir() + " keeps " + Text.count(there.size() - moved, "replica")
+                    goal.logDir() + " keeps " + Text.count(slotsInDir.size() - moved, "replica")
                             + " of pinned or out-of-scope partitions. Do not remove its disk yet."));
         }
         for (int other = 0; other < room.length; other++) {
             LogDirRoom disk = broker.logDirs().get(other);
+            // The initial room less the remaining room is what the log dir receives.
             if (room[other] >= 0
-                    && room(disk, largest) - room[other]
+                    && roomForMoves(disk, largestReplica) - room[other]
                             > IncomingBytes.space(disk).spare()) {
                 warnings.add(new PlanWarning(
                         PlanWarning.Kind.SIZES,
@@ -151,35 +198,40 @@ public final class LogDirBalance {
                                 + " %. Move replicas to other brokers first."));
             }
         }
-        MovementBound bound = new MovementBound(moved, moved, bytes, bytes, MovementBound.Proof.FORCED, List.of());
+        MovementBound bound = new MovementBound(moved, moved, movedBytes, movedBytes, MovementBound.Proof.FORCED, List.of());
         return new Placement(cluster, bound, warnings, List.of(), balance.moves);
     }
 
-    /** What a log dir can take from the broker's others. An empty replica always fits. */
-    private static long room(LogDirRoom dir, long largest) {
-        return Math.max(0, IncomingBytes.space(dir).betweenLogDirs().room(largest));
+    /** The bytes that a log dir can take from the broker's other log dirs. Never negative, so that an empty replica always fits. */
+    private static long roomForMoves(LogDirRoom dir, long largestReplica) {
+        return Math.max(0, IncomingBytes.space(dir).betweenLogDirs().room(largestReplica));
     }
 
-    /** The replicas of each broker that is asked for. */
-    private List<List<Integer>> slots(Set<Integer> brokers) {
+    /**
+     * Returns, by broker index, the slots of the replicas whose log dir is known. The list is empty for a broker that is offline, has fewer
+     * than two log dirs, or is not among {@code brokerIds}. An empty {@code brokerIds} stands for all brokers.
+     */
+    private List<List<Integer>> slotsByBroker(Set<Integer> brokerIds) {
         List<List<Integer>> slots = new ArrayList<>();
         for (PlacementBroker broker : cluster.brokers()) {
-            boolean wanted = (brokers.isEmpty() || brokers.contains(broker.id()))
+            boolean included = (brokerIds.isEmpty() || brokerIds.contains(broker.id()))
                     && broker.status() != PlacementBroker.Status.OFFLINE
                     && broker.logDirs().size() > 1;
-            slots.add(wanted ? new ArrayList<>() : List.of());
+            slots.add(included ? new ArrayList<>() : List.of());
         }
         for (int partition = 0; partition < cluster.partitionCount(); partition++) {
             for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
                 int broker = cluster.brokerAt(slot);
-                if (cluster.logDirAt(slot) >= 0 && slots.get(broker) instanceof ArrayList<Integer> known) {
-                    known.add(slot);
+                // Only the included brokers have an ArrayList.
+                if (cluster.logDirAt(slot) >= 0 && slots.get(broker) instanceof ArrayList<Integer> slotsOfBroker) {
+                    slotsOfBroker.add(slot);
                 }
             }
         }
         return slots;
     }
 
+    /** Returns the index of the largest element; the first one if several are equal. */
     static int roomiest(long[] room) {
         int to = 0;
         for (int dir = 1; dir < room.length; dir++) {
@@ -188,13 +240,15 @@ public final class LogDirBalance {
         return to;
     }
 
-    private boolean move(int slot, PlacementBroker broker, long[] room) {
+    /** Adds a move and subtracts its size from {@code room}. Returns false if the replica fits into no log dir. */
+    private boolean tryMoveToDirWithMostRoom(int slot, PlacementBroker broker, long[] room) {
         int to = roomiest(room);
-        if (room[to] < size(slot)) {
+        if (room[to] < replicaSize(slot)) {
             return false;
         }
-        // Empty replicas take turns, too.
-        room[to] -= Math.max(room[to] > 0 ? 1 : 0, size(slot));
+        // An empty replica counts as one byte, so that log dirs with equal room take turns. It never makes the room
+        // negative, which would close the log dir.
+        room[to] -= Math.max(room[to] > 0 ? 1 : 0, replicaSize(slot));
         addMove(slot, broker, to);
         return true;
     }
@@ -208,7 +262,8 @@ public final class LogDirBalance {
                 broker.logDirs().get(to).path()));
     }
 
-    private long size(int slot) {
+    /** The size in bytes; 0 if it is unknown. */
+    private long replicaSize(int slot) {
         return Math.max(0, cluster.size(PlacementTask.partitionAt(cluster, slot)));
     }
 

@@ -11,21 +11,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Evens out the log dirs of one broker. Cordoned ones neither give nor receive, and a replica moves at most once. */
+/**
+ * Plans the moves between the log dirs of one broker, for the goal {@code EvenLogDirs}. {@link LogDirBalance} explains the algorithm. It
+ * creates an instance for each broker, calls {@link #even} twice, and then keeps or discards the moves.
+ *
+ * <p>A log dir's <em>limit</em> is its share of the broker's bytes plus the tolerance, its <em>excess</em> is what it holds above the
+ * limit, and its <em>gain</em> is the part of the excess that the planned moves remove. A cordoned log dir counts as empty and has a limit
+ * of 0, so it neither gives nor receives. A replica moves at most once.
+ *
+ * <p>Log dirs are known by their index in the broker's list of log dirs.
+ */
 final class LogDirShares {
-    /** A replica, by its slot in the cluster and the index of its log dir. */
+    /** A replica on this broker: its slot in the cluster, the index of its log dir before the plan, and its size in bytes. */
     record Replica(int slot, int dir, long size, boolean mayMove) {}
 
+    /** The replicas that the request allows to move and that are not empty, in ascending order of size. */
     private final List<Replica> movable;
-    private final double tolerance;
-    private final long[] limit;
-    private final long[] before;
-    private final long[] bytes;
-    private final List<DiskSpace> disks;
-    /** What leaves a disk is not subtracted, because it is deleted only later. */
-    private final long[] received;
 
-    private final Map<Replica, Integer> targets = new LinkedHashMap<>();
+    /** The request's byte tolerance, as a fraction. */
+    private final double tolerance;
+
+    /** By log dir: its limit in bytes, without slack. */
+    private final long[] limitBytes;
+
+    /** By log dir: the bytes of its replicas before the plan, including those that may not move. */
+    private final long[] bytesBefore;
+
+    /** By log dir: the bytes of its replicas after the moves that are planned so far. */
+    private final long[] plannedBytes;
+
+    /** By log dir: the space on its disk before the plan. */
+    private final List<DiskSpace> disks;
+
+    /** By log dir: the bytes that the plan copies to it. What leaves is not subtracted, because Kafka deletes it only later. */
+    private final long[] receivedBytes;
+
+    /** The index of the new log dir of each replica that moves, in the order in which the moves were planned. */
+    private final Map<Replica, Integer> targetDirs = new LinkedHashMap<>();
 
     LogDirShares(List<LogDirRoom> dirs, List<Replica> replicas, double tolerance) {
         this.tolerance = tolerance;
@@ -33,133 +55,156 @@ final class LogDirShares {
                 .filter(replica -> replica.mayMove() && replica.size() > 0)
                 .sorted(Comparator.comparing(Replica::size))
                 .toList();
-        boolean sized = dirs.stream().allMatch(dir -> dir.totalBytes().isPresent());
+        boolean allDiskSizesKnown = dirs.stream().allMatch(dir -> dir.totalBytes().isPresent());
         double[] weight = dirs.stream()
                 .mapToDouble(
-                        dir -> dir.cordoned() ? 0 : sized ? dir.totalBytes().orElse(0) : 1)
+                        dir -> dir.cordoned() ? 0 : allDiskSizesKnown ? dir.totalBytes().orElse(0) : 1)
                 .toArray();
-        before = new long[dirs.size()];
+        bytesBefore = new long[dirs.size()];
         replicas.stream()
                 .filter(replica -> weight[replica.dir()] > 0)
-                .forEach(replica -> before[replica.dir()] += replica.size());
-        double most = Arrays.stream(before).sum() / Arrays.stream(weight).sum() * (1 + tolerance);
-        limit = Arrays.stream(weight).mapToLong(one -> (long) (most * one)).toArray();
-        bytes = before.clone();
+                .forEach(replica -> bytesBefore[replica.dir()] += replica.size());
+        double limitPerWeight = Arrays.stream(bytesBefore).sum() / Arrays.stream(weight).sum() * (1 + tolerance);
+        limitBytes = Arrays.stream(weight).mapToLong(dirWeight -> (long) (limitPerWeight * dirWeight)).toArray();
+        plannedBytes = bytesBefore.clone();
         disks = dirs.stream()
                 .map(dir -> IncomingBytes.space(dir).betweenLogDirs())
                 .toList();
-        received = new long[dirs.size()];
+        receivedBytes = new long[dirs.size()];
     }
 
-    /** Moves until nothing more fits, because a log dir that has given may have room for another's replicas. The slack raises each limit by that fraction. */
+    /**
+     * Adds moves that take the excess off each log dir, the largest excess first. Repeats that until a round adds no move, because a log
+     * dir that has given a large replica may have room for another's replicas. Keeps the moves of earlier calls.
+     *
+     * @param slack the fraction by which every limit is raised for this call
+     */
     void even(double slack) {
-        long[] most = Arrays.stream(limit)
-                .map(one -> one + (long) (slack * (double) one))
+        long[] maxBytes = Arrays.stream(limitBytes)
+                .map(limit -> limit + (long) (slack * (double) limit))
                 .toArray();
-        int planned = -1;
-        while (planned < targets.size()) {
-            planned = targets.size();
-            dirs().filter(dir -> bytes[dir] > most[dir])
+        int movesBeforeRound = -1;
+        while (movesBeforeRound < targetDirs.size()) {
+            movesBeforeRound = targetDirs.size();
+            dirIndexes().filter(dir -> plannedBytes[dir] > maxBytes[dir])
                     .boxed()
-                    .sorted(Comparator.comparing(dir -> most[dir] - bytes[dir]))
+                    .sorted(Comparator.comparing(dir -> maxBytes[dir] - plannedBytes[dir]))
                     .toList()
-                    .forEach(dir -> shed(dir, most));
+                    .forEach(dir -> shedExcess(dir, maxBytes));
         }
     }
 
-    private void shed(int dir, long[] most) {
-        List<Replica> there = movable.stream()
-                .filter(replica -> replica.dir() == dir && !targets.containsKey(replica))
+    private void shedExcess(int dir, long[] maxBytes) {
+        List<Replica> unmoved = movable.stream()
+                .filter(replica -> replica.dir() == dir && !targetDirs.containsKey(replica))
                 .toList();
         var unused = Shedding.shed(
-                IntStream.range(0, there.size()).toArray(),
-                there.stream().mapToLong(Replica::size).toArray(),
-                bytes[dir] - most[dir],
-                index -> move(there.get(index), most));
+                IntStream.range(0, unmoved.size()).toArray(),
+                unmoved.stream().mapToLong(Replica::size).toArray(),
+                plannedBytes[dir] - maxBytes[dir],
+                index -> tryMove(unmoved.get(index), maxBytes));
     }
 
-    private boolean move(Replica replica, long[] most) {
-        long[] room = dirs().mapToLong(
-                        dir -> dir == replica.dir() ? 0 : Math.min(most[dir] - bytes[dir], space(dir, replica)))
+    /**
+     * Plans a move to the other log dir with the most room, and returns false if the replica does not fit there. Both {@code maxBytes} and
+     * the space on the disk limit the room.
+     */
+    private boolean tryMove(Replica replica, long[] maxBytes) {
+        long[] room = dirIndexes().mapToLong(
+                        dir -> dir == replica.dir() ? 0 : Math.min(maxBytes[dir] - plannedBytes[dir], diskSpaceFor(dir, replica)))
                 .toArray();
         int to = LogDirBalance.roomiest(room);
         if (room[to] < replica.size()) {
             return false;
         }
-        bytes[replica.dir()] -= replica.size();
-        bytes[to] += replica.size();
-        received[to] += replica.size();
-        targets.put(replica, to);
+        plannedBytes[replica.dir()] -= replica.size();
+        plannedBytes[to] += replica.size();
+        receivedBytes[to] += replica.size();
+        targetDirs.put(replica, to);
         return true;
     }
 
-    /** No replica must move, so a disk passes the high usage only by a negligible part, and only if the source is as full. */
-    private long space(int dir, Replica replica) {
+    /**
+     * The bytes that the disk of a log dir can still take, for a move of this replica.
+     *
+     * <p>All moves of this goal are optional, so they fill a disk only up to {@link DiskSpace#HIGH_USAGE}. As an exception, a disk may take
+     * {@link DiskSpace#NEGLIGIBLE} of its size however full it is, if the source's disk is about as full or fuller. The reserve that
+     * {@link DiskSpace} requires stays free in both cases.
+     */
+    private long diskSpaceFor(int dir, Replica replica) {
         DiskSpace disk = disks.get(dir);
-        boolean fuller = disk.usage() > disks.get(replica.dir()).usage() + DiskSpace.NEGLIGIBLE;
-        long spare = fuller ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : disk.spare();
-        return Math.min(spare, disk.room(replica.size())) - received[dir];
+        boolean fullerThanSource = disk.usage() > disks.get(replica.dir()).usage() + DiskSpace.NEGLIGIBLE;
+        long spare = fullerThanSource ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : disk.spare();
+        return Math.min(spare, disk.room(replica.size())) - receivedBytes[dir];
     }
 
-    /** Whether a replica stays only because the log dir that should take it has no space. */
+    /**
+     * Whether a replica stays in a log dir with an excess although it would fit within another log dir's limit, because that log dir's disk
+     * has too little space.
+     */
     boolean lacksSpace() {
         return movable.stream()
-                .filter(replica -> bytes[replica.dir()] > limit[replica.dir()] && !targets.containsKey(replica))
-                .anyMatch(replica -> dirs().anyMatch(dir ->
-                        replica.size() <= limit[dir] - bytes[dir] && replica.size() > space(dir, replica)));
+                .filter(replica -> plannedBytes[replica.dir()] > limitBytes[replica.dir()] && !targetDirs.containsKey(replica))
+                .anyMatch(replica -> dirIndexes().anyMatch(dir ->
+                        replica.size() <= limitBytes[dir] - plannedBytes[dir] && replica.size() > diskSpaceFor(dir, replica)));
     }
 
-    /** The new log dir of each replica that moves. */
+    /** The index of the new log dir of each replica that moves. */
     Map<Replica, Integer> targets() {
-        return targets;
+        return targetDirs;
     }
 
     void discardMoves() {
-        Arrays.fill(received, 0);
-        targets.clear();
-        System.arraycopy(before, 0, bytes, 0, bytes.length);
+        Arrays.fill(receivedBytes, 0);
+        targetDirs.clear();
+        System.arraycopy(bytesBefore, 0, plannedBytes, 0, plannedBytes.length);
     }
 
-    /** Whether the excess of a log dir shrinks by so many times what is negligible. */
-    boolean gains(double times) {
-        return dirs().anyMatch(dir -> gain(dir) > 0 && gain(dir) >= times * Shedding.negligible(sizes(dir), tolerance));
+    /** Whether any log dir has a gain, and that gain is at least this multiple of {@link Shedding#negligible}. */
+    boolean gains(double multipleOfNegligible) {
+        return dirIndexes().anyMatch(dir -> gain(dir) > 0 && gain(dir) >= multipleOfNegligible * Shedding.negligible(movableSizes(dir), tolerance));
     }
 
+    /** Whether any log dir keeps an excess that deserves a warning: one that is neither negligible nor within the slack. */
     boolean staysUneven() {
-        return dirs().anyMatch(dir -> bytes[dir] - limit[dir]
-                > Math.max(Shedding.negligible(sizes(dir), tolerance), slack(tolerance) * (double) limit[dir]));
+        return dirIndexes().anyMatch(dir -> plannedBytes[dir] - limitBytes[dir]
+                > Math.max(Shedding.negligible(movableSizes(dir), tolerance), slack(tolerance) * (double) limitBytes[dir]));
     }
 
-    /** By what fraction a log dir may exceed its limit to take a replica that nearly fits. */
+    /** The fraction by which a log dir may exceed its limit to take a replica that nearly fits; 1 % with the default tolerance. */
     static double slack(double tolerance) {
         return Shedding.NEGLIGIBLE * tolerance / 2;
     }
 
-    /** No plan with the same gains moves fewer replicas. */
+    /** A lower bound on the replicas that any plan with the same gains moves. */
     long leastMoves() {
-        return dirs().mapToLong(dir -> new Cover(sizes(dir), gain(dir)).leastCount())
+        return dirIndexes().mapToLong(dir -> new Cover(movableSizes(dir), gain(dir)).leastCount())
                 .sum();
     }
 
-    /** No plan with the same gains copies less. It is at most what the log dirs lose on balance, which the verifier can check. */
+    /**
+     * A lower bound on the bytes that any plan with the same gains copies. Each log dir's part is capped at its net loss of bytes, because
+     * that is what the verifier can confirm.
+     */
     long leastBytes() {
-        return dirs().filter(dir -> gain(dir) > 0)
-                .mapToLong(dir -> Math.min(new Cover(sizes(dir), gain(dir)).leastBytes(), before[dir] - bytes[dir]))
+        return dirIndexes().filter(dir -> gain(dir) > 0)
+                .mapToLong(dir -> Math.min(new Cover(movableSizes(dir), gain(dir)).leastBytes(), bytesBefore[dir] - plannedBytes[dir]))
                 .sum();
     }
 
+    /** The bytes by which the planned moves reduce the excess of a log dir. Going below the limit gains nothing more. */
     private long gain(int dir) {
-        return Math.max(0, before[dir] - Math.max(bytes[dir], limit[dir]));
+        return Math.max(0, bytesBefore[dir] - Math.max(plannedBytes[dir], limitBytes[dir]));
     }
 
-    private long[] sizes(int dir) {
+    private long[] movableSizes(int dir) {
         return movable.stream()
                 .filter(replica -> replica.dir() == dir)
                 .mapToLong(Replica::size)
                 .toArray();
     }
 
-    private IntStream dirs() {
-        return IntStream.range(0, limit.length);
+    private IntStream dirIndexes() {
+        return IntStream.range(0, limitBytes.length);
     }
 }

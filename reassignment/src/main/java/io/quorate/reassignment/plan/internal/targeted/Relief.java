@@ -25,211 +25,269 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Takes replicas from brokers, or disks, that are above a limit, to brokers that stay below it. Nothing else moves, and nobody
- * gets more than the limit. The fullest give first, each the replicas that hold the fewest bytes and are enough ({@link Cover}).
+ * Plans {@code RelieveBrokers} and {@code RelieveDisks}: moves replicas off the brokers or disks that are above a limit, and copies few
+ * bytes to do so. No other replica moves, and no receiver is filled beyond the limit.
+ *
+ * <p>A <em>unit</em> is what the limit applies to: a broker for {@code RelieveBrokers}, and a log dir for {@code RelieveDisks}. Its
+ * <em>excess</em> is the bytes that it holds above the limit. A receiver is always another broker, and its <em>room</em> is the bytes that
+ * it may still get.
+ *
+ * <ol>
+ *   <li>Compute the excess of each unit and the room of each broker.
+ *   <li>Each unit, the largest excess first, gives replicas that are just enough to remove its excess ({@link Shedding}). Each replica goes
+ *       to the broker with the most room that the placement rules allow ({@link #tryMove}).
+ *   <li>For {@code RelieveBrokers} only: a broker that gave more than its excess now has room, so step 2 is repeated for the others. At the
+ *       end, all moves are discarded if no broker's excess shrank by more than {@link Shedding#negligible}.
+ *   <li>Unless the strategy is {@code TOTALS_ONLY}, {@link SpreadPlacement} may choose other receivers and leaders for the same replicas,
+ *       so that their topics are spread better.
+ * </ol>
+ *
+ * <p>Steps 2 and 3 are greedy, and never take a move back. They give up on a unit once each of its replicas has been offered and no broker
+ * has gained room. The plan then keeps the moves that were found, and warns. It reports a lower bound, but need not reach it. After one
+ * scan of all slots, these steps handle only the replicas of the units that have an excess.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>Three equal brokers hold 180 GB in partitions of one replica. Each has a share of 60 GB, so {@code RelieveBrokers(1.2)} sets a limit
+ * of 72 GB.
+ *
+ * <pre>{@code
+ * broker   replicas (GB)   before   excess   room   after step 2
+ * 0        7, 20, 30, 50      107       35      0             70
+ * 1        40                  40        0     32             47
+ * 2        33                  33        0     39             63
+ * }</pre>
+ *
+ * <p>For the excess of 35 GB, {@link Cover} chooses 30 and 7. The 30 go to broker 2, which has the most room. That leaves it 9 GB of room,
+ * so the 7 go to broker 1. The plan copies 37 GB in two moves. Its lower bounds are 35 GB and one move, because the 50 alone would remove
+ * the excess. {@code TargetedExamplesTest} runs this example, and one in which step 3 is needed.
  */
 public final class Relief {
     private final PlacementTask task;
     private final ReplicaSlots slots;
-    private final boolean ofDisks;
+
+    /** True for {@code RelieveDisks}. If false, each broker is one unit, and a unit index is also a broker index. */
+    private final boolean relievesDisks;
+
     private final PlacementFindings findings = new PlacementFindings();
 
-    /** Where the units of each broker begin: a unit is a log dir, or the broker. */
+    /** By broker index: the index of its first unit. One more element at the end holds the number of units. */
     private final int[] firstUnit;
 
-    /** The bytes that each unit has above the limit, or 0. */
-    private final long[] above;
+    /** By unit: its bytes above the limit before any move, or 0. */
+    private final long[] excessBytes;
 
-    /** The bytes that each broker may get. */
-    private final long[] room;
+    /** By broker index: the bytes that it may still receive. Each move reduces the room of its receiver. */
+    private final long[] roomBytes;
 
     private Relief(PlacementTask task) {
         this.task = task;
         this.slots = new ReplicaSlots(task);
-        this.room = new long[task.brokerCount()];
+        this.roomBytes = new long[task.brokerCount()];
         this.firstUnit = new int[task.brokerCount() + 1];
-        this.ofDisks = task.request.goal() instanceof ReassignmentGoal.RelieveDisks;
-        for (int broker = 0; broker < room.length; broker++) {
-            firstUnit[broker + 1] = firstUnit[broker] + (ofDisks ? dirs(broker).size() : 1);
+        this.relievesDisks = task.request.goal() instanceof ReassignmentGoal.RelieveDisks;
+        for (int broker = 0; broker < roomBytes.length; broker++) {
+            firstUnit[broker + 1] = firstUnit[broker] + (relievesDisks ? logDirsOf(broker).size() : 1);
         }
-        this.above = new long[firstUnit[room.length]];
+        this.excessBytes = new long[firstUnit[roomBytes.length]];
     }
 
     public static Placement place(PlacementTask task) {
         Relief relief = new Relief(task);
         return task.request.goal() instanceof ReassignmentGoal.RelieveDisks disks
-                ? relief.disks(disks.maxDiskUsage())
-                : relief.brokers(((ReassignmentGoal.RelieveBrokers) task.request.goal()).maxShare());
+                ? relief.relieveDisks(disks.maxDiskUsage())
+                : relief.relieveBrokers(((ReassignmentGoal.RelieveBrokers) task.request.goal()).maxShare());
     }
 
-    private List<LogDirRoom> dirs(int broker) {
+    private List<LogDirRoom> logDirsOf(int broker) {
         return task.cluster.brokers().get(broker).logDirs();
     }
 
-    private Placement disks(double maxDiskUsage) {
-        boolean known = false;
-        for (int broker = 0; broker < room.length; broker++) {
-            for (int dir = 0; dir < dirs(broker).size(); dir++) {
-                LogDirRoom disk = dirs(broker).get(dir);
-                long left = IncomingBytes.space(disk).roomUpTo(maxDiskUsage);
-                known |= IncomingBytes.space(disk).isKnown();
-                above[firstUnit[broker] + dir] = Math.max(0, -left);
-                // IncomingBytes checks that the replicas also fit the single disks.
-                room[broker] += disk.cordoned() ? 0 : Math.max(0, left);
+    /** Measures each disk against a fraction of its size, and plans. A disk of unknown size has neither excess nor room. */
+    private Placement relieveDisks(double maxDiskUsage) {
+        boolean anyDiskSizeKnown = false;
+        for (int broker = 0; broker < roomBytes.length; broker++) {
+            for (int dir = 0; dir < logDirsOf(broker).size(); dir++) {
+                LogDirRoom disk = logDirsOf(broker).get(dir);
+                long roomToLimit = IncomingBytes.space(disk).roomUpTo(maxDiskUsage);
+                anyDiskSizeKnown |= IncomingBytes.space(disk).isKnown();
+                excessBytes[firstUnit[broker] + dir] = Math.max(0, -roomToLimit);
+                // The room is a sum over the disks. IncomingBytes checks that the replicas also fit each single disk.
+                roomBytes[broker] += disk.cordoned() ? 0 : Math.max(0, roomToLimit);
             }
         }
-        return known
-                ? shed()
+        return anyDiskSizeKnown
+                ? planRelief()
                 : failed(List.of(new PlanProblem.NotSeen(
                         "the disk sizes",
                         "no broker reports its disk size (this needs Kafka 3.3). Use RelieveBrokers instead.")));
     }
 
-    private Placement brokers(double maxShare) {
-        double bytes = 0;
-        double capacity = 0;
-        for (int broker = 0; broker < room.length; broker++) {
-            bytes += slots.bytes(broker);
-            capacity += task.isOnline(broker) ? task.capacity[broker] : 0;
+    /**
+     * Measures each broker against a multiple of its share, and plans. The bytes of all brokers are shared among the online brokers, by
+     * capacity. An offline broker has neither excess nor room.
+     */
+    private Placement relieveBrokers(double maxShare) {
+        double totalBytes = 0;
+        double onlineCapacity = 0;
+        for (int broker = 0; broker < roomBytes.length; broker++) {
+            totalBytes += slots.bytes(broker);
+            onlineCapacity += task.isOnline(broker) ? task.capacity[broker] : 0;
         }
-        for (int broker = 0; broker < room.length; broker++) {
-            long left = task.isOnline(broker)
-                    ? (long) (maxShare * bytes * task.capacity[broker] / capacity) - slots.bytes(broker)
+        for (int broker = 0; broker < roomBytes.length; broker++) {
+            long roomToLimit = task.isOnline(broker)
+                    ? (long) (maxShare * totalBytes * task.capacity[broker] / onlineCapacity) - slots.bytes(broker)
                     : 0;
-            above[broker] = Math.max(0, -left);
-            room[broker] = Math.max(0, left);
+            excessBytes[broker] = Math.max(0, -roomToLimit);
+            roomBytes[broker] = Math.max(0, roomToLimit);
         }
-        return shed();
+        return planRelief();
     }
 
-    private Placement shed() {
-        int[][] there = there();
-        List<Integer> fullestFirst = IntStream.range(0, above.length)
-                .filter(unit -> above[unit] > 0)
+    /** Runs steps 2 to 4 of the class comment, once the excess and the room are known. */
+    private Placement planRelief() {
+        int[][] movableSlots = movableSlotsByUnit();
+        List<Integer> fullestFirst = IntStream.range(0, excessBytes.length)
+                .filter(unit -> excessBytes[unit] > 0)
                 .boxed()
-                .sorted(Comparator.comparing(unit -> -above[unit]))
+                .sorted(Comparator.comparing(unit -> -excessBytes[unit]))
                 .toList();
-        long[] left = shedAll(fullestFirst, there);
-        TreeSet<Integer> relieved = new TreeSet<>();
-        TreeSet<Integer> stay = new TreeSet<>();
-        // A disk has a hard limit, whereas a share moves with every record.
-        boolean worthwhile = ofDisks;
+        long[] remainingExcess = shedExcess(fullestFirst, movableSlots);
+        TreeSet<Integer> overloadedBrokerIds = new TreeSet<>();
+        TreeSet<Integer> stillAboveLimit = new TreeSet<>();
+        // A disk has a fixed limit, so any relief counts. A share changes with every record, so the relief of a
+        // broker must pass a threshold.
+        boolean worthwhile = relievesDisks;
         for (int unit : fullestFirst) {
-            worthwhile |= above[unit] - left[unit]
+            worthwhile |= excessBytes[unit] - remainingExcess[unit]
                     > Shedding.negligible(
-                            sizes(there[unit]), task.request.limits().byteTolerance());
-            (left[unit] > 0 ? stay : relieved)
+                            sizesOf(movableSlots[unit]), task.request.limits().byteTolerance());
+            (remainingExcess[unit] > 0 ? stillAboveLimit : overloadedBrokerIds)
                     .add(task.cluster.brokers().get(brokerOf(unit)).id());
         }
-        if (!stay.isEmpty()) {
+        if (!stillAboveLimit.isEmpty()) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "Usage stays above the limit on " + Text.plural(stay.size(), "broker", "brokers") + " "
-                            + Text.and(stay)
+                    "Usage stays above the limit on " + Text.plural(stillAboveLimit.size(), "broker", "brokers") + " "
+                            + Text.and(stillAboveLimit)
                             + ": the remaining replicas are pinned, too large, or would put other brokers above the limit. Add"
                             + " brokers, or raise the limit.");
         }
-        relieved.addAll(stay);
+        overloadedBrokerIds.addAll(stillAboveLimit);
         if (!worthwhile && slots.moves() > 0) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "Moves would barely relieve " + Text.named("broker", relieved)
+                    "Moves would barely relieve " + Text.named("broker", overloadedBrokerIds)
                             + ", so none is planned. A lower byteTolerance plans them.");
-            return placement(
+            return checkRacksAndFinish(
                     new ReplicaSlots(task),
                     task.cluster,
-                    new MovementBound(0, 0, 0, 0, MovementBound.Proof.OVERFLOW, List.copyOf(relieved)));
+                    new MovementBound(0, 0, 0, 0, MovementBound.Proof.OVERFLOW, List.copyOf(overloadedBrokerIds)));
         }
-        MovementBound bound = bound(there, left, List.copyOf(relieved));
+        MovementBound bound = movementBound(movableSlots, remainingExcess, List.copyOf(overloadedBrokerIds));
         ReplicaMap after = task.request.strategy() == PlacementStrategy.TOTALS_ONLY || slots.moves() == 0
                 ? slots.result()
-                : SpreadPlacement.spread(slots, room);
-        return placement(slots, after, bound);
+                : SpreadPlacement.spread(slots, roomBytes);
+        return checkRacksAndFinish(slots, after, bound);
     }
 
-    /** Returns what each unit still has above the limit. A broker that has given more than its excess takes what fits nowhere else. */
-    private long[] shedAll(List<Integer> units, int[][] there) {
-        BrokerHeaps heaps = new BrokerHeaps(
-                task, broker -> slots.count(broker) < task.brokerCap ? -(double) room[broker] : Double.MAX_VALUE);
-        long[] left = above.clone();
+    /**
+     * Moves replicas off the units, in the given order, and returns by unit the excess that remains, or 0. Repeats the pass as long as a
+     * broker gains room by giving more than its excess, because that broker can take what fitted nowhere else.
+     */
+    private long[] shedExcess(List<Integer> units, int[][] movableSlots) {
+        // The heaps prefer the lowest load, so the load is the negated room. A broker that has reached the limit on
+        // replicas gets a load that no search accepts.
+        BrokerHeaps receivers = new BrokerHeaps(
+                task, broker -> slots.count(broker) < task.brokerCap ? -(double) roomBytes[broker] : Double.MAX_VALUE);
+        long[] remainingExcess = excessBytes.clone();
         boolean madeRoom = true;
         while (madeRoom) {
             for (int unit : units) {
                 int broker = brokerOf(unit);
-                int[] unmoved = Arrays.stream(there[unit])
+                int[] unmoved = Arrays.stream(movableSlots[unit])
                         .filter(slot -> slots.now(slot) == broker)
                         .toArray();
-                left[unit] = Shedding.shed(unmoved, sizes(unmoved), left[unit], slot -> move(slot, heaps));
+                remainingExcess[unit] = Shedding.shed(unmoved, sizesOf(unmoved), remainingExcess[unit], slot -> tryMove(slot, receivers));
             }
             madeRoom = false;
             for (int unit : units) {
-                // A disk has the space only once the replica has been deleted.
-                if (left[unit] < 0 && !ofDisks) {
-                    room[unit] = -left[unit];
-                    heaps.changed(unit);
+                // A disk gains no room, because its space is free only after Kafka has deleted the replica.
+                if (remainingExcess[unit] < 0 && !relievesDisks) {
+                    roomBytes[unit] = -remainingExcess[unit];
+                    receivers.changed(unit);
                     madeRoom = true;
                 }
-                left[unit] = Math.max(0, left[unit]);
+                remainingExcess[unit] = Math.max(0, remainingExcess[unit]);
             }
         }
-        if (!ofDisks) {
-            units.forEach(broker -> room[broker] = 0); // spreading topics is no reason to fill it again
+        if (!relievesDisks) {
+            // Step 4 must not fill a relieved broker again merely to spread topics.
+            units.forEach(broker -> roomBytes[broker] = 0);
         }
-        return left;
+        return remainingExcess;
     }
 
-    /** Where not all could go, the bound is that of any plan that takes as much. The verifier can confirm only what a broker loses on balance. */
-    private MovementBound bound(int[][] there, long[] left, List<Integer> brokers) {
+    /**
+     * Counts the moves, and computes lower bounds for any plan that removes as much excess from each unit as this one does. For
+     * {@code RelieveBrokers}, a broker may also have received replicas. Its part is therefore capped at its net loss, which is all that the
+     * verifier can confirm.
+     */
+    private MovementBound movementBound(int[][] movableSlots, long[] remainingExcess, List<Integer> overloadedBrokerIds) {
         ReplicaSlots before = new ReplicaSlots(task);
         LongSummaryStatistics moved = new LongSummaryStatistics();
-        long leastMoves = 0;
-        long leastBytes = 0;
-        for (int unit = 0; unit < above.length; unit++) {
-            if (above[unit] > 0) {
+        long movesLowerBound = 0;
+        long bytesLowerBound = 0;
+        for (int unit = 0; unit < excessBytes.length; unit++) {
+            if (excessBytes[unit] > 0) {
                 int broker = brokerOf(unit);
-                Arrays.stream(there[unit])
+                Arrays.stream(movableSlots[unit])
                         .filter(slot -> slots.now(slot) != broker)
                         .forEach(slot -> moved.accept(slots.size(partitionOf(slot))));
-                Cover least = new Cover(sizes(there[unit]), above[unit] - left[unit]);
-                leastMoves += Math.min(
-                        least.leastCount(),
-                        ofDisks ? Integer.MAX_VALUE : Math.max(0, before.count(broker) - slots.count(broker)));
-                leastBytes += Math.min(
-                        least.leastBytes(), ofDisks ? Long.MAX_VALUE : before.bytes(broker) - slots.bytes(broker));
+                Cover cover = new Cover(sizesOf(movableSlots[unit]), excessBytes[unit] - remainingExcess[unit]);
+                movesLowerBound += Math.min(
+                        cover.leastCount(),
+                        relievesDisks ? Integer.MAX_VALUE : Math.max(0, before.count(broker) - slots.count(broker)));
+                bytesLowerBound += Math.min(
+                        cover.leastBytes(), relievesDisks ? Long.MAX_VALUE : before.bytes(broker) - slots.bytes(broker));
             }
         }
         return new MovementBound(
-                moved.getCount(), leastMoves, moved.getSum(), leastBytes, MovementBound.Proof.OVERFLOW, brokers);
+                moved.getCount(), movesLowerBound, moved.getSum(), bytesLowerBound, MovementBound.Proof.OVERFLOW, overloadedBrokerIds);
     }
 
-    private long[] sizes(int[] replicas) {
-        return Arrays.stream(replicas)
+    private long[] sizesOf(int[] replicaSlots) {
+        return Arrays.stream(replicaSlots)
                 .mapToLong(slot -> slots.size(partitionOf(slot)))
                 .toArray();
     }
 
-    private Placement placement(ReplicaSlots placed, ReplicaMap after, MovementBound bound) {
+    /** Returns the placement, or a failure if {@code placed} breaks a strict rack rule. A relief makes no move to repair racks. */
+    private Placement checkRacksAndFinish(ReplicaSlots placed, ReplicaMap after, MovementBound bound) {
         findings.racks(placed);
         return findings.areFatal()
                 ? failed(findings.problems())
                 : new Placement(after, bound, findings.warnings(), List.of());
     }
 
-    /** The slots that may leave each unit that is above the limit, from small to large. */
-    private int[][] there() {
-        List<List<Integer>> found = new ArrayList<>();
-        for (long bytes : above) {
-            found.add(bytes > 0 ? new ArrayList<>() : List.of());
+    /**
+     * Returns, by unit, the slots whose replicas may leave, in ascending order of size. Leaves out frozen partitions, replicas that are
+     * empty or of unknown size, and all slots of a unit without an excess.
+     */
+    private int[][] movableSlotsByUnit() {
+        List<List<Integer>> slotsByUnit = new ArrayList<>();
+        for (long excess : excessBytes) {
+            slotsByUnit.add(excess > 0 ? new ArrayList<>() : List.of());
         }
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
             for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                 int unit = unitOf(slot);
-                if (unit >= 0 && above[unit] > 0 && slots.size(partition) > 0 && !task.frozen.get(partition)) {
-                    found.get(unit).add(slot);
+                if (unit >= 0 && excessBytes[unit] > 0 && slots.size(partition) > 0 && !task.frozen.get(partition)) {
+                    slotsByUnit.get(unit).add(slot);
                 }
             }
         }
-        return found.stream()
+        return slotsByUnit.stream()
                 .map(unit -> unit.stream()
                         .sorted(Comparator.comparing(slot -> slots.size(partitionOf(slot))))
                         .mapToInt(Integer::intValue)
@@ -237,12 +295,13 @@ public final class Relief {
                 .toArray(int[][]::new);
     }
 
+    /** The unit that holds the replica of a slot, or -1 if its log dir is needed and not known. Valid only before any move. */
     private int unitOf(int slot) {
         int broker = slots.now(slot);
-        int units = firstUnit[broker + 1] - firstUnit[broker];
-        // The slots of a cluster whose factors stay are its own.
-        int dir = units == 1 ? 0 : task.cluster.logDirAt(slot);
-        return dir < 0 || units == 0 ? -1 : firstUnit[broker] + dir;
+        int unitCount = firstUnit[broker + 1] - firstUnit[broker];
+        // A relief changes no replication factor, so ReplicaSlots and the cluster number their slots alike.
+        int dir = unitCount == 1 ? 0 : task.cluster.logDirAt(slot);
+        return dir < 0 || unitCount == 0 ? -1 : firstUnit[broker] + dir;
     }
 
     private int brokerOf(int unit) {
@@ -257,11 +316,22 @@ public final class Relief {
         return PlacementTask.partitionAt(task.cluster, slot);
     }
 
-    private boolean move(int slot, BrokerHeaps heaps) {
+    /**
+     * Moves the replica of a slot to the broker with the most room, and returns false if no broker may take it. The receiver must:
+     *
+     * <ul>
+     *   <li>have room for the replica, and be below the request's limit on replicas (both are part of its load in {@code receivers});
+     *   <li>be in the same rack, or in one that holds fewer replicas of the partition ({@link BrokerHeaps#inPlaceOf});
+     *   <li>not have held a replica of the partition before the plan;
+     *   <li>pass the rules that all algorithms share ({@link ReplicaSlots#mayTake}).
+     * </ul>
+     */
+    private boolean tryMove(int slot, BrokerHeaps receivers) {
         int partition = partitionOf(slot);
         int from = slots.now(slot);
         long size = slots.size(partition);
-        int to = heaps.inPlaceOf(
+        // The load must be strictly below the given value, so nextUp(-size) asks for room >= size.
+        int to = receivers.inPlaceOf(
                 from,
                 partition,
                 slots,
@@ -271,8 +341,8 @@ public final class Relief {
             return false;
         }
         slots.put(partition, slot, to);
-        room[to] -= size;
-        heaps.changed(to);
+        roomBytes[to] -= size;
+        receivers.changed(to);
         return true;
     }
 

@@ -5,51 +5,71 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Takes replicas away from where too many bytes are, in as few bytes as that takes. */
+/**
+ * Moves a number of bytes off one broker or log dir, and tries to copy little more than that. {@link Relief} and {@link LogDirShares} call
+ * it for each source that is above its limit. This class decides which replicas leave, and the caller decides where each one goes.
+ *
+ * <p>It also defines the gain below which {@code RelieveBrokers} and {@code EvenLogDirs} plan nothing ({@link #negligible}).
+ */
 final class Shedding {
-    /** As a fraction of the tolerance. */
+    /**
+     * The part of the byte tolerance that is negligible. With the default tolerance of 5 %, that is 2 % of a source's movable bytes. The
+     * Javadoc of {@code ReassignmentGoal} states this value to users.
+     */
     static final double NEGLIGIBLE = 0.4;
 
-    /** So often the best choice is looked for again after some of it found no place. */
-    private static final int MOST_CHOICES = 16;
+    /** How often one call asks {@link Cover} for a choice, before it falls back to trying the replicas one by one. */
+    private static final int MAX_COVER_ATTEMPTS = 16;
 
     private Shedding() {}
 
     /**
-     * Takes from one place.
+     * Offers replicas of one source to {@code tryMove} until enough bytes have left, or every replica has been offered once.
      *
-     * @param replicas what is there and may go, from small to large
-     * @param sizes their bytes, in the same order
-     * @param wanted how many bytes should go
-     * @param move moves one of them if there is a place for it
-     * @return how many bytes are still too many; negative if more went than that
+     * <p>{@link Cover} does not know whether a replica will find a place. If some of its choice do not, it chooses again among the untried
+     * replicas, for the bytes that still have to leave.
+     *
+     * @param replicas the caller's ids of the replicas that may leave, in ascending order of size
+     * @param sizes their sizes in bytes, in the same order; all above 0
+     * @param excessBytes how many bytes should leave
+     * @param tryMove moves the replica with the given id if there is a place for it, and returns whether it did
+     * @return the excess that remains; negative if more bytes left than had to
      */
-    static long shed(int[] replicas, long[] sizes, long wanted, IntPredicate move) {
-        int[] left = IntStream.range(0, replicas.length).toArray();
-        long gone = 0;
-        for (int choice = 0; choice < MOST_CHOICES && gone < wanted && left.length > 0; choice++) {
-            boolean[] chosen = new Cover(sizes(sizes, left), wanted - gone).choose();
+    static long shed(int[] replicas, long[] sizes, long excessBytes, IntPredicate tryMove) {
+        // Indexes into replicas and sizes.
+        int[] untried = IntStream.range(0, replicas.length).toArray();
+        long movedBytes = 0;
+        for (int attempt = 0; attempt < MAX_COVER_ATTEMPTS && movedBytes < excessBytes && untried.length > 0; attempt++) {
+            boolean[] chosen = new Cover(sizesAt(sizes, untried), excessBytes - movedBytes).choose();
+            // Offer the largest replica of the choice first.
             for (int i = chosen.length - 1; i >= 0; i--) {
-                gone += chosen[i] && move.test(replicas[left[i]]) ? sizes[left[i]] : 0;
+                movedBytes += chosen[i] && tryMove.test(replicas[untried[i]]) ? sizes[untried[i]] : 0;
             }
-            int[] before = left;
-            left = IntStream.range(0, chosen.length)
+            int[] offered = untried;
+            untried = IntStream.range(0, chosen.length)
                     .filter(i -> !chosen[i])
-                    .map(i -> before[i])
+                    .map(i -> offered[i])
                     .toArray();
         }
-        for (int i = 0; i < left.length && gone < wanted; i++) {
-            gone += move.test(replicas[left[i]]) ? sizes[left[i]] : 0;
+        // If the attempts are used up and an excess remains, offer the untried replicas, the smallest first.
+        for (int i = 0; i < untried.length && movedBytes < excessBytes; i++) {
+            movedBytes += tryMove.test(replicas[untried[i]]) ? sizes[untried[i]] : 0;
         }
-        return wanted - gone;
+        return excessBytes - movedBytes;
     }
 
-    /** A gain that is not worth a plan. A plan stops right at the limit, so without this margin any traffic would give the next one work. */
+    /**
+     * The reduction of a source's excess, in bytes, that is too small to be worth a plan. A plan stops right at the limit, so without this
+     * margin any traffic would give the next plan something to move.
+     *
+     * @param sizes the sizes of the source's movable replicas
+     * @param tolerance the request's byte tolerance, as a fraction
+     */
     static double negligible(long[] sizes, double tolerance) {
         return NEGLIGIBLE * tolerance * Arrays.stream(sizes).sum();
     }
 
-    private static long[] sizes(long[] sizes, int[] which) {
-        return Arrays.stream(which).mapToLong(i -> sizes[i]).toArray();
+    private static long[] sizesAt(long[] sizes, int[] indexes) {
+        return Arrays.stream(indexes).mapToLong(i -> sizes[i]).toArray();
     }
 }

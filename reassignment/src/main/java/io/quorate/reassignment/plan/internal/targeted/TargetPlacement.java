@@ -26,46 +26,59 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** A placement that the caller named: taken as it is, or refused with all that is wrong with it. */
+/**
+ * Plans the goal {@code ExplicitTarget}, in which the caller lists the replicas of partitions. Nothing is searched for or corrected: the
+ * target is accepted as it is, or refused with a list of problems. Every move is forced, so the lower bound equals the moves.
+ *
+ * <p>{@link #place} checks each listed partition and its replicas, then the disk space of the receivers, and then the limit on replicas per
+ * broker and a strict rack rule. These checks are this class's own. It uses neither {@code PlacementTask} nor {@code ReplicaSlots}, so a
+ * placement rule that is added there does not apply to an explicit target.
+ */
 public final class TargetPlacement {
-    private static final int NAMED = 5;
+    /** The most partitions that a problem about racks lists by name. */
+    private static final int MAX_NAMED_PARTITIONS = 5;
 
     private final ReplicaMap cluster;
     private final ReassignmentRequest request;
     private final List<PlanProblem> problems = new ArrayList<>();
-    private final Map<TopicPartition, TargetReplicas> wanted = new HashMap<>();
-    private final Map<String, ReplicaMap.Topic> topics = new HashMap<>();
+    private final Map<TopicPartition, TargetReplicas> targetByPartition = new HashMap<>();
+    private final Map<String, ReplicaMap.Topic> topicsByName = new HashMap<>();
     private final IncomingBytes disks;
 
-    /** The sizes of the new replicas, by broker index and the log dir that the target names. */
-    private final Map<Integer, Map<String, LongSummaryStatistics>> incoming = new HashMap<>();
+    /**
+     * The sizes of the new replicas in bytes, by broker index and then by the log dir that the target names, which may be
+     * {@link TargetReplicas#ANY_LOG_DIR}.
+     */
+    private final Map<Integer, Map<String, LongSummaryStatistics>> incomingSizes = new HashMap<>();
 
-    private boolean changes;
-    private long moves;
-    private long bytes;
+    /** Whether the target changes any list of replicas, even if only its order, or moves a replica to another log dir. */
+    private boolean changesAnything;
+
+    private long newReplicaCount;
+    private long newReplicaBytes;
 
     private TargetPlacement(ReplicaMap cluster, ReassignmentRequest request) {
         this.cluster = cluster;
         this.disks = new IncomingBytes(cluster, request.goal());
         this.request = request;
-        cluster.topics().forEach(topic -> topics.put(topic.name(), topic));
+        cluster.topics().forEach(topic -> topicsByName.put(topic.name(), topic));
     }
 
     public static Placement place(
             ReplicaMap cluster, ReassignmentRequest request, ReassignmentGoal.ExplicitTarget target) {
         TargetPlacement placement = new TargetPlacement(cluster, request);
-        target.placements().forEach(placement::check);
-        placement.disks();
-        ReplicaMap after = placement.problems.isEmpty() ? placement.after() : cluster;
-        placement.loads(after);
-        List<PlanWarning> warnings = target.placements() instanceof BeforeProposal ? placement.passedOver() : List.of();
+        target.placements().forEach(placement::checkAndRecordPartition);
+        placement.addDiskSpaceProblems();
+        ReplicaMap after = placement.problems.isEmpty() ? placement.buildClusterAfter() : cluster;
+        placement.addBrokerCapAndRackProblems(after);
+        List<PlanWarning> warnings = target.placements() instanceof BeforeProposal ? placement.reportIgnoredProposal() : List.of();
         return new Placement(
                 after,
                 new MovementBound(
-                        placement.moves,
-                        placement.moves,
-                        placement.bytes,
-                        placement.bytes,
+                        placement.newReplicaCount,
+                        placement.newReplicaCount,
+                        placement.newReplicaBytes,
+                        placement.newReplicaBytes,
                         MovementBound.Proof.FORCED,
                         List.of()),
                 warnings,
@@ -73,38 +86,46 @@ public final class TargetPlacement {
                 logDirMoves(target));
     }
 
-    /** A rollback may mean the current assignment. If that changes nothing, the proposal was probably meant. */
-    private List<PlanWarning> passedOver() {
+    /**
+     * Handles a target that is the current assignment in the output of {@code --generate}. That is right for a rollback, so it normally
+     * gets only the returned warning. If the target is valid and changes nothing, the caller probably meant the proposal, and this method
+     * adds a problem instead.
+     */
+    private List<PlanWarning> reportIgnoredProposal() {
         String text =
                 "the target is the current assignment in the output of --generate, and its proposal was passed over."
                         + " Choose proposed() or, for a rollback, current() of GeneratedAssignments.read.";
-        if (problems.isEmpty() && !changes) {
+        if (problems.isEmpty() && !changesAnything) {
             problems.add(new PlanProblem.NotSeen("the proposed assignment", text));
             return List.of();
         }
         return List.of(new PlanWarning(PlanWarning.Kind.BALANCE, "Check the file: " + text));
     }
 
-    /** The log dirs that the target names, of replicas that stay and of new ones. */
+    /** Returns a move for each log dir that the target names, both for new replicas and for those that stay on their broker. */
     private static List<LogDirMove> logDirMoves(ReassignmentGoal.ExplicitTarget target) {
-        List<LogDirMove> found = new ArrayList<>();
-        for (TargetReplicas one : target.placements()) {
-            for (int i = 0; i < one.logDirs().size(); i++) {
-                if (!one.logDirs().get(i).equals(TargetReplicas.ANY_LOG_DIR)) {
-                    found.add(new LogDirMove(
-                            one.topic(),
-                            one.partition(),
-                            one.replicas().get(i),
-                            one.logDirs().get(i)));
+        List<LogDirMove> moves = new ArrayList<>();
+        for (TargetReplicas placement : target.placements()) {
+            for (int i = 0; i < placement.logDirs().size(); i++) {
+                if (!placement.logDirs().get(i).equals(TargetReplicas.ANY_LOG_DIR)) {
+                    moves.add(new LogDirMove(
+                            placement.topic(),
+                            placement.partition(),
+                            placement.replicas().get(i),
+                            placement.logDirs().get(i)));
                 }
             }
         }
-        return List.copyOf(found);
+        return List.copyOf(moves);
     }
 
-    private void check(TargetReplicas target) {
+    /**
+     * Records the target of one partition. Adds a problem if the partition does not exist, is listed twice, may not move, or would shrink
+     * to fewer replicas than {@code min.insync.replicas}. Then checks each replica.
+     */
+    private void checkAndRecordPartition(TargetReplicas target) {
         TopicPartition name = new TopicPartition(target.topic(), target.partition());
-        ReplicaMap.Topic topic = topics.get(target.topic());
+        ReplicaMap.Topic topic = topicsByName.get(target.topic());
         if (topic == null || target.partition() >= topic.partitionCount()) {
             problems.add(new PlanProblem.UnknownPartition(
                     name.toString(),
@@ -115,7 +136,7 @@ public final class TargetPlacement {
                             UnknownTopicOrPartitionException::new)));
             return;
         }
-        if (wanted.put(name, target) != null) {
+        if (targetByPartition.put(name, target) != null) {
             problems.add(
                     new PlanProblem.UnknownPartition(name.toString(), "listed twice in the target. List it once."));
         }
@@ -124,41 +145,46 @@ public final class TargetPlacement {
                     name.toString(),
                     "listed in the target, but pinned or out of scope. Remove it from the target, or let it move."));
         }
-        List<Integer> before = cluster.replicas(topic.firstPartition() + target.partition());
-        if (target.replicas().size() < Math.min(topic.minInSyncReplicas(), before.size())) {
+        List<Integer> currentReplicas = cluster.replicas(topic.firstPartition() + target.partition());
+        if (target.replicas().size() < Math.min(topic.minInSyncReplicas(), currentReplicas.size())) {
             problems.add(
                     new PlanProblem.BelowMinIsr(name.topic(), target.replicas().size(), topic.minInSyncReplicas()));
         }
-        changes |= !before.equals(target.replicas());
+        changesAnything |= !currentReplicas.equals(target.replicas());
         for (int i = 0; i < target.replicas().size(); i++) {
-            replica(target, i, before, topic.firstPartition() + target.partition());
+            checkAndRecordReplica(target, i, currentReplicas, topic.firstPartition() + target.partition());
         }
     }
 
-    private void replica(TargetReplicas target, int position, List<Integer> before, int partition) {
+    /**
+     * Checks the broker and the log dir of one replica, and counts the replica as a copy if it is new. The broker must be registered, and
+     * must have the named log dir if its log dirs are known. Only a broker that receives a new replica must also be available and not
+     * excluded.
+     */
+    private void checkAndRecordReplica(TargetReplicas target, int position, List<Integer> currentReplicas, int partition) {
         long size = cluster.size(partition);
-        int node = target.replicas().get(position);
-        int index = cluster.brokerIndex(node);
+        int nodeId = target.replicas().get(position);
+        int brokerIndex = cluster.brokerIndex(nodeId);
         String name = target.topic() + "-" + target.partition();
-        boolean stays = before.contains(node);
-        if (index < 0) {
-            unusable(
-                    node,
+        boolean alreadyHosts = currentReplicas.contains(nodeId);
+        if (brokerIndex < 0) {
+            addUnusableBroker(
+                    nodeId,
                     "cannot host a replica of " + name
                             + ", because it is not registered. Start it, or choose another broker.");
             return;
         }
-        PlacementBroker broker = cluster.brokers().get(index);
-        if (!stays && broker.status() != PlacementBroker.Status.AVAILABLE) {
-            unusable(
-                    node,
+        PlacementBroker broker = cluster.brokers().get(brokerIndex);
+        if (!alreadyHosts && broker.status() != PlacementBroker.Status.AVAILABLE) {
+            addUnusableBroker(
+                    nodeId,
                     "cannot receive a replica of " + name + ", because "
                             + (broker.status() == PlacementBroker.Status.OFFLINE
                                     ? "it is offline and Kafka would wait for it indefinitely. Start it, or choose another broker."
                                     : "no log dir accepts replicas. Uncordon its log dirs, or choose another broker."));
-        } else if (!stays && request.excluded().contains(node)) {
-            unusable(
-                    node,
+        } else if (!alreadyHosts && request.excluded().contains(nodeId)) {
+            addUnusableBroker(
+                    nodeId,
                     "cannot receive a replica of " + name
                             + ", because the request excludes it. Remove it from the target or from the exclusions.");
         }
@@ -167,30 +193,32 @@ public final class TargetPlacement {
                 : target.logDirs().get(position);
         if (!dir.equals(TargetReplicas.ANY_LOG_DIR)
                 && !broker.logDirs().isEmpty()
-                && broker.logDirs().stream().noneMatch(found -> found.path().equals(dir))) {
-            unusable(
-                    node,
+                && broker.logDirs().stream().noneMatch(logDir -> logDir.path().equals(dir))) {
+            addUnusableBroker(
+                    nodeId,
                     "has no log dir " + dir + " for " + name + "; found "
                             + broker.logDirs().stream().map(LogDirRoom::path).toList() + ".");
         }
-        if (!stays) {
-            moves++;
-            bytes += Math.max(0, size);
-            disks.receive(index, Math.max(0, size));
-            incoming.computeIfAbsent(index, any -> new HashMap<>())
+        if (!alreadyHosts) {
+            newReplicaCount++;
+            newReplicaBytes += Math.max(0, size);
+            disks.receive(brokerIndex, Math.max(0, size));
+            incomingSizes.computeIfAbsent(brokerIndex, any -> new HashMap<>())
                     .computeIfAbsent(dir, any -> new LongSummaryStatistics())
                     .accept(Math.max(0, size));
         } else if (!dir.equals(TargetReplicas.ANY_LOG_DIR) && broker.logDirs().size() > 1) {
-            int now = cluster.logDirAt(cluster.firstSlot(partition) + before.indexOf(node));
-            changes |= now >= 0 && !broker.logDirs().get(now).path().equals(dir);
+            // The replica stays on its broker, but may change its log dir.
+            int currentDir = cluster.logDirAt(cluster.firstSlot(partition) + currentReplicas.indexOf(nodeId));
+            changesAnything |= currentDir >= 0 && !broker.logDirs().get(currentDir).path().equals(dir);
         }
     }
 
-    private void unusable(int broker, String reason) {
-        problems.add(new PlanProblem.UnusableBroker(broker, reason));
+    private void addUnusableBroker(int nodeId, String reason) {
+        problems.add(new PlanProblem.UnusableBroker(nodeId, reason));
     }
 
-    private void disks() {
+    /** Adds a problem for each broker whose new replicas fit neither if it chooses the log dirs, nor in those that the target names. */
+    private void addDiskSpaceProblems() {
         for (int broker = 0; broker < cluster.brokers().size(); broker++) {
             if (disks.received(broker) > 0 && !disks.fits(broker, 0) && !fitsNamedLogDirs(broker)) {
                 problems.add(new PlanProblem.NoRoom(
@@ -205,24 +233,24 @@ public final class TargetPlacement {
 
     /** Whether the target directs all data that a broker receives to log dirs that have room for it. */
     private boolean fitsNamedLogDirs(int broker) {
-        long fitting = 0;
+        long fittingBytes = 0;
         for (LogDirRoom dir : cluster.brokers().get(broker).logDirs()) {
             LongSummaryStatistics sizes =
-                    incoming.getOrDefault(broker, Map.of()).get(dir.path());
+                    incomingSizes.getOrDefault(broker, Map.of()).get(dir.path());
             if (sizes != null && !dir.cordoned() && sizes.getSum() <= disks.room(dir, sizes.getMax())) {
-                fitting += sizes.getSum();
+                fittingBytes += sizes.getSum();
             }
         }
-        return fitting == disks.received(broker);
+        return fittingBytes == disks.received(broker);
     }
 
-    private ReplicaMap after() {
+    private ReplicaMap buildClusterAfter() {
         ReplicaMapBuilder after = ReplicaMap.builder(cluster.brokers());
         for (ReplicaMap.Topic topic : cluster.topics()) {
             after.topic(topic.name(), topic.id(), topic.minInSyncReplicas());
             for (int number = 0; number < topic.partitionCount(); number++) {
                 int partition = topic.firstPartition() + number;
-                TargetReplicas target = wanted.get(new TopicPartition(topic.name(), number));
+                TargetReplicas target = targetByPartition.get(new TopicPartition(topic.name(), number));
                 List<Integer> replicas = target == null ? cluster.replicas(partition) : target.replicas();
                 after.partition(
                         cluster.size(partition),
@@ -232,8 +260,11 @@ public final class TargetPlacement {
         return after.build();
     }
 
-    /** Checks racks and the limits of the request in the cluster as it would be. */
-    private void loads(ReplicaMap after) {
+    /**
+     * Adds a problem for each broker that holds more replicas in {@code after} than the request allows. With a strict rack rule, adds one
+     * for the listed partitions that have two replicas in one rack. Brokers without a rack count as one rack.
+     */
+    private void addBrokerCapAndRackProblems(ReplicaMap after) {
         request.limits().replicasPerBroker().ifPresent(cap -> after.loads().stream()
                 .filter(load -> load.replicas() > cap)
                 .forEach(load -> problems.add(new PlanProblem.NoRoom(
@@ -243,8 +274,8 @@ public final class TargetPlacement {
         if (request.racks() != RackRule.STRICT) {
             return;
         }
-        List<String> shared = new ArrayList<>();
-        for (TargetReplicas target : wanted.values()) {
+        List<String> partitionsSharingRack = new ArrayList<>();
+        for (TargetReplicas target : targetByPartition.values()) {
             List<Integer> replicas = target.replicas();
             long racks = replicas.stream()
                     .map(cluster::brokerIndex)
@@ -253,14 +284,14 @@ public final class TargetPlacement {
                     .distinct()
                     .count();
             if (racks < replicas.size()) {
-                shared.add(target.topic() + "-" + target.partition());
+                partitionsSharingRack.add(target.topic() + "-" + target.partition());
             }
         }
-        if (!shared.isEmpty()) {
-            shared.sort(null);
+        if (!partitionsSharingRack.isEmpty()) {
+            partitionsSharingRack.sort(null);
             problems.add(new PlanProblem.RacksNotSpread(
-                    shared.subList(0, Math.min(NAMED, shared.size())),
-                    shared.size(),
+                    partitionsSharingRack.subList(0, Math.min(MAX_NAMED_PARTITIONS, partitionsSharingRack.size())),
+                    partitionsSharingRack.size(),
                     "the target puts two replicas into one rack."));
         }
     }
