@@ -31,26 +31,30 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Turns what was seen of a cluster into what the planner works on, and says what would have to be guessed.
+ * Connects the planner, which works on a {@link ReplicaMap}, to an observed {@link ClusterState}. {@link ReassignmentPlanner} and
+ * {@link StoredPlan} use it in three steps: {@link #unseen} refuses to plan without the necessary data, {@link #map(ClusterState)} builds
+ * the planner's input, and {@link #withGaps} adds to the finished plan what only the state shows.
+ *
+ * <p>The replica map interprets the state as follows:
  *
  * <ul>
- *   <li>A fenced broker is offline. One whose log dirs are all cordoned or failed keeps what it has and receives nothing,
- *       and so does one that was asked for its log dirs and did not answer: it may be about to die.
- *   <li>A partition that is being reassigned counts as what it will be: copies on their way are replicas out of sync,
- *       copies on their way out are gone.
+ *   <li>A fenced broker is offline. A broker whose log dirs are all cordoned or failed keeps its replicas and receives none. So does a
+ *       broker that was asked for its log dirs and did not answer, because it may be about to fail.
+ *   <li>A partition that is being reassigned has its target replicas. Those that are still being copied are out of sync, and those that are
+ *       being removed are left out.
  * </ul>
  */
 final class ClusterReading {
     private final ClusterState state;
     private final Map<TopicPartition, OngoingReassignment> ongoing;
-    private final Map<Integer, List<LogDir>> healthyDirs = new HashMap<>();
-    private final Set<Integer> withFailedDir;
+    private final Map<Integer, List<LogDir>> healthyDirsByNode = new HashMap<>();
+    private final Set<Integer> nodesWithFailedDir;
 
     private ClusterReading(ClusterState state) {
         this.state = state;
         this.ongoing = state.reassignments().orElse(List.of()).stream()
                 .collect(Collectors.toMap(OngoingReassignment::partition, found -> found));
-        this.withFailedDir = state.logDirs().orElse(Map.of()).entrySet().stream()
+        this.nodesWithFailedDir = state.logDirs().orElse(Map.of()).entrySet().stream()
                 .filter(dirs ->
                         dirs.getValue().stream().anyMatch(dir -> dir.problem().isPresent()))
                 .map(Map.Entry::getKey)
@@ -58,30 +62,30 @@ final class ClusterReading {
     }
 
     static ReplicaMap map(ClusterState state) {
-        return new ClusterReading(state).map();
+        return new ClusterReading(state).buildReplicaMap();
     }
 
-    /** What the request needs and nobody saw, all at once. */
+    /** Returns a problem for each part of the cluster that the request needs but that was not observed. */
     static List<PlanProblem> unseen(ClusterState state, ReassignmentRequest request) {
         List<PlanProblem> problems = new ArrayList<>();
-        // Before Kafka 4.0 fenced brokers are not listed; whoever holds a replica and is not listed counts as offline.
+        // Before Kafka 4.0 fenced brokers are not listed; an unlisted broker with replicas counts as offline.
         if (state.brokers().value().isEmpty()) {
-            problems.add(notSeen("the brokers", state.brokers().gaps()));
+            problems.add(notObservedProblem("the brokers", state.brokers().gaps()));
         }
         if (!state.topics().isComplete()) {
-            problems.add(notSeen("all topics", state.topics().gaps()));
+            problems.add(notObservedProblem("all topics", state.topics().gaps()));
         }
         if (!state.reassignments().isComplete()) {
             problems.add(
-                    notSeen("the ongoing reassignments", state.reassignments().gaps()));
+                    notObservedProblem("the ongoing reassignments", state.reassignments().gaps()));
         }
         state.replicaGap().ifPresent(gap -> problems.add(new PlanProblem.NotSeen(gap.subject(), gap.cause())));
         if (request.goal().requiresAllTopicsVisible()) {
             request.omittedTopics(state.topicVisibility())
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
-        if (copies(request) && lacksLogDirs(state)) {
-            problems.add(notSeen(
+        if (copies(request) && hasNoLogDirData(state)) {
+            problems.add(notObservedProblem(
                     "the log dirs (needed for cordons and free space)",
                     state.logDirs().gaps()));
         }
@@ -95,13 +99,19 @@ final class ClusterReading {
                         "min.insync.replicas of " + Text.list(unread, 3),
                         Reasons.concat(
                                 "a replication factor below it would block producers. ",
-                                advice(state.topicConfigs().gaps()))));
+                                describeGapsWithRemedy(state.topicConfigs().gaps()))));
             }
         }
         return problems;
     }
 
-    /** Adds to a plan its elections, the receivers that keep less, and what was only partly visible. */
+    /**
+     * Adds to a plan what a replica map cannot show: its elections, and warnings about hidden topics, unread log dirs, reassignments in
+     * flight, claims, receivers' settings, Kafka's bugs and tiered storage.
+     *
+     * <p>Some findings are problems: moves that would get stuck, a receiver that would delete records, unread log dirs on which the result
+     * depends, and hidden topics if the plan names an unknown partition. Then the result is a plan without moves that lists the problems.
+     */
     static ReassignmentPlan withGaps(
             ReassignmentPlan plan,
             ClusterState state,
@@ -119,10 +129,10 @@ final class ClusterReading {
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
         if (copies(request) && !state.logDirs().isComplete()) {
-            PlanProblem unread = notSeen(
+            PlanProblem unread = notObservedProblem(
                     "the log dirs of some brokers, which therefore receive no replicas",
                     state.logDirs().gaps());
-            // Neither "nothing to do" nor "no disk is too full" can be said of such brokers.
+            // Without these log dirs, a plan cannot claim that no disk is too full, or that there is nothing to do.
             if (request.goal().relieves()
                     || (plan.isEmpty() && request.goal() instanceof ReassignmentGoal.RepairLogDirs)
                     || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
@@ -131,11 +141,11 @@ final class ClusterReading {
                 warnings.add(new PlanWarning(PlanWarning.Kind.SIZES, unread.describe()));
             }
         }
-        int moving = state.reassignments().orElse(List.of()).size();
-        if (moving > 0) {
+        int inFlightCount = state.reassignments().orElse(List.of()).size();
+        if (inFlightCount > 0) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.IN_FLIGHT,
-                    "Reassignments in flight: " + moving + ". The plan assumes that they complete."));
+                    "Reassignments in flight: " + inFlightCount + ". The plan assumes that they complete."));
         }
         if (!state.claims().equals(Observed.present(List.of()))) {
             Set<Integer> brokers = StoredPlan.brokers(plan);
@@ -143,9 +153,9 @@ final class ClusterReading {
                     .filter(any -> !brokers.isEmpty())
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
-        ReassignmentPlan elected = Elections.addTo(plan, state);
+        ReassignmentPlan planWithElections = Elections.addTo(plan, state);
         Supplier<Stream<Handover>> handovers =
-                () -> Handover.of(state, plan.moves(), elected.elections().keySet());
+                () -> Handover.of(state, plan.moves(), planWithElections.elections().keySet());
         ReceiverRetention.ignoringDefaults(
                         state, () -> handovers.get().map(Handover::receiver).collect(Collectors.toSet()))
                 .forEach(found -> warnings.add(new PlanWarning(PlanWarning.Kind.RECEIVER_SETTINGS, found.describe())));
@@ -163,27 +173,29 @@ final class ClusterReading {
                     .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
                             || CopyAdvice.advisesRetention(plan))
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
-            return elected.withWarnings(warnings);
+            return planWithElections.withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());
-        Placement none = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
-        return PlacementSummary.plan(plan.clusterId(), plan.before(), request, none);
+        Placement failedPlacement = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
+        return PlacementSummary.plan(plan.clusterId(), plan.before(), request, failedPlacement);
     }
 
+    /** Whether the goal can copy replicas. The two goals about leaders only reorder them. */
     static boolean copies(ReassignmentRequest request) {
         return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
                 || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }
 
-    private static boolean lacksLogDirs(ClusterState state) {
+    /** Whether the log dirs of no broker at all were read. */
+    private static boolean hasNoLogDirData(ClusterState state) {
         return !state.logDirs().isComplete() && state.logDirs().orElse(Map.of()).isEmpty();
     }
 
-    private static PlanProblem notSeen(String section, List<Gap> gaps) {
-        return new PlanProblem.NotSeen(section, advice(gaps));
+    private static PlanProblem notObservedProblem(String section, List<Gap> gaps) {
+        return new PlanProblem.NotSeen(section, describeGapsWithRemedy(gaps));
     }
 
-    private static String advice(List<Gap> gaps) {
+    private static String describeGapsWithRemedy(List<Gap> gaps) {
         String text = (gaps.isEmpty()
                         ? ""
                         : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
@@ -193,46 +205,46 @@ final class ClusterReading {
         return Reasons.from(text, gaps.stream().map(Gap::cause));
     }
 
-    private ReplicaMap map() {
-        List<Broker> brokers = state.brokers().value().orElseThrow(() -> refused("brokers", state.brokers()));
+    private ReplicaMap buildReplicaMap() {
+        List<Broker> brokers = state.brokers().value().orElseThrow(() -> notObservedException("brokers", state.brokers()));
         ReplicaMapBuilder map =
-                ReplicaMap.builder(brokers.stream().map(this::broker).toList());
+                ReplicaMap.builder(brokers.stream().map(this::toPlacementBroker).toList());
         for (Topic topic : state.topics()
                 .value()
-                .orElseThrow(() -> refused("topics", state.topics()))
+                .orElseThrow(() -> notObservedException("topics", state.topics()))
                 .values()) {
             map.topic(
                     topic.name(),
                     topic.id(),
                     state.minInSyncReplicas(topic.name()).orElse(0));
             for (int partition = 0; partition < topic.partitionCount(); partition++) {
-                add(map, topic, partition);
+                addPartition(map, topic, partition);
             }
         }
         return map.build();
     }
 
-    private void add(ReplicaMapBuilder map, Topic topic, int partition) {
+    private void addPartition(ReplicaMapBuilder map, Topic topic, int partition) {
         TopicPartition name = topic.topicPartition(partition);
-        OngoingReassignment moving = ongoing.get(name);
+        OngoingReassignment inFlight = ongoing.get(name);
         int[] replicas;
-        if (moving == null) {
+        if (inFlight == null) {
             replicas = new int[topic.replicationFactor(partition)];
             for (int position = 0; position < replicas.length; position++) {
                 replicas[position] = topic.replica(partition, position);
             }
         } else {
-            replicas = moving.target().stream().mapToInt(Integer::intValue).toArray();
+            replicas = inFlight.target().stream().mapToInt(Integer::intValue).toArray();
         }
         map.partition(state.sizeOf(name).orElse(ReplicaMap.UNKNOWN_SIZE), replicas);
         for (int position = 0; position < replicas.length; position++) {
             if (!topic.isInSync(partition, replicas[position])) {
                 map.outOfSync(position);
             }
-            List<LogDir> dirs = healthy(replicas[position]);
-            // A failed log dir does not list its replicas: they are those that the others lack.
-            if (withFailedDir.contains(replicas[position])
-                    && (moving == null || !moving.adding().contains(replicas[position]))
+            List<LogDir> dirs = healthyLogDirs(replicas[position]);
+            // A failed log dir does not list its replicas. They are those that no healthy log dir of the broker lists.
+            if (nodesWithFailedDir.contains(replicas[position])
+                    && (inFlight == null || !inFlight.adding().contains(replicas[position]))
                     && dirs.stream().allMatch(dir -> dir.size(name).isEmpty())) {
                 map.failedLogDir(position);
             }
@@ -244,20 +256,20 @@ final class ClusterReading {
         }
     }
 
-    /** The log dirs that the planner knows a broker by. */
-    private List<LogDir> healthy(int nodeId) {
-        return healthyDirs.computeIfAbsent(
+    /** The broker's log dirs that have not failed. A log dir's index in the replica map is its position in this list. */
+    private List<LogDir> healthyLogDirs(int nodeId) {
+        return healthyDirsByNode.computeIfAbsent(
                 nodeId, id -> state.logDirs().orElse(Map.of()).getOrDefault(id, List.of()).stream()
                         .filter(dir -> dir.problem().isEmpty())
                         .toList());
     }
 
-    private PlacementBroker broker(Broker broker) {
-        List<LogDir> healthy = healthy(broker.nodeId());
-        boolean receives = lacksLogDirs(state) || healthy.stream().anyMatch(dir -> !dir.cordoned());
+    private PlacementBroker toPlacementBroker(Broker broker) {
+        List<LogDir> healthy = healthyLogDirs(broker.nodeId());
+        boolean mayReceive = hasNoLogDirData(state) || healthy.stream().anyMatch(dir -> !dir.cordoned());
         PlacementBroker.Status status = broker.fenced()
                 ? PlacementBroker.Status.OFFLINE
-                : receives ? PlacementBroker.Status.AVAILABLE : PlacementBroker.Status.NOT_RECEIVING;
+                : mayReceive ? PlacementBroker.Status.AVAILABLE : PlacementBroker.Status.NOT_RECEIVING;
         List<LogDirRoom> rooms = healthy.stream()
                 .map(dir -> new LogDirRoom(
                         dir.path(),
@@ -272,8 +284,8 @@ final class ClusterReading {
         return new PlacementBroker(broker.nodeId(), broker.rack(), status, 1, rooms);
     }
 
-    private static IllegalArgumentException refused(String section, Observed<?> seen) {
+    private static IllegalArgumentException notObservedException(String section, Observed<?> observed) {
         return new IllegalArgumentException("Cannot build a replica map: the " + section + " were not observed ("
-                + seen.gaps().get(0).describe() + "). Observe the cluster again, including this section.");
+                + observed.gaps().get(0).describe() + "). Observe the cluster again, including this section.");
     }
 }

@@ -19,8 +19,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What the fingerprint of a reassignment covers. That includes each partition for which the goal does not hold afterwards, so that a
- * stored plan is refused if the cluster has gained one that the run would not move.
+ * Lists the facts that the fingerprint of a reassignment covers, and the rules by which an approved plan still covers a later one.
+ * {@link ReassignmentPlan} uses both when it is written as JSON or compared with stored JSON. The words of the facts are a stored format.
+ *
+ * <p>The facts are the goal, the moves, and the state of the brokers that gain or lose replicas. They also include each partition for which
+ * the goal does not hold afterwards, so that a stored plan is refused if the cluster has gained one that the run would not move.
  */
 final class MoveFacts {
     static final String KIND = "reassignment";
@@ -37,19 +40,24 @@ final class MoveFacts {
     }
 
     static SortedMap<String, String> of(ReassignmentPlan plan) {
-        MoveFacts all = new MoveFacts(plan);
-        all.addMoves();
+        MoveFacts collector = new MoveFacts(plan);
+        collector.addMoveFacts();
         if (plan.isExecutable()) {
-            all.addUnmet();
+            collector.addUnmetGoalFacts();
         }
-        return all.facts.toMap();
+        return collector.facts.toMap();
     }
 
+    /**
+     * Returns the terms that an approval must cover, and the differences in facts that it tolerates. Those are facts about a deleted topic
+     * that the goal does not name, an unmet goal in one of the {@link #topicsSweptByRun}, and facts about a broker that no move adds or
+     * removes.
+     */
     static Approval approval(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
-        Set<String> needed = new HashSet<>(namedTopics(request.goal()));
-        plan.before().topics().forEach(topic -> needed.add(topic.name()));
-        Set<String> swept = sweptTopics(plan);
+        Set<String> existingOrNamedTopics = new HashSet<>(namedTopics(request.goal()));
+        plan.before().topics().forEach(topic -> existingOrNamedTopics.add(topic.name()));
+        Set<String> swept = topicsSweptByRun(plan);
         return new Approval()
                 .terms(request.dataLossAllowedOn().stream()
                         .map(node -> "data loss on broker " + node)
@@ -62,7 +70,7 @@ final class MoveFacts {
                         .toList())
                 .tolerating((subject, approved) -> PlanFacts.topicOf(subject)
                         .filter(topic ->
-                                !needed.contains(topic) || (subject.startsWith("goal for ") && swept.contains(topic)))
+                                !existingOrNamedTopics.contains(topic) || (subject.startsWith("goal for ") && swept.contains(topic)))
                         .isPresent())
                 .tolerating((subject, approved) -> subject.startsWith("broker ")
                         && plan.moves().stream()
@@ -79,8 +87,12 @@ final class MoveFacts {
         return goal instanceof ReassignmentGoal.MoveTopics move ? move.topics() : Set.of();
     }
 
-    /** The topics whose misplaced replicas the run finds and moves by itself. A stored filter matches no later topic. */
-    private static Set<String> sweptTopics(ReassignmentPlan plan) {
+    /**
+     * The topics whose misplaced replicas the run finds and moves by itself. That applies to goals that empty brokers or a log dir, and
+     * between brokers only to topics for which enough live brokers stay. There are none with a topic filter, because a stored filter
+     * matches no later topic.
+     */
+    private static Set<String> topicsSweptByRun(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
         ReplicaMap cluster = plan.before();
         Set<Integer> leaving = BrokerRoles.leaving(cluster, request.goal());
@@ -88,21 +100,21 @@ final class MoveFacts {
         if (request.hasTopicFilter() || (leaving.isEmpty() && !withinBroker)) {
             return Set.of();
         }
-        long staying = cluster.brokers().stream()
+        long stayingBrokerCount = cluster.brokers().stream()
                 .filter(broker -> broker.status() != PlacementBroker.Status.OFFLINE && !leaving.contains(broker.id()))
                 .count();
         return cluster.topics().stream()
                 .filter(topic -> withinBroker
-                        || (topic.partitionCount() > 0 && cluster.replicationFactor(topic.firstPartition()) <= staying))
+                        || (topic.partitionCount() > 0 && cluster.replicationFactor(topic.firstPartition()) <= stayingBrokerCount))
                 .map(ReplicaMap.Topic::name)
                 .collect(Collectors.toSet());
     }
 
-    private void addMoves() {
+    private void addMoveFacts() {
         Map<String, ReplicaMap.Topic> topics = new HashMap<>();
         before.topics().forEach(topic -> topics.put(topic.name(), topic));
         Set<Integer> receivers = new HashSet<>();
-        Set<Integer> givers = new HashSet<>();
+        Set<Integer> brokersLosingReplicas = new HashSet<>();
         for (PartitionMove move : plan.moves()) {
             ReplicaMap.Topic topic =
                     Objects.requireNonNull(topics.get(move.partition().topic()));
@@ -111,7 +123,7 @@ final class MoveFacts {
                 facts.put("min.insync.replicas of topic " + topic.name(), topic.minInSyncReplicas());
             }
             receivers.addAll(move.adding());
-            givers.addAll(move.removing());
+            brokersLosingReplicas.addAll(move.removing());
         }
         for (LogDirMove move : plan.logDirMoves()) {
             ReplicaMap.Topic topic = topics.get(move.topic());
@@ -119,7 +131,7 @@ final class MoveFacts {
                 facts.topic(topic.name(), topic.id())
                         .change(
                                 "log dir of " + move.topic() + "-" + move.partition() + " on broker " + move.broker(),
-                                logDir(topic.firstPartition() + move.partition(), move.broker()),
+                                currentLogDir(topic.firstPartition() + move.partition(), move.broker()),
                                 move.logDir());
             }
         }
@@ -128,7 +140,7 @@ final class MoveFacts {
                 facts.put(
                         "broker " + broker.id(),
                         broker.status() + " in rack " + Objects.toString(broker.rack(), "none"));
-            } else if (givers.contains(broker.id())) {
+            } else if (brokersLosingReplicas.contains(broker.id())) {
                 // A broker that was to be replaced may have come back.
                 facts.put(
                         "broker " + broker.id(),
@@ -137,7 +149,7 @@ final class MoveFacts {
         }
     }
 
-    private String logDir(int partition, int broker) {
+    private String currentLogDir(int partition, int broker) {
         int position = before.replicas(partition).indexOf(broker);
         if (position < 0) {
             return "none";
@@ -149,7 +161,8 @@ final class MoveFacts {
                 : before.brokers().get(before.brokerAt(slot)).logDirs().get(dir).path();
     }
 
-    private void addUnmet() {
+    /** Adds a fact for each partition that is in scope and not pinned, and for which the goal does not hold after the plan. */
+    private void addUnmetGoalFacts() {
         ReassignmentRequest request = plan.request();
         ReassignmentGoal goal = request.goal();
         Set<Integer> leaving = BrokerRoles.leaving(before, goal);
@@ -166,9 +179,9 @@ final class MoveFacts {
             List<Integer> replicas = plan.after().replicas(partition);
             boolean unmet = !Collections.disjoint(replicas, leaving)
                     || !targets.getOrDefault(name, replicas).equals(replicas)
-                    || violates(goal, name, replicas)
+                    || violatesGoal(goal, name, replicas)
                     || (goal instanceof ReassignmentGoal.EmptyLogDir empty
-                            && logDir(partition, empty.broker()).equals(empty.logDir())
+                            && currentLogDir(partition, empty.broker()).equals(empty.logDir())
                             && !changingLogDir.contains(name));
             if (unmet && request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition())) {
                 facts.put("goal for " + name, "not met with replicas " + replicas);
@@ -176,7 +189,7 @@ final class MoveFacts {
         }
     }
 
-    private static boolean violates(ReassignmentGoal goal, TopicPartition name, List<Integer> replicas) {
+    private static boolean violatesGoal(ReassignmentGoal goal, TopicPartition name, List<Integer> replicas) {
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             return change.factorOf(name.topic()) > 0 && change.factorOf(name.topic()) != replicas.size();
         } else if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {

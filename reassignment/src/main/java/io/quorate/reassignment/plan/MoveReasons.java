@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.RandomAccess;
 import java.util.Set;
 
-/** Why each partition of a plan changes: a byte each, and the first reason of {@link MoveReason} that applies. */
+/**
+ * Finds why each changed partition of a plan changes: the first {@link MoveReason} that applies. It compares the placements before and
+ * after, so it works for every algorithm and for stored plans. {@link PlacementSummary} and {@link StoredPlan} call it.
+ */
 final class MoveReasons {
     private static final List<MoveReason> ALL = List.of(MoveReason.values());
 
@@ -25,17 +28,19 @@ final class MoveReasons {
         this.arriving = request.goal() instanceof ReassignmentGoal.AddBrokers add ? add.brokers() : Set.of();
     }
 
-    @SuppressWarnings("EnumOrdinal") // a byte a partition, and never stored
+    @SuppressWarnings("EnumOrdinal") // one byte for each partition, and never stored
     static List<MoveReason> of(ReplicaMap before, ReplicaMap after, int[] changed, ReassignmentRequest request) {
         MoveReasons reasons = new MoveReasons(before, after, request);
-        byte[] found = new byte[changed.length];
-        for (int i = 0; i < found.length; i++) {
-            found[i] = (byte) ALL.indexOf(reasons.of(changed[i]));
+        byte[] reasonIndexes = new byte[changed.length];
+        for (int i = 0; i < reasonIndexes.length; i++) {
+            reasonIndexes[i] = (byte) ALL.indexOf(reasons.reasonFor(changed[i]));
         }
-        return new Reasons(found);
+        return new Reasons(reasonIndexes);
     }
 
+    /** A list of reasons that takes one byte for each partition. */
     private static final class Reasons extends AbstractList<MoveReason> implements RandomAccess {
+        /** By position in the plan's moves: the index of the reason in {@code ALL}. */
         private final byte[] indexes;
 
         Reasons(byte[] indexes) {
@@ -53,23 +58,23 @@ final class MoveReasons {
         }
     }
 
-    private MoveReason of(int partition) {
+    private MoveReason reasonFor(int partition) {
         if (request.goal() instanceof ReassignmentGoal.ExplicitTarget) {
             return MoveReason.EXPLICIT;
         }
-        if (loses(partition)) {
+        if (losesReplicaOnLeavingOrOfflineBroker(partition)) {
             return MoveReason.BROKER_LEAVES;
         }
-        int more = after.replicationFactor(partition) - before.replicationFactor(partition);
-        if (more != 0) {
-            return more > 0 ? MoveReason.REPLICATION_FACTOR_RAISED : MoveReason.REPLICATION_FACTOR_LOWERED;
+        int factorChange = after.replicationFactor(partition) - before.replicationFactor(partition);
+        if (factorChange != 0) {
+            return factorChange > 0 ? MoveReason.REPLICATION_FACTOR_RAISED : MoveReason.REPLICATION_FACTOR_LOWERED;
         }
-        if (request.racks() != RackRule.IGNORE && sharedRacks(before, partition) > sharedRacks(after, partition)) {
+        if (request.racks() != RackRule.IGNORE && countPairsInSameRack(before, partition) > countPairsInSameRack(after, partition)) {
             return MoveReason.RACKS;
         }
         MoveReason reason = MoveReason.LEADERSHIP;
         for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
-            if (!holds(before, partition, after.brokerAt(slot))) {
+            if (!holdsReplica(before, partition, after.brokerAt(slot))) {
                 if (arriving.contains(after.brokers().get(after.brokerAt(slot)).id())) {
                     return MoveReason.NEW_BROKER;
                 }
@@ -80,18 +85,18 @@ final class MoveReasons {
     }
 
     /** Whether a replica is gone from a broker that goes or is offline. */
-    private boolean loses(int partition) {
+    private boolean losesReplicaOnLeavingOrOfflineBroker(int partition) {
         for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
             PlacementBroker broker = before.brokers().get(before.brokerAt(slot));
             if ((broker.status() == PlacementBroker.Status.OFFLINE || leaving.contains(broker.id()))
-                    && !holds(after, partition, before.brokerAt(slot))) {
+                    && !holdsReplica(after, partition, before.brokerAt(slot))) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean holds(ReplicaMap map, int partition, int broker) {
+    private static boolean holdsReplica(ReplicaMap map, int partition, int broker) {
         for (int slot = map.firstSlot(partition); slot < map.firstSlot(partition + 1); slot++) {
             if (map.brokerAt(slot) == broker) {
                 return true;
@@ -100,8 +105,8 @@ final class MoveReasons {
         return false;
     }
 
-    /** How many pairs of replicas are in one rack. */
-    private static int sharedRacks(ReplicaMap map, int partition) {
+    /** Counts the pairs of a partition's replicas that share a rack. Brokers without a rack count as one rack. */
+    private static int countPairsInSameRack(ReplicaMap map, int partition) {
         int pairs = 0;
         for (int slot = map.firstSlot(partition) + 1; slot < map.firstSlot(partition + 1); slot++) {
             for (int other = map.firstSlot(partition); other < slot; other++) {

@@ -7,7 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a plan of a placement: adds what a reader wants to know of it. */
+/**
+ * Turns the result of a placement algorithm into a {@link ReassignmentPlan}. It adds the warnings of {@link PlanNotes} and
+ * {@link SurpriseNotes}, the log dirs of {@link LogDirChoice}, the reasons of {@link MoveReasons}, and why an empty plan is empty. A
+ * placement with problems gives a plan that moves nothing.
+ *
+ * <p>It is the last step of {@link ReassignmentPlanner} for a replica map. {@link ClusterReading} calls it again to refuse a plan.
+ */
 final class PlacementSummary {
     private PlacementSummary() {}
 

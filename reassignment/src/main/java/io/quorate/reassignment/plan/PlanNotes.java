@@ -11,9 +11,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a reader of a plan should know whatever algorithm made it: read off the clusters before and after. */
+/**
+ * Finds the warnings that follow from the placements before and after a plan, whichever algorithm made it: risks during the moves, and what
+ * the plan leaves unsolved. {@link PlacementSummary} calls it for each new plan without problems, and {@link StoredPlan} for each restored
+ * one. {@link SurpriseNotes} has further warnings, for new plans only.
+ */
 final class PlanNotes {
-    /** What the documentation of Kafka advises a broker to hold at most. */
+    /**
+     * The most replicas that Kafka's documentation advises for one broker. It only causes a warning, and only if the request sets no limit.
+     */
     static final int ADVISABLE_REPLICAS = 4000;
 
     private final ReplicaMap before;
@@ -31,20 +37,20 @@ final class PlanNotes {
 
     static List<PlanWarning> of(ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
         PlanNotes notes = new PlanNotes(before, after, request, changed);
-        notes.minIsr();
-        notes.full();
-        notes.offline();
-        notes.failedLogDirs();
-        notes.changes();
-        notes.leaders();
-        notes.racks();
-        notes.replacement();
-        notes.ownDisks();
-        request.traffic().ifPresent(notes::traffic);
+        notes.warnIfFactorEqualsMinIsr();
+        notes.warnOfTooManyReplicas();
+        notes.warnOfReplicasLeftOffline();
+        notes.warnOfReplicasLeftInFailedLogDirs();
+        notes.warnOfRiskyCopies();
+        notes.warnOfUnevacuatedLeaders();
+        notes.warnOfBrokersWithoutRack();
+        notes.warnIfReplacementIsBypassed();
+        notes.warnIfOwnDisksHaveRoom();
+        request.traffic().ifPresent(notes::warnOfTrafficRateLimitations);
         return notes.warnings;
     }
 
-    private void minIsr() {
+    private void warnIfFactorEqualsMinIsr() {
         if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             for (ReplicaMap.Topic topic : before.topics()) {
                 int factor = change.factorOf(topic.name());
@@ -60,18 +66,18 @@ final class PlanNotes {
         }
     }
 
-    private void racks() {
-        List<Integer> without = RequestCheck.withoutRack(before);
-        if (!without.isEmpty() && request.racks() != RackRule.IGNORE && changed.length > 0) {
+    private void warnOfBrokersWithoutRack() {
+        List<Integer> withoutRack = RequestCheck.withoutRack(before);
+        if (!withoutRack.isEmpty() && request.racks() != RackRule.IGNORE && changed.length > 0) {
             warn(
                     PlanWarning.Kind.RACKS,
-                    "broker.rack is not set on " + Text.plural(without.size(), "broker", "brokers") + " "
-                            + Text.and(without)
+                    "broker.rack is not set on " + Text.plural(withoutRack.size(), "broker", "brokers") + " "
+                            + Text.and(withoutRack)
                             + ", but is set on others. Brokers without a rack count as one extra rack. Set broker.rack on every broker.");
         }
     }
 
-    private void replacement() {
+    private void warnIfReplacementIsBypassed() {
         if (request.goal() instanceof ReassignmentGoal.ReplaceBroker replace) {
             long elsewhere = Arrays.stream(changed)
                     .filter(partition -> before.replicas(partition).contains(replace.broker())
@@ -87,7 +93,8 @@ final class PlanNotes {
         }
     }
 
-    private void ownDisks() {
+    /** Suggests {@code EvenLogDirs} if a broker has a log dir above the limit, but its uncordoned log dirs together are below it. */
+    private void warnIfOwnDisksHaveRoom() {
         if (request.goal() instanceof ReassignmentGoal.RelieveDisks relieve) {
             List<Integer> uneven = before.brokers().stream()
                     .filter(broker -> {
@@ -108,28 +115,28 @@ final class PlanNotes {
         }
     }
 
-    private void traffic(TrafficRates rates) {
+    private void warnOfTrafficRateLimitations(TrafficRates rates) {
         rates.limitations().forEach(limitation -> warn(PlanWarning.Kind.TRAFFIC, limitation));
-        Set<String> unrated = new TreeSet<>();
-        int missing = 0;
+        Set<String> unratedTopics = new TreeSet<>();
+        int unratedPartitions = 0;
         for (int partition = 0; partition < before.partitionCount(); partition++) {
             TopicPartition name = before.name(partition);
             if (!rates.rates().containsKey(name)) {
-                unrated.add(name.topic());
-                missing++;
+                unratedTopics.add(name.topic());
+                unratedPartitions++;
             }
         }
-        if (missing > 0) {
+        if (unratedPartitions > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "No traffic rate for " + missing + " of " + Text.count(before.partitionCount(), "partition")
-                            + "; partitions without a rate count as idle. Topics: " + Text.list(unrated) + ".");
+                    "No traffic rate for " + unratedPartitions + " of " + Text.count(before.partitionCount(), "partition")
+                            + "; partitions without a rate count as idle. Topics: " + Text.list(unratedTopics) + ".");
         }
-        int unknown = rates.rates().size() - (before.partitionCount() - missing);
-        if (unknown > 0) {
+        int unmatchedRates = rates.rates().size() - (before.partitionCount() - unratedPartitions);
+        if (unmatchedRates > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "No matching partition for " + unknown + " of "
+                    "No matching partition for " + unmatchedRates + " of "
                             + Text.count(rates.rates().size(), "traffic rate")
                             + ". Check the topic names, and the age of the rates.");
         }
@@ -142,86 +149,87 @@ final class PlanNotes {
         }
     }
 
-    private void full() {
+    private void warnOfTooManyReplicas() {
         if (request.limits().replicasPerBroker().isPresent()) {
             return;
         }
-        int full = 0;
-        int most = 0;
+        int overloadedBrokers = 0;
+        int maxReplicas = 0;
         List<BrokerLoad> loads = after.loads();
         List<BrokerLoad> loadsBefore = before.loads();
         for (int i = 0; i < loads.size(); i++) {
             int replicas = loads.get(i).replicas();
             if (replicas > ADVISABLE_REPLICAS && replicas > loadsBefore.get(i).replicas()) {
-                full++;
-                most = Math.max(most, replicas);
+                overloadedBrokers++;
+                maxReplicas = Math.max(maxReplicas, replicas);
             }
         }
-        if (full > 0) {
+        if (overloadedBrokers > 0) {
             warn(
                     PlanWarning.Kind.REPLICAS_PER_BROKER,
-                    Text.count(full, "broker") + " will host more than " + ADVISABLE_REPLICAS + " replicas (up to "
-                            + most + "), which makes failover and restarts slow. Add brokers.");
+                    Text.count(overloadedBrokers, "broker") + " will host more than " + ADVISABLE_REPLICAS + " replicas (up to "
+                            + maxReplicas + "), which makes failover and restarts slow. Add brokers.");
         }
     }
 
-    private void offline() {
-        int stays = 0;
+    private void warnOfReplicasLeftOffline() {
+        int staying = 0;
         for (int slot = 0; slot < after.slotCount(); slot++) {
             boolean offline = after.brokers().get(after.brokerAt(slot)).status() == PlacementBroker.Status.OFFLINE;
-            stays += offline ? 1 : 0;
+            staying += offline ? 1 : 0;
         }
-        if (stays > 0) {
+        if (staying > 0) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    Text.count(stays, "replica stays", "replicas stay")
+                    Text.count(staying, "replica stays", "replicas stay")
                             + " on offline brokers. Start those brokers, or decommission them.");
         }
     }
 
-    private void failedLogDirs() {
+    private void warnOfReplicasLeftInFailedLogDirs() {
         List<Integer> receivers = before.brokers().stream()
                 .filter(broker -> broker.status() == PlacementBroker.Status.AVAILABLE)
                 .map(PlacementBroker::id)
                 .filter(node -> !request.excluded().contains(node))
                 .toList();
-        int stays = 0;
+        int staying = 0;
         int withoutReceiver = 0;
         for (int slot = 0; slot < before.slotCount(); slot++) {
             if (before.isInFailedLogDir(slot)) {
                 List<Integer> replicas = after.replicas(PlacementTask.partitionAt(before, slot));
                 if (replicas.contains(
                         before.brokers().get(before.brokerAt(slot)).id())) {
-                    stays++;
+                    staying++;
                     withoutReceiver += replicas.containsAll(receivers) ? 1 : 0;
                 }
             }
         }
-        if (stays > 0) {
+        if (staying > 0) {
             String advice = withoutReceiver == 0
                     ? "use RepairLogDirs for partitions that have an in-sync replica."
                     : "add a broker and use RepairLogDirs: for " + withoutReceiver
                             + " of them, every eligible broker already has a replica of the partition.";
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    Text.count(stays, "replica stays", "replicas stay")
+                    Text.count(staying, "replica stays", "replicas stay")
                             + " in failed log dirs. Replace the disks, format them (KRaft) and restart their brokers, or "
                             + advice);
         }
     }
 
-    private void changes() {
-        int alone = 0;
+    /** Warns of copied partitions that have a single replica, out-of-sync replicas that could catch up, or an unknown size. */
+    private void warnOfRiskyCopies() {
+        int singleReplicaPartitions = 0;
         int outOfSync = 0;
-        int unknown = 0;
+        int unknownSizes = 0;
         for (int partition : changed) {
             boolean copies = false;
             for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
-                copies |= !holds(partition, after.brokerAt(slot));
+                copies |= !heldReplicaBefore(partition, after.brokerAt(slot));
             }
             if (copies) {
-                alone += before.replicationFactor(partition) == 1 && after.replicationFactor(partition) == 1 ? 1 : 0;
-                unknown += before.size(partition) == ReplicaMap.UNKNOWN_SIZE ? 1 : 0;
+                singleReplicaPartitions += before.replicationFactor(partition) == 1 && after.replicationFactor(partition) == 1 ? 1 : 0;
+                unknownSizes += before.size(partition) == ReplicaMap.UNKNOWN_SIZE ? 1 : 0;
                 for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
                     boolean canCatchUp =
                             before.brokers().get(before.brokerAt(slot)).status() != PlacementBroker.Status.OFFLINE
@@ -230,10 +238,10 @@ final class PlanNotes {
                 }
             }
         }
-        if (alone > 0) {
+        if (singleReplicaPartitions > 0) {
             warn(
                     PlanWarning.Kind.SINGLE_REPLICA,
-                    "The plan moves the only replica of " + Text.count(alone, "partition")
+                    "The plan moves the only replica of " + Text.count(singleReplicaPartitions, "partition")
                             + ": such a partition goes offline if its broker fails during the move.");
         }
         if (outOfSync > 0) {
@@ -242,32 +250,32 @@ final class PlanNotes {
                     "The partitions to move have " + Text.count(outOfSync, "out-of-sync replica")
                             + ". If possible, let replicas catch up first.");
         }
-        if (unknown > 0) {
+        if (unknownSizes > 0) {
             warn(
                     PlanWarning.Kind.SIZES,
-                    "The size of " + Text.count(unknown, "partition")
+                    "The size of " + Text.count(unknownSizes, "partition")
                             + " to move is unknown, and is not included in the byte totals or the disk space check.");
         }
     }
 
-    private void leaders() {
+    private void warnOfUnevacuatedLeaders() {
         if (!(request.goal() instanceof ReassignmentGoal.EvacuateLeadership evacuate)) {
             return;
         }
-        int stays = 0;
+        int staying = 0;
         for (int partition = 0; partition < after.partitionCount(); partition++) {
             int leader = after.brokerAt(after.firstSlot(partition));
-            stays += evacuate.brokers().contains(after.brokers().get(leader).id()) ? 1 : 0;
+            staying += evacuate.brokers().contains(after.brokers().get(leader).id()) ? 1 : 0;
         }
-        if (stays > 0) {
+        if (staying > 0) {
             warn(
                     PlanWarning.Kind.SINGLE_REPLICA,
-                    "These brokers remain the preferred leader of " + Text.count(stays, "partition")
+                    "These brokers remain the preferred leader of " + Text.count(staying, "partition")
                             + ": no other replica can lead, or the partition is pinned or out of scope. Add or move replicas.");
         }
     }
 
-    private boolean holds(int partition, int broker) {
+    private boolean heldReplicaBefore(int partition, int broker) {
         for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
             if (before.brokerAt(slot) == broker) {
                 return true;

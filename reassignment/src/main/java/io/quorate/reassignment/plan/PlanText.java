@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A plan on a terminal: how much it moves, each move with its reason, and what its reader should know. */
+/**
+ * Writes the text of {@link ReassignmentPlan#describe()} and {@link MovementBound#describe()}. A plan with problems lists only these. Any
+ * other shows how much it moves, its first moves with their reasons, its elections, the brokers' loads, advice and warnings.
+ */
 final class PlanText {
-    private static final int SHOWN = 20;
+    private static final int MAX_LISTED = 20;
 
     private PlanText() {}
 
@@ -35,25 +38,25 @@ final class PlanText {
                     + plan.bound().describe());
         }
         List<String> moves = new ArrayList<>();
-        for (int i = 0; i < Math.min(plan.moves().size(), SHOWN); i++) {
+        for (int i = 0; i < Math.min(plan.moves().size(), MAX_LISTED); i++) {
             moves.add(plan.moves().get(i) + " ("
                     + plan.reasons().get(i).name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")");
         }
-        lines.addAll(Text.lines(moves, SHOWN, "  "));
-        if (plan.moves().size() > SHOWN) {
-            lines.add(Text.more(plan.moves().size() - SHOWN, "  "));
-            lines.addAll(factorChanges(plan.moves()));
+        lines.addAll(Text.lines(moves, MAX_LISTED, "  "));
+        if (plan.moves().size() > MAX_LISTED) {
+            lines.add(Text.more(plan.moves().size() - MAX_LISTED, "  "));
+            lines.addAll(describeFactorChanges(plan.moves()));
         }
         if (plan.moves().isEmpty() || plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget) {
-            lines.addAll(Text.lines(plan.logDirMoves(), SHOWN, "  "));
+            lines.addAll(Text.lines(plan.logDirMoves(), MAX_LISTED, "  "));
         } else if (!plan.logDirMoves().isEmpty()) {
             lines.add("The plan chooses the log dirs of "
                     + Text.count(plan.logDirMoves().size(), "new replica")
                     + ", because brokers choose by count and could fill one disk.");
         }
-        elections(plan, lines);
+        addElectionLines(plan, lines);
         if (reassigns) {
-            balance(plan.request()).ifPresent(lines::add);
+            describeBalance(plan.request()).ifPresent(lines::add);
             lines.add("Load before and after:");
             lines.addAll(LoadTable.of(plan));
             lines.addAll(plan.copyAdvice());
@@ -62,8 +65,8 @@ final class PlanText {
         return String.join("\n", lines);
     }
 
-    /** The list of moves is cut off, and must not hide that a topic gains or loses replicas. */
-    private static List<String> factorChanges(List<PartitionMove> moves) {
+    /** Names the topics whose replication factor changes, so that the shortened list of moves does not hide them. */
+    private static List<String> describeFactorChanges(List<PartitionMove> moves) {
         record Change(String topic, int from, int to) {}
         List<Change> changes = moves.stream()
                 .filter(move -> move.from().size() != move.to().size())
@@ -78,8 +81,8 @@ final class PlanText {
                         + Text.count(one.to(), "replica") + ".");
     }
 
-    /** Lists the elections of the goals that are about leaders. Those of other goals follow from their moves. */
-    private static void elections(ReassignmentPlan plan, List<String> lines) {
+    /** Adds the number of elections. It lists them only for the goals about leaders, because those of other goals follow from their moves. */
+    private static void addElectionLines(ReassignmentPlan plan, List<String> lines) {
         var elections = plan.elections();
         if (!elections.isEmpty()) {
             lines.add("The run elects the preferred leader of " + Text.count(elections.size(), "partition") + ".");
@@ -89,13 +92,13 @@ final class PlanText {
                     elections.entrySet().stream()
                             .map(one -> one.getKey() + ": broker " + one.getValue())
                             .toList(),
-                    SHOWN,
+                    MAX_LISTED,
                     "  "));
         }
     }
 
-    /** Says which balance the bound is for. */
-    private static Optional<String> balance(ReassignmentRequest request) {
+    /** Says what the plan balances, because its lower bound holds only for that balance. */
+    private static Optional<String> describeBalance(ReassignmentRequest request) {
         ReassignmentGoal goal = request.goal();
         if (goal instanceof ReassignmentGoal.ExplicitTarget || goal.relieves()) {
             return Optional.empty();
@@ -120,8 +123,8 @@ final class PlanText {
     static String of(MovementBound bound) {
         String copied = Text.count(bound.moves(), "replica") + " to copy"
                 + (bound.bytes() > 0 ? ", " + Text.bytes(bound.bytes()) : "");
-        String least = bound.bytesLowerBound() > 0 ? " and " + Text.bytes(bound.bytesLowerBound()) : "";
+        String bytesBound = bound.bytesLowerBound() > 0 ? " and " + Text.bytes(bound.bytesLowerBound()) : "";
         return copied + "; the lower bound for this balance is " + Text.count(bound.movesLowerBound(), "replica")
-                + least + ".";
+                + bytesBound + ".";
     }
 }

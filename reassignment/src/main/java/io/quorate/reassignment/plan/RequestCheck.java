@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** What is wrong with a request before anything is placed: all of it, not only the first. */
+/**
+ * Finds all problems of a request that show without placing anything, such as unknown brokers or topics, a named receiver that cannot
+ * receive, or an impossible replication factor. {@link ReassignmentPlanner} calls it first, and runs no algorithm if it finds any.
+ */
 final class RequestCheck {
     private final ReplicaMap cluster;
     private final ReassignmentRequest request;
@@ -26,34 +29,34 @@ final class RequestCheck {
 
     static List<PlanProblem> of(ReplicaMap cluster, ReassignmentRequest request) {
         RequestCheck check = new RequestCheck(cluster, request);
-        check.known(request.excluded(), "excludes it");
-        check.known(request.capacities().keySet(), "sets its capacity");
-        check.goal();
-        check.newBrokers();
-        check.racks();
-        check.traffic();
+        check.checkBrokersExist(request.excluded(), "excludes it");
+        check.checkBrokersExist(request.capacities().keySet(), "sets its capacity");
+        check.checkGoal();
+        check.checkNewBrokersExist();
+        check.checkStrictRacks();
+        check.checkTrafficRates();
         return List.copyOf(check.problems);
     }
 
-    private void goal() {
+    private void checkGoal() {
         ReassignmentGoal goal = request.goal();
         if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            add.brokers().stream().sorted().forEach(this::receives);
+            add.brokers().stream().sorted().forEach(this::checkCanReceive);
         } else if (goal instanceof ReassignmentGoal.Decommission decommission) {
-            known(decommission.brokers(), "decommissions it");
+            checkBrokersExist(decommission.brokers(), "decommissions it");
         } else if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            known(evacuate.brokers(), "evacuates its leadership");
+            checkBrokersExist(evacuate.brokers(), "evacuates its leadership");
         } else if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            known(even.brokers(), "balances its log dirs");
+            checkBrokersExist(even.brokers(), "balances its log dirs");
         } else if (goal instanceof ReassignmentGoal.EmptyLogDir empty) {
-            known(Set.of(empty.broker()), "empties one of its log dirs");
+            checkBrokersExist(Set.of(empty.broker()), "empties one of its log dirs");
         } else if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            known(Set.of(replace.broker()), "replaces it");
-            receives(replace.replacement());
+            checkBrokersExist(Set.of(replace.broker()), "replaces it");
+            checkCanReceive(replace.replacement());
         } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
-            factors(change);
+            checkReplicationFactors(change);
         } else if (goal instanceof ReassignmentGoal.MoveTopics move) {
-            move.brokers().forEach(this::receives);
+            move.brokers().forEach(this::checkCanReceive);
             Set<String> unknown = new TreeSet<>(move.topics());
             cluster.topics().forEach(topic -> unknown.remove(topic.name()));
             unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
@@ -64,36 +67,37 @@ final class RequestCheck {
         }
     }
 
-    private void known(Collection<Integer> brokers, String role) {
+    /** Adds a problem for each unknown node id. {@code useInRequest} continues "the request ..." in the message. */
+    private void checkBrokersExist(Collection<Integer> brokers, String useInRequest) {
         for (int broker : new TreeSet<>(brokers)) {
             if (cluster.brokerIndex(broker) < 0) {
-                unusable(
+                addUnusableBroker(
                         broker,
-                        "the request " + role + ", but the cluster has no such broker (it has "
+                        "the request " + useInRequest + ", but the cluster has no such broker (it has "
                                 + Text.count(cluster.brokers().size(), "broker") + "). Check the broker id.");
             }
         }
     }
 
-    private void receives(int broker) {
+    private void checkCanReceive(int broker) {
         int index = cluster.brokerIndex(broker);
         if (index < 0) {
-            unusable(broker, "cannot receive replicas, because it is not registered. Start it and let it join first.");
+            addUnusableBroker(broker, "cannot receive replicas, because it is not registered. Start it and let it join first.");
             return;
         }
         PlacementBroker.Status status = cluster.brokers().get(index).status();
         if (status == PlacementBroker.Status.OFFLINE) {
-            unusable(broker, "cannot receive replicas, because it is offline. Start it first.");
+            addUnusableBroker(broker, "cannot receive replicas, because it is offline. Start it first.");
         } else if (status == PlacementBroker.Status.NOT_RECEIVING) {
-            unusable(broker, "cannot receive replicas, because no log dir accepts them. Uncordon its log dirs first.");
+            addUnusableBroker(broker, "cannot receive replicas, because no log dir accepts them. Uncordon its log dirs first.");
         } else if (request.excluded().contains(broker)) {
-            unusable(
+            addUnusableBroker(
                     broker,
                     "cannot receive replicas, because the request excludes it. Remove it from the goal or from the exclusions.");
         }
     }
 
-    private void newBrokers() {
+    private void checkNewBrokersExist() {
         if (request.movement() == MovementPolicy.NEW_BROKERS_ONLY
                 && BrokerRoles.arriving(cluster, request.goal()).isEmpty()) {
             problems.add(new PlanProblem.NoRoom(
@@ -103,7 +107,7 @@ final class RequestCheck {
         }
     }
 
-    private void traffic() {
+    private void checkTrafficRates() {
         Optional<TrafficRates> rates = request.traffic();
         if (rates.isEmpty() && request.strategy() == PlacementStrategy.TRAFFIC_ONLY) {
             problems.add(new PlanProblem.NotSeen(
@@ -121,40 +125,40 @@ final class RequestCheck {
         }
     }
 
-    private void racks() {
+    private void checkStrictRacks() {
         if (request.racks() == RackRule.STRICT) {
             withoutRack(cluster)
                     .forEach(
-                            broker -> unusable(
+                            broker -> addUnusableBroker(
                                     broker,
                                     "has no rack, but other brokers do. Set broker.rack and restart it, or use RackRule.BEST_EFFORT."));
         }
     }
 
-    /** Live brokers without a rack where others have one: Kafka takes them for one more rack together. */
+    /** The live brokers that have no rack although other brokers have one. Together they count as one more rack. */
     static List<Integer> withoutRack(ReplicaMap cluster) {
-        boolean any = cluster.brokers().stream().anyMatch(broker -> broker.rack() != null);
+        boolean hasRacks = cluster.brokers().stream().anyMatch(broker -> broker.rack() != null);
         return cluster.brokers().stream()
-                .filter(broker -> any && broker.rack() == null && broker.status() != PlacementBroker.Status.OFFLINE)
+                .filter(broker -> hasRacks && broker.rack() == null && broker.status() != PlacementBroker.Status.OFFLINE)
                 .map(PlacementBroker::id)
                 .toList();
     }
 
-    private void factors(ReassignmentGoal.ChangeReplicationFactor change) {
+    private void checkReplicationFactors(ReassignmentGoal.ChangeReplicationFactor change) {
         Set<String> unknown = new TreeSet<>(change.byTopic().keySet());
         for (ReplicaMap.Topic topic : cluster.topics()) {
             unknown.remove(topic.name());
-            int wanted = request.inScope(topic.name()) ? change.factorOf(topic.name()) : 0;
-            if (wanted > 0 && wanted < topic.minInSyncReplicas()) {
-                problems.add(new PlanProblem.BelowMinIsr(topic.name(), wanted, topic.minInSyncReplicas()));
+            int factor = request.inScope(topic.name()) ? change.factorOf(topic.name()) : 0;
+            if (factor > 0 && factor < topic.minInSyncReplicas()) {
+                problems.add(new PlanProblem.BelowMinIsr(topic.name(), factor, topic.minInSyncReplicas()));
             }
-            // Found here, because a placement would first make room for them all.
-            if (wanted > cluster.brokers().size()) {
+            // This is checked before placement, which would first allocate slots for that many replicas.
+            if (factor > cluster.brokers().size()) {
                 int usable = (int) cluster.brokers().stream()
                         .filter(broker -> broker.status() == PlacementBroker.Status.AVAILABLE
                                 && !request.excluded().contains(broker.id()))
                         .count();
-                problems.add(new PlanProblem.TooFewBrokers(topic.name(), wanted, usable));
+                problems.add(new PlanProblem.TooFewBrokers(topic.name(), factor, usable));
             }
         }
         for (String topic : unknown) {
@@ -166,7 +170,7 @@ final class RequestCheck {
         }
     }
 
-    private void unusable(int broker, String reason) {
+    private void addUnusableBroker(int broker, String reason) {
         problems.add(new PlanProblem.UnusableBroker(broker, reason));
     }
 }

@@ -29,7 +29,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** The JSON of what a run needs of a request. Filters are code, so their answers are stored. */
+/**
+ * Writes and reads the JSON of a request, as far as a run needs it. {@link StoredPlan} uses it for stored plans and for journals.
+ *
+ * <p>The topic filter and the pins are code and cannot be stored, so their answers for the cluster's topics are stored instead. What only
+ * steers the search, such as the strategy and the traffic rates, is not stored.
+ */
 final class StoredRequest {
     private StoredRequest() {}
 
@@ -69,9 +74,9 @@ final class StoredRequest {
                 .put("pinned", pinned);
     }
 
-    /** Without the placements of an explicit target, which may be many. */
+    /** Returns the JSON of a goal, which is also a fact of the fingerprint. It omits an explicit target's placements, which may be many. */
     static Map<String, Object> goal(ReassignmentGoal goal) {
-        // The goals are released records, so their names stay.
+        // The class name is a safe stored type: the goals are released records, so their names do not change.
         Map<String, Object> json = JsonWriter.object("type", goal.getClass().getSimpleName());
         if (!brokers(goal).isEmpty()) {
             json.put("brokers", brokers(goal));
@@ -91,7 +96,7 @@ final class StoredRequest {
         return json;
     }
 
-    /** The brokers that a goal names. */
+    /** The brokers that a goal names. For {@code ReplaceBroker} the order is stored: the old broker, then its replacement. */
     static Collection<Integer> brokers(ReassignmentGoal goal) {
         if (goal instanceof AddBrokers add) {
             return add.brokers();
@@ -111,7 +116,7 @@ final class StoredRequest {
 
     static List<JsonObject> placements(ReassignmentGoal goal) {
         List<TargetReplicas> all = goal instanceof ExplicitTarget target ? target.placements() : List.of();
-        // Every run writes them, and there may be a million, so each object is made only while it is written.
+        // Every run writes the placements, and there may be a million, so each object is made on demand.
         return new AbstractList<>() {
             @Override
             public JsonObject get(int index) {
@@ -128,23 +133,26 @@ final class StoredRequest {
         };
     }
 
-    /** The request that runs: a filter matches only what it matched then. */
+    /** Reads the request that is run. Its topic filter matches only the topics that the original filter matched when the plan was stored. */
     static ReassignmentRequest read(StoredJson stored) {
-        ReassignmentRequest.Builder request = builder(stored);
+        ReassignmentRequest.Builder request = readWithoutScope(stored);
         stored.get("request")
                 .optional("inScope", all -> Set.copyOf(all.list(JsonTree::text)))
                 .ifPresent(all -> request.topics(all::contains));
         return request.build();
     }
 
-    /** The request that a goal about whole brokers is checked with: a filter may match any later topic. */
+    /**
+     * Reads the request with every topic in scope that the original filter did not reject. A restored plan for a goal about whole brokers
+     * is checked with it, because the original filter might match a topic that was created later.
+     */
     static ReassignmentRequest widest(StoredJson stored) {
         Set<String> outOfScope =
                 Set.copyOf(stored.get("request").get("outOfScope").list(JsonTree::text));
-        return builder(stored).topics(topic -> !outOfScope.contains(topic)).build();
+        return readWithoutScope(stored).topics(topic -> !outOfScope.contains(topic)).build();
     }
 
-    private static ReassignmentRequest.Builder builder(StoredJson stored) {
+    private static ReassignmentRequest.Builder readWithoutScope(StoredJson stored) {
         JsonTree json = stored.get("request");
         Map<String, Set<Integer>> pinned = json.get("pinned").fields(some -> Set.copyOf(some.list(JsonTree::integer)));
         ReassignmentRequest.Builder request = ReassignmentRequest.builder(readGoal(json.get("goal"), stored));
@@ -153,8 +161,8 @@ final class StoredRequest {
                 .ifPresent(request::maxReplicasPerTopicAndBroker);
         json.optional("dataLossAllowedOn", all -> Set.copyOf(all.list(JsonTree::integer)))
                 .ifPresent(request::allowDataLossOn);
-        json.optional("byteTolerance", StoredRequest::decimal).ifPresent(request::byteTolerance);
-        json.optional("capacities", all -> all.fields(Integer::valueOf, "a node id", StoredRequest::decimal))
+        json.optional("byteTolerance", StoredRequest::readDecimal).ifPresent(request::byteTolerance);
+        json.optional("capacities", all -> all.fields(Integer::valueOf, "a node id", StoredRequest::readDecimal))
                 .ifPresent(request::capacities);
         return request.movement(json.get("movement").constant(MovementPolicy.class))
                 .weight(json.get("weight").constant(BalanceWeight.class))
@@ -163,7 +171,7 @@ final class StoredRequest {
                 .pin((topic, partition) -> pinned.getOrDefault(topic, Set.of()).contains(partition));
     }
 
-    private static double decimal(JsonTree json) {
+    private static double readDecimal(JsonTree json) {
         return json.parse(Double::valueOf, "a number");
     }
 
@@ -184,8 +192,8 @@ final class StoredRequest {
             case "ChangeReplicationFactor" ->
                 new ChangeReplicationFactor(
                         json.get("factor").integer(), json.get("byTopic").fields(JsonTree::integer));
-            case "RelieveBrokers" -> new RelieveBrokers(decimal(json.get("limit")));
-            case "RelieveDisks" -> new RelieveDisks(decimal(json.get("limit")));
+            case "RelieveBrokers" -> new RelieveBrokers(readDecimal(json.get("limit")));
+            case "RelieveDisks" -> new RelieveDisks(readDecimal(json.get("limit")));
             case "EvenLogDirs" -> new EvenLogDirs(brokers);
             case "EmptyLogDir" ->
                 new EmptyLogDir(named.get(0), json.get("logDir").text());

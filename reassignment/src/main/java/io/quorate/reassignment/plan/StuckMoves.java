@@ -9,16 +9,21 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Before Kafka 4.3, a move waits for the offline replicas that stay (KAFKA-15665), and below {@code min.insync.replicas} it
- * cannot be cancelled either (KAFKA-14424). If their broker never returns, no later plan ends it.
+ * Refuses moves that could neither complete nor be cancelled. {@link ClusterReading} calls it for a finished plan.
+ *
+ * <p>Before Kafka 4.3, a move waits for the offline replicas that stay (KAFKA-15665), and below {@code min.insync.replicas} it cannot be
+ * cancelled either (KAFKA-14424). If their broker never returns, no later plan ends the move.
  */
 final class StuckMoves {
     /** The level of {@code metadata.version} 4.3-IV0. */
-    private static final int COMPLETES = 30;
+    private static final int METADATA_VERSION_4_3 = 30;
 
     private StuckMoves() {}
 
-    /** One problem for each offline broker that a goal which empties or repairs others would leave in such a move. */
+    /**
+     * Returns one problem for each offline broker that keeps a replica in such a move. Only the goals that empty brokers, or that repair
+     * log dirs or racks, are checked.
+     */
     static List<PlanProblem> of(ReassignmentPlan plan, ClusterState state) {
         ReplicaMap before = plan.before();
         ReassignmentGoal goal = plan.request().goal();
@@ -29,7 +34,7 @@ final class StuckMoves {
                                 .value()
                                 .map(read -> read.level("metadata.version").orElse(0))
                                 .orElse(0)
-                        >= COMPLETES) {
+                        >= METADATA_VERSION_4_3) {
             return List.of();
         }
         Map<Integer, PlanProblem> problems = new TreeMap<>();

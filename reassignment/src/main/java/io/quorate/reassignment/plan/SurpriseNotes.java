@@ -15,18 +15,25 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Warns of what follows from a request, but that its author may not expect. */
+/**
+ * Warns of consequences of a request that its author may not expect, such as a drained offline broker, a nearly full disk or a higher peak
+ * load. {@link PlacementSummary} calls it for each new plan without problems, after {@link PlanNotes}. It never changes the plan.
+ */
 final class SurpriseNotes {
+    /** A new broker gets a warning if it ends with more than this multiple of its share of the replicas. */
     private static final double FAR_ABOVE_SHARE = 1.5;
+    /** The ratio of the largest capacity to the smallest above which the plan points out that capacities are relative. */
     private static final double UNUSUAL_CAPACITY_RATIO = 20;
-    private static final double WORSE = 1.05;
+    /** The factor by which the peak load may grow without a warning, unless the next factor applies. */
+    private static final double TOLERATED_GROWTH = 1.05;
 
-    /** More replicas or fewer brokers raise every broker's load. Only growth this far above the average is a surprise. */
-    private static final double UNEVEN_GROWTH = 1.25;
-    /** Growth that is not worth a warning, in bytes and in bytes per second. */
-    private static final double FEW_BYTES = 1 << 30;
+    /** More replicas or fewer brokers raise every broker's load. Then the peak may grow by this factor times the growth of the average. */
+    private static final double TOLERATED_GROWTH_OVER_AVERAGE = 1.25;
+    /** Growth of a broker's data that is not worth a warning: 1 GiB. */
+    private static final double NEGLIGIBLE_BYTES = 1 << 30;
 
-    private static final double LOW_RATE = 1 << 20;
+    /** Growth of a broker's traffic that is not worth a warning: 1 MiB/s. */
+    private static final double NEGLIGIBLE_BYTES_PER_SECOND = 1 << 20;
     private static final TrafficRates.Rate IDLE = new TrafficRates.Rate(0, 0);
 
     private final ReplicaMap before;
@@ -35,6 +42,7 @@ final class SurpriseNotes {
     private final List<BrokerLoad> loadsBefore;
     private final List<BrokerLoad> loadsAfter;
     private final Set<Integer> leaving;
+    /** By broker index: its relative capacity, as the planner uses it. */
     private final double[] capacities;
     private final List<PlanWarning> warnings = new ArrayList<>();
 
@@ -51,16 +59,16 @@ final class SurpriseNotes {
     static List<PlanWarning> of(ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
         SurpriseNotes notes = new SurpriseNotes(before, after, request);
         if (!(request.goal() instanceof ReassignmentGoal.ExplicitTarget)) {
-            notes.offlineBrokers();
-            notes.racks();
-            notes.pins();
+            notes.warnOfMovesOffOfflineBrokers();
+            notes.warnOfNewBrokersInSmallRacks();
+            notes.warnOfPinsOnLeavingBrokers();
         }
-        notes.withoutSource(changed);
-        notes.besideOfflineBrokers(changed);
-        notes.capacities();
+        notes.warnOfMovesWithoutSource(changed);
+        notes.warnOfMovesThatKeepOfflineReplicas(changed);
+        notes.warnOfUnusualCapacities();
         if (changed.length > 0) {
-            notes.disks(changed);
-            notes.harm();
+            notes.warnOfNearlyFullDisks(changed);
+            notes.warnOfHigherPeakLoads();
         }
         return notes.warnings;
     }
@@ -69,7 +77,8 @@ final class SurpriseNotes {
         return before.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
     }
 
-    private void offlineBrokers() {
+    /** Warns if the plan takes replicas off offline brokers that the goal does not empty. */
+    private void warnOfMovesOffOfflineBrokers() {
         List<Integer> drained = IntStream.range(0, loadsBefore.size())
                 .filter(broker -> isOffline(broker)
                         && loadsAfter.get(broker).replicas()
@@ -85,7 +94,7 @@ final class SurpriseNotes {
         }
     }
 
-    private void withoutSource(int[] changed) {
+    private void warnOfMovesWithoutSource(int[] changed) {
         int[] offline = Arrays.stream(changed)
                 .filter(partition -> isOffline(before.brokerAt(before.firstSlot(partition))))
                 .filter(partition -> IntStream.range(before.firstSlot(partition), before.firstSlot(partition + 1))
@@ -101,7 +110,7 @@ final class SurpriseNotes {
         }
     }
 
-    private void besideOfflineBrokers(int[] changed) {
+    private void warnOfMovesThatKeepOfflineReplicas(int[] changed) {
         List<PlacementBroker> staying = Arrays.stream(changed)
                 .filter(partition -> !before.replicas(partition).containsAll(after.replicas(partition)))
                 .flatMap(partition -> IntStream.range(after.firstSlot(partition), after.firstSlot(partition + 1)))
@@ -132,17 +141,17 @@ final class SurpriseNotes {
         }
     }
 
-    /** The only broker of a rack gets a replica of every partition. */
-    private void racks() {
+    /** Warns if a new broker gets far more than its share. For example, the only broker of a rack may get a replica of every partition. */
+    private void warnOfNewBrokersInSmallRacks() {
         if (request.racks() == RackRule.IGNORE || !(request.goal() instanceof ReassignmentGoal.AddBrokers add)) {
             return;
         }
-        double all = IntStream.range(0, loadsAfter.size())
+        double totalCapacity = IntStream.range(0, loadsAfter.size())
                 .mapToDouble(this::capacity)
                 .sum();
         for (int node : add.brokers()) {
             int broker = before.brokerIndex(node);
-            double share = after.slotCount() * capacity(broker) / all;
+            double share = after.slotCount() * capacity(broker) / totalCapacity;
             int replicas = loadsAfter.get(broker).replicas();
             String rack = loadsAfter.get(broker).rack();
             boolean hasOtherRacks = loadsAfter.stream().anyMatch(other -> !Objects.equals(other.rack(), rack));
@@ -159,16 +168,16 @@ final class SurpriseNotes {
         }
     }
 
-    private void disks(int[] changed) {
+    private void warnOfNearlyFullDisks(int[] changed) {
         IncomingBytes disks = new IncomingBytes(before, request.goal());
         for (int partition : changed) {
-            List<Integer> had = before.replicas(partition);
+            List<Integer> oldReplicas = before.replicas(partition);
             for (int node : after.replicas(partition)) {
-                disks.receive(before.brokerIndex(node), had.contains(node) ? 0 : Math.max(0, before.size(partition)));
+                disks.receive(before.brokerIndex(node), oldReplicas.contains(node) ? 0 : Math.max(0, before.size(partition)));
             }
         }
         List<Integer> full = IntStream.range(0, capacities.length)
-                .filter(broker -> disks.endsHigh(broker, FEW_BYTES))
+                .filter(broker -> disks.endsHigh(broker, NEGLIGIBLE_BYTES))
                 .mapToObj(broker -> before.brokers().get(broker).id())
                 .toList();
         if (!full.isEmpty()) {
@@ -179,23 +188,24 @@ final class SurpriseNotes {
         }
     }
 
-    private void harm() {
-        // Where disk sizes are known, disks() warns of those that get full.
+    /** Warns if the plan raises the highest load of any broker: in stored bytes, in traffic or, without traffic rates, in leaders. */
+    private void warnOfHigherPeakLoads() {
+        // Where disk sizes are known, warnOfNearlyFullDisks warns of those that get full.
         if (IntStream.range(0, capacities.length).anyMatch(this::growsOnUnknownDisks)) {
-            growth("stores", FEW_BYTES, map -> map.loads().stream()
+            warnIfPeakLoadGrows("stores", NEGLIGIBLE_BYTES, map -> map.loads().stream()
                     .mapToDouble(BrokerLoad::bytes)
                     .toArray());
         }
         request.traffic().ifPresent(rates -> {
             TrafficRates.Rate[] rate = new TrafficRates.Rate[before.partitionCount()];
             Arrays.setAll(rate, partition -> rates.rates().getOrDefault(before.name(partition), IDLE));
-            growth("receives and sends", LOW_RATE, map -> traffic(map, rate));
-            growthByDiskSize("receives and sends", LOW_RATE, map -> traffic(map, rate));
+            warnIfPeakLoadGrows("receives and sends", NEGLIGIBLE_BYTES_PER_SECOND, map -> trafficByBroker(map, rate));
+            warnIfLargerDisksAttractLoad("receives and sends", NEGLIGIBLE_BYTES_PER_SECOND, map -> trafficByBroker(map, rate));
         });
         if (request.traffic().isEmpty()
                 && leaving.isEmpty()
                 && !(request.goal() instanceof ReassignmentGoal.RepairLogDirs)) {
-            growthByDiskSize("leads", 1, map -> map.loads().stream()
+            warnIfLargerDisksAttractLoad("leads", 1, map -> map.loads().stream()
                     .mapToDouble(BrokerLoad::leaders)
                     .toArray());
         }
@@ -209,30 +219,41 @@ final class SurpriseNotes {
                                 .allMatch(dir -> IncomingBytes.space(dir).isKnown()));
     }
 
-    /** Larger disks give a broker a larger share, but no faster network. */
-    private void growthByDiskSize(String verb, double negligible, Function<ReplicaMap, double[]> load) {
-        double smallest = Arrays.stream(capacities).min().orElse(1);
+    /**
+     * Warns if a broker with larger disks ends with noticeably more load than any broker has now. Larger disks give a broker a larger
+     * share, but no faster network. This applies only if the capacities come from disk sizes, and differ.
+     *
+     * @param verb names the load in the message
+     * @param negligible the growth that is not worth a warning, in the unit of the load
+     * @param load returns the load of each broker, by broker index
+     */
+    private void warnIfLargerDisksAttractLoad(String verb, double negligible, Function<ReplicaMap, double[]> load) {
+        double smallestCapacity = Arrays.stream(capacities).min().orElse(1);
         if (!request.capacities().isEmpty()
                 || before.brokers().stream().anyMatch(broker -> broker.capacity() != 1)
-                || Arrays.stream(capacities).allMatch(capacity -> capacity == smallest)) {
+                || Arrays.stream(capacities).allMatch(capacity -> capacity == smallestCapacity)) {
             return;
         }
-        double was = Arrays.stream(load.apply(before)).max().orElse(0);
+        double peakBefore = Arrays.stream(load.apply(before)).max().orElse(0);
         double[] loads = load.apply(after);
-        double is = IntStream.range(0, loads.length)
-                .mapToDouble(broker -> capacity(broker) > smallest ? loads[broker] : 0)
+        double peakAfter = IntStream.range(0, loads.length)
+                .mapToDouble(broker -> capacity(broker) > smallestCapacity ? loads[broker] : 0)
                 .max()
                 .orElse(0);
-        if (was > 0 && is > Math.max(WORSE * was, was + negligible)) {
+        if (peakBefore > 0 && peakAfter > Math.max(TOLERATED_GROWTH * peakBefore, peakBefore + negligible)) {
             warn(
                     PlanWarning.Kind.BALANCE,
-                    "After this plan, a broker with larger disks " + verb + " " + Math.round(100 * (is / was - 1))
+                    "After this plan, a broker with larger disks " + verb + " " + Math.round(100 * (peakAfter / peakBefore - 1))
                             + " % more than any does now: shares follow disk sizes. If its network and CPU are not"
                             + " larger too, set capacities(...).");
         }
     }
 
-    private static double[] traffic(ReplicaMap map, TrafficRates.Rate[] rate) {
+    /**
+     * Returns the bytes per second that each broker receives and sends, by broker index. Every replica receives its partition's writes. The
+     * preferred leader also sends them to each follower, and serves the consumers. {@code rate} is indexed by partition.
+     */
+    private static double[] trafficByBroker(ReplicaMap map, TrafficRates.Rate[] rate) {
         double[] total = new double[map.brokers().size()];
         for (int partition = 0; partition < rate.length; partition++) {
             double in = rate[partition].bytesIn();
@@ -245,24 +266,25 @@ final class SurpriseNotes {
         return total;
     }
 
-    private void growth(String verb, double negligible, Function<ReplicaMap, double[]> load) {
+    /** Warns if the highest load per capacity grows by more than the tolerated factor, and by more than {@code negligible}. */
+    private void warnIfPeakLoadGrows(String verb, double negligible, Function<ReplicaMap, double[]> load) {
         double[] from = load.apply(before);
         double[] to = load.apply(after);
-        double was = peak(from);
-        double is = peak(to);
-        double expected = average(to, loadsAfter) / average(from, loadsBefore);
-        double tolerated = expected > 1.001 ? UNEVEN_GROWTH * expected : WORSE;
-        if (was > 0 && is > Math.max(tolerated * was, was + negligible)) {
+        double peakBefore = peakLoadPerCapacity(from);
+        double peakAfter = peakLoadPerCapacity(to);
+        double averageGrowth = averageLoadPerCapacity(to, loadsAfter) / averageLoadPerCapacity(from, loadsBefore);
+        double toleratedGrowth = averageGrowth > 1.001 ? TOLERATED_GROWTH_OVER_AVERAGE * averageGrowth : TOLERATED_GROWTH;
+        if (peakBefore > 0 && peakAfter > Math.max(toleratedGrowth * peakBefore, peakBefore + negligible)) {
             warn(
                     PlanWarning.Kind.BALANCE,
                     "After this plan, the broker that " + verb + " most for its capacity " + verb + " "
-                            + Math.round(100 * (is / was - 1))
+                            + Math.round(100 * (peakAfter / peakBefore - 1))
                             + " % more than any does now. Check that it can, or add brokers first.");
         }
     }
 
     /** The load per capacity of the brokers that host replicas. */
-    private double average(double[] load, List<BrokerLoad> hosted) {
+    private double averageLoadPerCapacity(double[] load, List<BrokerLoad> hosted) {
         return Arrays.stream(load).sum()
                 / IntStream.range(0, load.length)
                         .filter(broker -> hosted.get(broker).replicas() > 0)
@@ -270,14 +292,14 @@ final class SurpriseNotes {
                         .sum();
     }
 
-    private double peak(double[] load) {
+    private double peakLoadPerCapacity(double[] load) {
         return IntStream.range(0, load.length)
                 .mapToDouble(broker -> load[broker] / capacity(broker))
                 .max()
                 .orElse(0);
     }
 
-    private void pins() {
+    private void warnOfPinsOnLeavingBrokers() {
         int staying = 0;
         for (ReplicaMap.Topic topic : leaving.isEmpty() ? List.<ReplicaMap.Topic>of() : after.topics()) {
             for (int i = request.inScope(topic.name()) ? 0 : topic.partitionCount(); i < topic.partitionCount(); i++) {
@@ -294,7 +316,7 @@ final class SurpriseNotes {
         }
     }
 
-    private void capacities() {
+    private void warnOfUnusualCapacities() {
         var range = IntStream.range(0, loadsAfter.size())
                 .mapToDouble(this::capacity)
                 .summaryStatistics();

@@ -22,15 +22,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Names the bugs of older brokers that a plan can trigger and a run cannot avoid. {@code docs/testing.md} has the evidence. */
+/**
+ * Writes the warnings about bugs of older brokers that a plan can trigger and a run cannot avoid. A broker's release is inferred from its
+ * configs and the cluster's features, so a warning may also name a broker whose patch release has the fix.
+ *
+ * <p>{@code ClusterReading} and {@code DurabilityPlanner} call it when they plan, and a run calls it when it cancels moves between log
+ * dirs. {@code docs/kafka-versions.md} lists the bugs, and {@code docs/testing.md} has the evidence.
+ */
 public final class KafkaBugWarnings {
+    /** The first level of {@code metadata.version} that belongs to Kafka 4.2. */
     private static final int METADATA_VERSION_4_2 = 28;
 
     private KafkaBugWarnings() {}
 
-    /** The warning for moves between brokers, if one applies. */
+    /** Warns if a partition that may have records is copied to a broker that uses ZooKeeper and may have KAFKA-13972. */
     public static Optional<String> ofMoves(Stream<PartitionMove> moves, ClusterState state) {
-        Set<Integer> receivers = select(
+        Set<Integer> receivers = affectedBrokers(
                 state,
                 broker -> broker.strongest("process.roles")
                                 .map(ConfigValue::value)
@@ -46,34 +53,34 @@ public final class KafkaBugWarnings {
                                 + " partition's directory if the broker is not among its replicas.");
     }
 
-    /** The warnings for a plan's moves between brokers and between log dirs. */
+    /** Returns the warnings for a plan's moves between brokers (KAFKA-13972) and between log dirs (KAFKA-16709 and KAFKA-19571). */
     public static List<PlanWarning> of(ReassignmentPlan plan, ClusterState state) {
         List<PlanWarning> warnings = new ArrayList<>();
         ofMoves(plan.moves().stream(), state)
                 .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.KAFKA_BUG, text)));
-        Set<Integer> copying = select(
+        Set<Integer> mayStopCleaning = affectedBrokers(
                 state,
                 broker -> BrokerRelease.mayRun(broker, "2.1", "3.7"),
-                plan.logDirMoves().stream().filter(move -> isCopy(move, state)).map(LogDirMove::broker));
-        if (!copying.isEmpty()) {
+                plan.logDirMoves().stream().filter(move -> copiesBetweenLogDirs(move, state)).map(LogDirMove::broker));
+        if (!mayStopCleaning.isEmpty()) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.KAFKA_BUG,
-                    "If a partition's leader changes during its move between log dirs, " + Text.named("broker", copying)
+                    "If a partition's leader changes during its move between log dirs, " + Text.named("broker", mayStopCleaning)
                             + " may stop deleting and compacting its records (KAFKA-16709, fixed in Kafka 3.8.0). Avoid"
                             + " elections and restarts during the run; if there was one, restart "
-                            + Text.plural(copying.size(), "that broker", "those brokers") + " afterwards."));
+                            + Text.plural(mayStopCleaning.size(), "that broker", "those brokers") + " afterwards."));
         }
-        Set<Integer> flushing = select(
+        Set<Integer> mayFailOnFlush = affectedBrokers(
                 state,
                 broker -> BrokerRelease.mayRun(broker, "2.1", "3.9") || isKRaftBefore42(state),
                 plan.logDirMoves().stream()
-                        .filter(move -> isCopy(move, state) && mayHaveRecords(partition(move), state))
+                        .filter(move -> copiesBetweenLogDirs(move, state) && mayHaveRecords(partitionOf(move), state))
                         .map(LogDirMove::broker));
-        if (!flushing.isEmpty()) {
+        if (!mayFailOnFlush.isEmpty()) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.KAFKA_BUG,
                     "If a segment is being flushed just as its move between log dirs ends, "
-                            + Text.named("broker", flushing)
+                            + Text.named("broker", mayFailOnFlush)
                             + " may take a healthy log dir offline, or stop (KAFKA-19571,"
                             + " fixed in Kafka 4.0.2, 4.1.2 and 4.2.0). Prefer a time with few writes; if it happens,"
                             + " restart the broker."));
@@ -84,13 +91,16 @@ public final class KafkaBugWarnings {
     /** The warning for copies between the log dirs of one broker that were cancelled before Kafka 4.2. */
     public static String ofCancelledCopies(int broker, List<LogDirMove> copies) {
         List<String> names =
-                copies.stream().map(copy -> partition(copy).toString()).sorted().toList();
+                copies.stream().map(copy -> partitionOf(copy).toString()).sorted().toList();
         return "Restart broker " + broker + " to resume its retention and compaction of " + Text.and(names)
                 + ": before Kafka 4.2, they stay off after a move between log dirs is cancelled (KAFKA-19458)."
                 + " On 3.7.1 to 3.8.1, restart it before its next such move, not during one, which can lose records.";
     }
 
-    /** Whether the features show Kafka 4.2 or later. Brokers with ZooKeeper report no {@code metadata.version}. */
+    /**
+     * Whether brokers resume retention after a move between log dirs is cancelled, which they do since Kafka 4.2. Brokers with ZooKeeper
+     * report no {@code metadata.version}, and count as older.
+     */
     public static boolean resumesRetention(ClusterState state) {
         return supportedMetadataVersion(state).orElse(0) >= METADATA_VERSION_4_2;
     }
@@ -99,7 +109,7 @@ public final class KafkaBugWarnings {
         return state.sizeOf(partition).orElse(ReplicaMap.UNKNOWN_SIZE) != 0;
     }
 
-    private static TopicPartition partition(LogDirMove move) {
+    private static TopicPartition partitionOf(LogDirMove move) {
         return new TopicPartition(move.topic(), move.partition());
     }
 
@@ -117,8 +127,8 @@ public final class KafkaBugWarnings {
                 .map(levels -> levels.max());
     }
 
-    /** The stream is not read if no broker is affected, because a plan can have a million moves. */
-    private static Set<Integer> select(ClusterState state, Predicate<BrokerSettings> hasBug, Stream<Integer> involved) {
+    /** Returns the involved brokers that have a bug. The stream is not read if no broker has it, because a plan can have a million moves. */
+    private static Set<Integer> affectedBrokers(ClusterState state, Predicate<BrokerSettings> hasBug, Stream<Integer> involved) {
         Set<Integer> affected = BrokerSettings.byBroker(state).entrySet().stream()
                 .filter(broker -> hasBug.test(broker.getValue()))
                 .map(Map.Entry::getKey)
@@ -128,9 +138,9 @@ public final class KafkaBugWarnings {
                 : involved.filter(affected::contains).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** A plan also names the log dirs of new replicas, and of replicas that are in place. */
-    private static boolean isCopy(LogDirMove move, ClusterState state) {
-        TopicPartition partition = partition(move);
+    /** Whether the replica is in another log dir of the broker now. A plan also names log dirs for new replicas and for those in place. */
+    private static boolean copiesBetweenLogDirs(LogDirMove move, ClusterState state) {
+        TopicPartition partition = partitionOf(move);
         return state.logDirs().orElse(Map.of()).getOrDefault(move.broker(), List.of()).stream()
                 .anyMatch(dir -> dir.size(partition).isPresent() && !dir.path().equals(move.logDir()));
     }

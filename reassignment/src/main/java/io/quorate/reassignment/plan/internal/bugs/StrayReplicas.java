@@ -15,11 +15,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/** With ZooKeeper, a broker never deletes a replica that was moved away while it was offline. */
+/**
+ * Warns if a plan leaves stray replicas on disk. With ZooKeeper, a broker never deletes a replica that was moved away while the broker or
+ * the replica's log dir was offline. {@code ClusterReading} adds the warning after placement.
+ */
 public final class StrayReplicas {
     private StrayReplicas() {}
 
-    /** The warning for moves that remove such replicas, if there are any. */
+    /** Returns the warning if the cluster uses ZooKeeper and any move removes an offline replica. */
     public static Optional<PlanWarning> warning(List<PartitionMove> moves, ClusterState state) {
         if (BrokerSettings.byBroker(state).values().stream().noneMatch(StrayReplicas::usesZooKeeper)) {
             return Optional.empty();
@@ -45,7 +48,7 @@ public final class StrayReplicas {
                         .isEmpty();
     }
 
-    /** A failed log dir does not list its replicas. */
+    /** A failed log dir does not list its replicas, so a replica counts as being in one if no log dir of its broker lists it. */
     private static boolean isInFailedLogDir(TopicPartition partition, int broker, ClusterState state) {
         List<LogDir> dirs = state.logDirs().orElse(Map.of()).getOrDefault(broker, List.of());
         return dirs.stream().anyMatch(dir -> dir.problem().isPresent())

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Estimates how long the copies of a plan take. Not API. */
+/** Suggests a throttle for the copies of a finished plan, and estimates how long they take. It has no influence on placement. Not API. */
 @NullMarked
 package io.quorate.reassignment.plan.internal.copy;
 

@@ -13,32 +13,39 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A broker gets a replica of a partition, or its leadership. Each replica applies its own broker's retention, and followers also delete
- * whatever their leader deletes. So the leader decides what a partition keeps.
+ * The event that a broker gets a replica of a partition, or its leadership. Both can lose records: each replica applies its own broker's
+ * retention, and followers also delete whatever their leader deletes. {@link ReceiverRetention} judges these events.
  *
- * @param leader the current one
+ * @param leader the node id of the current leader
+ * @param receiver the node id of the broker that gets the replica or the leadership
  * @param bytes the partition's size; negative if unknown
  */
 public record Handover(TopicPartition partition, int leader, int receiver, long bytes) {
-    /** Those of some moves, and of the elections of preferred leaders that follow them. */
+    /**
+     * Returns the handovers of the moves, and of the elections of preferred leaders. The election of a partition whose move changes the
+     * preferred leader is covered by that move.
+     */
     public static Stream<Handover> of(
             ClusterState state, List<PartitionMove> moves, Collection<TopicPartition> elections) {
-        Set<TopicPartition> unmoved = new LinkedHashSet<>(elections);
-        moves.stream().filter(Handover::changesPreferredLeader).forEach(move -> unmoved.remove(move.partition()));
+        Set<TopicPartition> remainingElections = new LinkedHashSet<>(elections);
+        moves.stream().filter(Handover::changesPreferredLeader).forEach(move -> remainingElections.remove(move.partition()));
         return Stream.concat(
-                moves.stream().flatMap(move -> of(state, move, size(state, move.partition()))),
-                unmoved.stream().flatMap(name -> topic(state, name)
+                moves.stream().flatMap(move -> of(state, move, sizeOf(state, move.partition()))),
+                remainingElections.stream().flatMap(name -> topicIfPartitionExists(state, name)
                         .flatMap(topic -> to(topic.replica(name.partition(), 0), state, name))));
     }
 
-    /** To the new replicas, and to the first one if the move makes it the leader. */
+    /**
+     * Returns a handover to each new replica of a move, and to its preferred leader if the move changes the preferred leader or removes the
+     * current leader. Returns none if the partition is gone.
+     */
     public static Stream<Handover> of(ClusterState state, PartitionMove move, long bytes) {
-        int first = move.to().get(0);
-        return topic(state, move.partition()).flatMap(topic -> {
+        int preferredLeader = move.to().get(0);
+        return topicIfPartitionExists(state, move.partition()).flatMap(topic -> {
             int leader = topic.leader(move.partition().partition());
-            boolean elects = changesPreferredLeader(move) || !move.to().contains(leader);
+            boolean electsPreferredLeader = changesPreferredLeader(move) || !move.to().contains(leader);
             return move.to().stream()
-                    .filter(node -> !move.from().contains(node) || (elects && node == first))
+                    .filter(node -> !move.from().contains(node) || (electsPreferredLeader && node == preferredLeader))
                     .map(node -> new Handover(move.partition(), leader, node, bytes));
         });
     }
@@ -47,17 +54,17 @@ public record Handover(TopicPartition partition, int leader, int receiver, long 
         return !move.to().get(0).equals(move.from().get(0));
     }
 
-    /** To one broker; none if the partition is gone. */
+    /** Returns the handover of a partition to one broker; none if the partition is gone. */
     public static Stream<Handover> to(int receiver, ClusterState state, TopicPartition name) {
-        return topic(state, name)
-                .map(topic -> new Handover(name, topic.leader(name.partition()), receiver, size(state, name)));
+        return topicIfPartitionExists(state, name)
+                .map(topic -> new Handover(name, topic.leader(name.partition()), receiver, sizeOf(state, name)));
     }
 
-    private static Stream<Topic> topic(ClusterState state, TopicPartition name) {
+    private static Stream<Topic> topicIfPartitionExists(ClusterState state, TopicPartition name) {
         return state.topic(name.topic()).filter(topic -> name.partition() < topic.partitionCount()).stream();
     }
 
-    private static long size(ClusterState state, TopicPartition name) {
+    private static long sizeOf(ClusterState state, TopicPartition name) {
         return state.sizeOf(name).orElse(ReplicaMap.UNKNOWN_SIZE);
     }
 }

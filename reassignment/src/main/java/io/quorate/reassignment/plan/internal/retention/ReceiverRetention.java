@@ -33,36 +33,45 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds the brokers that would delete records which a partition's leader keeps, or reject records that it accepts. A broker whose configs were not read is not judged. */
+/**
+ * Finds the brokers that would delete records which a partition's leader keeps, or reject records that it accepts. A topic without its own
+ * value for a setting uses the default of each replica's broker, and these defaults can differ.
+ *
+ * <p>{@code ClusterReading} and {@code DurabilityPlanner} call {@link #of} for a finished plan. A run's {@code ReceiverGuard} calls
+ * {@link #judge} with configs that it reads itself. A difference is only a warning, unless existing records would be deleted without the
+ * user's consent. A broker whose configs were not read is not judged.
+ */
 public final class ReceiverRetention {
-    private static final String TIME = "retention.ms";
-    private static final String BATCH_SIZE = "max.message.bytes";
-    private static final List<String> KEYS = List.of(TIME, "retention.bytes", "cleanup.policy", BATCH_SIZE);
+    private static final String RETENTION_TIME_KEY = "retention.ms";
+    private static final String BATCH_SIZE_KEY = "max.message.bytes";
+    private static final List<String> COMPARED_KEYS = List.of(RETENTION_TIME_KEY, "retention.bytes", "cleanup.policy", BATCH_SIZE_KEY);
 
     /** A {@link ClusterState} has these keys only where they are set. The defaults are those of every release since 2.5. */
-    private static final Map<String, Optional<ConfigValue>> DEFAULTS = Map.of(
+    private static final Map<String, Optional<ConfigValue>> KAFKA_DEFAULTS = Map.of(
             "log.retention.hours",
-            byDefault("168"),
+            defaultValue("168"),
             "log.retention.bytes",
-            byDefault("-1"),
+            defaultValue("-1"),
             "log.cleanup.policy",
-            byDefault("delete"),
+            defaultValue("delete"),
             "message.max.bytes",
-            byDefault("1048588"));
+            defaultValue("1048588"));
 
     private final Map<Integer, BrokerSettings> brokers = new HashMap<>();
-    private final Map<Integer, Map<String, ConfigValue>> inherited = new HashMap<>();
-    private final Map<Integer, List<String>> values = new HashMap<>();
-    private final Set<Integer> allowed;
+    /** The value that a topic inherits on each broker, by topic config key. */
+    private final Map<Integer, Map<String, ConfigValue>> topicDefaultsByNode = new HashMap<>();
+    /** Each broker's values of the {@link #COMPARED_KEYS}, in their order. */
+    private final Map<Integer, List<String>> comparedValuesByNode = new HashMap<>();
+    private final Set<Integer> dataLossAllowedOn;
 
-    /** The brokers that may apply seven days instead of the longer time that they report. */
-    private final Set<Integer> reset = new HashSet<>();
+    /** The brokers that may apply seven days instead of the longer time that they report: see {@link RetentionReset}. */
+    private final Set<Integer> mayHaveResetRetention = new HashSet<>();
 
     /**
-     * A setting by which a broker keeps less.
+     * A setting of a receiver that puts records or a copy at risk.
      *
-     * @param reason follows the broker's name, and ends with the remedy
-     * @param refuses whether it would delete a record that was seen, without consent
+     * @param reason the text that follows the broker's name; it includes the remedy
+     * @param refuses whether the plan or run must be refused, because existing records would be deleted without consent
      */
     public record Difference(int broker, String reason, boolean refuses) {
         public String describe() {
@@ -70,60 +79,65 @@ public final class ReceiverRetention {
         }
     }
 
+    /** A handover after which one inherited setting of the topic has a riskier value. */
     private record Suspect(Handover handover, InheritedChange change) {}
 
-    private record Cause(int receiver, String key, Optional<String> kept, boolean isReset, boolean loses) {}
+    /** What the suspects that share one message have in common. */
+    private record Cause(int receiver, String key, Optional<String> leaderValue, boolean isReset, boolean losesRecords) {}
 
-    /** The {@code allowed} brokers may delete records. */
-    public ReceiverRetention(Map<Integer, BrokerSettings> read, Set<Integer> allowed) {
-        this.allowed = allowed;
-        read.forEach((node, settings) -> {
-            BrokerSettings broker = settings.with(ConfigValue.Source.DEFAULT, DEFAULTS);
+    /** Compares these brokers. Those in {@code dataLossAllowedOn} may delete records, so their differences never refuse. */
+    public ReceiverRetention(Map<Integer, BrokerSettings> settingsByNode, Set<Integer> dataLossAllowedOn) {
+        this.dataLossAllowedOn = dataLossAllowedOn;
+        settingsByNode.forEach((node, settings) -> {
+            BrokerSettings broker = settings.with(ConfigValue.Source.DEFAULT, KAFKA_DEFAULTS);
             Map<String, ConfigValue> defaults = broker.inherited();
-            Map<String, Long> lost = RetentionReset.lost(broker);
-            if (lost.containsKey(RetentionReset.RETENTION)
-                    && !RetentionReset.hasShorterRetention(lost)
+            Map<String, Long> lostTimes = RetentionReset.lost(broker);
+            if (lostTimes.containsKey(RetentionReset.RETENTION)
+                    && !RetentionReset.hasShorterRetention(lostTimes)
                     && RetentionReset.mayAffect(broker)) {
-                reset.add(node);
+                mayHaveResetRetention.add(node);
             }
             brokers.put(node, broker);
-            inherited.put(node, defaults);
-            values.put(
+            topicDefaultsByNode.put(node, defaults);
+            comparedValuesByNode.put(
                     node,
-                    KEYS.stream()
+                    COMPARED_KEYS.stream()
                             .map(key ->
                                     Objects.requireNonNull(defaults.get(key)).value())
                             .toList());
         });
     }
 
-    private static Optional<ConfigValue> byDefault(String value) {
+    private static Optional<ConfigValue> defaultValue(String value) {
         return Optional.of(new ConfigValue(value, ConfigValue.Source.DEFAULT));
     }
 
-    /** Judges by the configs of a state. A plan can have a million moves, so they are not read if its brokers are alike. */
+    /**
+     * Returns the differences in tiered storage and in retention, by the configs of an observed state. The handovers are not read if all
+     * brokers are alike, because a plan can have a million moves.
+     */
     public static List<Difference> of(
             ClusterState state,
             Supplier<Stream<Handover>> handovers,
-            Set<Integer> allowed,
+            Set<Integer> dataLossAllowedOn,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
-        var brokers = new ReceiverRetention(BrokerSettings.byBroker(state), allowed);
+        var retention = new ReceiverRetention(BrokerSettings.byBroker(state), dataLossAllowedOn);
         List<Difference> found = new ArrayList<>(
-                ReceiverTiering.of(brokers.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
-        if (!brokers.isUniform()) {
-            found.addAll(brokers.judge(
+                ReceiverTiering.of(retention.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
+        if (!retention.isUniform()) {
+            found.addAll(retention.judge(
                     state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords));
         }
         return found;
     }
 
-    /** Warns of the receivers that do not use the cluster's dynamic defaults. The supplier is called only if any broker does not. */
+    /** Warns of receivers that do not use the cluster's dynamic defaults. The supplier is called only if there is such a broker. */
     public static List<Difference> ignoringDefaults(ClusterState state, Supplier<Set<Integer>> receivers) {
-        Map<Integer, List<String>> lacking = IgnoredDefaults.byBroker(state);
-        if (!lacking.isEmpty()) {
-            lacking.keySet().retainAll(receivers.get());
+        Map<Integer, List<String>> ignoredKeysByNode = IgnoredDefaults.byBroker(state);
+        if (!ignoredKeysByNode.isEmpty()) {
+            ignoredKeysByNode.keySet().retainAll(receivers.get());
         }
-        return lacking.entrySet().stream()
+        return ignoredKeysByNode.entrySet().stream()
                 .map(broker -> new Difference(
                         broker.getKey(),
                         "it does not use the cluster's dynamic " + Text.list(broker.getValue())
@@ -135,45 +149,56 @@ public final class ReceiverRetention {
 
     /** Whether all brokers keep the same records. */
     public boolean isUniform() {
-        return values.values().stream().distinct().count() <= 1 && (reset.isEmpty() || reset.equals(values.keySet()));
+        return comparedValuesByNode.values().stream().distinct().count() <= 1 && (mayHaveResetRetention.isEmpty() || mayHaveResetRetention.equals(comparedValuesByNode.keySet()));
     }
 
-    /** Asks each function at most once, and only about the partitions whose brokers differ. */
+    /**
+     * Returns the differences that matter for these handovers, one for each {@code Cause}. It calls each function at most once, and asks
+     * only about the partitions whose leader and receiver differ.
+     *
+     * <ol>
+     *   <li>Keep the handovers whose two brokers have different defaults.
+     *   <li>Find the suspects: settings that the topic does not override, and that are riskier on the receiver.
+     *   <li>Read the time of the oldest record of these partitions, and decide whether records would be deleted now. That is never assumed
+     *       if the time or the topic's configs are unknown, if only the batch size differs, or if the reset of retention may be fixed on
+     *       the receiver.
+     * </ol>
+     */
     public List<Difference> judge(
             ClusterState state,
             Stream<Handover> handovers,
             Function<Set<String>, Map<String, ConfigSet>> topicConfigs,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
-        List<Handover> differing = handovers.filter(this::differs).toList();
+        List<Handover> differing = handovers.filter(this::hasDifferentSettings).toList();
         if (differing.isEmpty()) {
             return List.of();
         }
-        Map<String, ConfigSet> configs = topicConfigs.apply(topics(differing.stream()));
+        Map<String, ConfigSet> configs = topicConfigs.apply(topicNames(differing.stream()));
         List<Suspect> suspects =
-                differing.stream().flatMap(one -> suspects(one, state, configs)).toList();
+                differing.stream().flatMap(one -> findSuspects(one, state, configs)).toList();
         // A topic whose configs were not read may have its own retention.
-        Set<TopicPartition> exposed = suspects.stream()
-                .filter(one -> one.change().isRead() && !one.change().key().equals(BATCH_SIZE))
+        Set<TopicPartition> partitionsAtRisk = suspects.stream()
+                .filter(one -> one.change().isRead() && !one.change().key().equals(BATCH_SIZE_KEY))
                 .map(one -> one.handover().partition())
                 .collect(Collectors.toSet());
-        Map<TopicPartition, Instant> oldest = exposed.isEmpty() ? Map.of() : oldestRecords.apply(exposed);
+        Map<TopicPartition, Instant> oldest = partitionsAtRisk.isEmpty() ? Map.of() : oldestRecords.apply(partitionsAtRisk);
 
         Map<Cause, List<Handover>> causes = new LinkedHashMap<>();
         for (Suspect suspect : suspects) {
             Handover handover = suspect.handover();
             InheritedChange change = suspect.change();
-            Instant first = oldest.get(handover.partition());
-            boolean isReset = change.key().equals(TIME) && resets(handover);
-            // Some patch releases of these lines have the fix.
+            Instant oldestRecordTime = oldest.get(handover.partition());
+            boolean isReset = change.key().equals(RETENTION_TIME_KEY) && onlyReceiverMayBeReset(handover);
+            // Some patch releases of 3.7 and 3.8 have the fix for the reset, so the loss is not certain there.
             boolean mayBeFixed = isReset
                     && BrokerRelease.mayRun(Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
-            boolean loses = first != null
+            boolean losesRecords = oldestRecordTime != null
                     && !mayBeFixed
-                    && !change.key().equals(BATCH_SIZE)
+                    && !change.key().equals(BATCH_SIZE_KEY)
                     && change.isRead()
-                    && change.losesRecords(first, state.observedAt(), limit -> handover.bytes() > limit);
+                    && change.losesRecords(oldestRecordTime, state.observedAt(), limit -> handover.bytes() > limit);
             Cause cause = new Cause(
-                    handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, loses);
+                    handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, losesRecords);
             causes.computeIfAbsent(cause, any -> new ArrayList<>()).add(handover);
         }
         return causes.entrySet().stream()
@@ -181,68 +206,70 @@ public final class ReceiverRetention {
                 .toList();
     }
 
-    private boolean differs(Handover handover) {
-        List<String> from = values.get(handover.leader());
-        List<String> to = values.get(handover.receiver());
-        return from != null && to != null && (!from.equals(to) || resets(handover));
+    private boolean hasDifferentSettings(Handover handover) {
+        List<String> from = comparedValuesByNode.get(handover.leader());
+        List<String> to = comparedValuesByNode.get(handover.receiver());
+        return from != null && to != null && (!from.equals(to) || onlyReceiverMayBeReset(handover));
     }
 
-    /** Whether the receiver reports enough retention time, but only it may have lost that. */
-    private boolean resets(Handover handover) {
-        return reset.contains(handover.receiver())
-                && !reset.contains(handover.leader())
-                && time(handover.receiver()) >= time(handover.leader());
+    /** Whether the receiver reports at least the leader's retention time, but may have been reset to seven days while the leader was not. */
+    private boolean onlyReceiverMayBeReset(Handover handover) {
+        return mayHaveResetRetention.contains(handover.receiver())
+                && !mayHaveResetRetention.contains(handover.leader())
+                && retentionMillis(handover.receiver()) >= retentionMillis(handover.leader());
     }
 
-    private long time(int node) {
+    /** The retention time that the broker reports; {@code Long.MAX_VALUE} if it is unlimited. */
+    private long retentionMillis(int node) {
         long millis = Long.parseLong(
-                Objects.requireNonNull(values.get(node)).get(KEYS.indexOf(TIME)).strip());
+                Objects.requireNonNull(comparedValuesByNode.get(node)).get(COMPARED_KEYS.indexOf(RETENTION_TIME_KEY)).strip());
         return millis < 0 ? Long.MAX_VALUE : millis;
     }
 
-    private Stream<Suspect> suspects(Handover handover, ClusterState state, Map<String, ConfigSet> configs) {
+    private Stream<Suspect> findSuspects(Handover handover, ClusterState state, Map<String, ConfigSet> configs) {
         Topic topic = state.topic(handover.partition().topic()).orElseThrow();
-        var own = Optional.ofNullable(configs.get(topic.name())).map(set -> InheritedChange.overrides(set.values()));
-        Map<String, ConfigValue> received = new HashMap<>(Objects.requireNonNull(inherited.get(handover.receiver())));
-        if (resets(handover)) {
-            received.put(TIME, new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), ConfigValue.Source.DEFAULT));
+        var topicOverrides = Optional.ofNullable(configs.get(topic.name())).map(set -> InheritedChange.overrides(set.values()));
+        Map<String, ConfigValue> receiverDefaults = new HashMap<>(Objects.requireNonNull(topicDefaultsByNode.get(handover.receiver())));
+        if (onlyReceiverMayBeReset(handover)) {
+            receiverDefaults.put(RETENTION_TIME_KEY, new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), ConfigValue.Source.DEFAULT));
         }
-        var defaults = new InheritedChange.Defaults(Objects.requireNonNull(inherited.get(handover.leader())), received);
-        return KEYS.stream()
-                .flatMap(key -> InheritedChange.of(topic, own, defaults, key).stream())
+        var defaults = new InheritedChange.Defaults(Objects.requireNonNull(topicDefaultsByNode.get(handover.leader())), receiverDefaults);
+        return COMPARED_KEYS.stream()
+                .flatMap(key -> InheritedChange.of(topic, topicOverrides, defaults, key).stream())
                 .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() != Risk.SAFE))
                 .map(change -> new Suspect(handover, change));
     }
 
+    /** Writes the message for one cause. It compares the receiver with the leader of the first handover. */
     private Difference describe(Cause cause, List<Handover> handovers) {
         int leader = handovers.get(0).leader();
-        String strongest = InheritedConfigs.brokerKey(cause.key()).orElseThrow();
-        Setting has = cause.isReset()
+        String brokerKey = InheritedConfigs.brokerKey(cause.key()).orElseThrow();
+        Setting receiverSetting = cause.isReset()
                 ? new Setting(
-                        strongest,
+                        brokerKey,
                         "a dynamic log setting, which resets its retention to seven days (" + RetentionReset.BUG + ")",
                         true)
-                : setting(cause.receiver(), strongest);
-        boolean rejects = cause.key().equals(BATCH_SIZE);
-        Setting wanted = setting(leader, strongest);
-        String kept = cause.kept().orElseThrow();
-        String topics = Text.named("topic", topics(handovers.stream()));
-        boolean refuses = cause.loses() && !allowed.contains(cause.receiver());
+                : effectiveSetting(cause.receiver(), brokerKey);
+        boolean rejects = cause.key().equals(BATCH_SIZE_KEY);
+        Setting leaderSetting = effectiveSetting(leader, brokerKey);
+        String leaderValue = cause.leaderValue().orElseThrow();
+        String topics = Text.named("topic", topicNames(handovers.stream()));
+        boolean refuses = cause.losesRecords() && !dataLossAllowedOn.contains(cause.receiver());
         // The leader's cluster default should also apply to a receiver that has no value of its own.
         String remedy = !cause.isReset()
-                        && isFrom(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, leader, wanted)
-                        && !isFrom(ConfigValue.Source.DYNAMIC_BROKER, cause.receiver(), has)
+                        && isSetAt(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, leader, leaderSetting)
+                        && !isSetAt(ConfigValue.Source.DYNAMIC_BROKER, cause.receiver(), receiverSetting)
                 ? "One of them does not use the cluster's default: " + IgnoredDefaults.REMEDY
-                : "Set " + (has.key().equals(wanted.key()) ? wanted.text() : strongest + "=" + kept)
-                        + (has.isDynamic()
+                : "Set " + (receiverSetting.key().equals(leaderSetting.key()) ? leaderSetting.text() : brokerKey + "=" + leaderValue)
+                        + (receiverSetting.isDynamic()
                                 ? " as its dynamic config, which overrides its file"
                                 : " in its file and restart it");
-        String reason = "with " + has.text() + (cause.loses() ? ", it would" : ", it may")
+        String reason = "with " + receiverSetting.text() + (cause.losesRecords() ? ", it would" : ", it may")
                 + (rejects ? " reject" : " delete")
                 + " records of " + topics
-                + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + wanted.text()
+                + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + leaderSetting.text()
                 + ". " + remedy
-                + ", or set " + cause.key() + "=" + kept + " on each topic."
+                + ", or set " + cause.key() + "=" + leaderValue + " on each topic."
                 + (refuses
                         ? " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
                                 + ")) to the request or policy."
@@ -251,16 +278,17 @@ public final class ReceiverRetention {
                 cause.receiver(), refuses ? Reasons.typed(reason, ConsentRequiredException::new) : reason, refuses);
     }
 
+    /** A broker config as messages show it; {@code text} is usually {@code key=value}. */
     private record Setting(String key, String text, boolean isDynamic) {}
 
-    private boolean isFrom(ConfigValue.Source source, int node, Setting setting) {
+    private boolean isSetAt(ConfigValue.Source source, int node, Setting setting) {
         return Objects.requireNonNull(brokers.get(node))
                 .at(source, setting.key())
                 .isPresent();
     }
 
-    /** The synonym that applies, as the broker has it. */
-    private Setting setting(int node, String brokerKey) {
+    /** The synonym of the key that takes effect on the broker, such as {@code log.retention.hours}, with its value. */
+    private Setting effectiveSetting(int node, String brokerKey) {
         BrokerSettings broker = Objects.requireNonNull(brokers.get(node));
         return InheritedConfigs.synonyms(brokerKey).stream()
                 .flatMap(key -> broker.strongest(key).stream()
@@ -269,7 +297,7 @@ public final class ReceiverRetention {
                 .orElseThrow();
     }
 
-    private static Set<String> topics(Stream<Handover> handovers) {
+    private static Set<String> topicNames(Stream<Handover> handovers) {
         return handovers.map(one -> one.partition().topic()).collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -13,25 +13,28 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the brokers that get a tiered topic but lack tiered storage. It only warns, because a log that is all local can be copied. */
+/**
+ * Finds the brokers that receive a tiered topic but lack tiered storage. It only warns, because a log that is all local can be copied.
+ * {@link ReceiverRetention} calls it for a plan, and {@code ReceiverGuard} for the copies of a run.
+ */
 public final class ReceiverTiering {
     private ReceiverTiering() {}
 
-    /** Reads the handovers only if the brokers differ. A broker whose configs were not read is not judged. */
+    /** Reads the handovers only if some brokers have tiered storage and others do not. A broker whose configs were not read is not judged. */
     public static List<ReceiverRetention.Difference> of(
             Map<Integer, BrokerSettings> brokers, Supplier<Stream<Handover>> handovers, Predicate<String> isTiered) {
-        Map<Integer, BrokerSettings> lacking = new TreeMap<>(brokers);
-        if (!lacking.values().removeIf(Tiering::isEnabled) || lacking.isEmpty()) {
+        Map<Integer, BrokerSettings> withoutTiering = new TreeMap<>(brokers);
+        if (!withoutTiering.values().removeIf(Tiering::isEnabled) || withoutTiering.isEmpty()) {
             return List.of();
         }
-        Map<Integer, Set<String>> topics = new TreeMap<>();
+        Map<Integer, Set<String>> tieredTopicsByReceiver = new TreeMap<>();
         handovers
                 .get()
-                .filter(one -> lacking.containsKey(one.receiver())
-                        && isTiered.test(one.partition().topic()))
-                .forEach(one -> topics.computeIfAbsent(one.receiver(), any -> new TreeSet<>())
-                        .add(one.partition().topic()));
-        return topics.entrySet().stream()
+                .filter(handover -> withoutTiering.containsKey(handover.receiver())
+                        && isTiered.test(handover.partition().topic()))
+                .forEach(handover -> tieredTopicsByReceiver.computeIfAbsent(handover.receiver(), any -> new TreeSet<>())
+                        .add(handover.partition().topic()));
+        return tieredTopicsByReceiver.entrySet().stream()
                 .map(broker -> new ReceiverRetention.Difference(
                         broker.getKey(),
                         "it lacks tiered storage, so a copy of " + Text.named("topic", broker.getValue())

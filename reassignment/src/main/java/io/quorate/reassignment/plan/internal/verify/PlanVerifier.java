@@ -11,12 +11,14 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.List;
 
 /**
- * Checks a plan by other code than made it: it reads the two maps and the request, and shares nothing else with the planner.
+ * Checks a plan for {@link ReassignmentPlan#verify}. It reads only the plan, with its request and its placements before and after, and
+ * shares no logic with the planner.
  *
  * <ol>
- *   <li>{@link VerifierRules}: replicas, brokers, racks, limits, scope and policy, partition by partition.
- *   <li>{@link VerifierFigures}: moves, bytes and lower bounds.
- *   <li>{@link VerifierDrift}: whether the cluster still is what the plan was made from.
+ *   <li>The list of moves must match the difference between the two placements.
+ *   <li>{@link VerifierRules} checks the placement rules, and {@link VerifierFigures} the totals and lower bounds. For the goals that only
+ *       move replicas between log dirs, {@link VerifierLogDirs} does both instead.
+ *   <li>{@link VerifierDrift} lists how the cluster has changed since the plan was made.
  * </ol>
  */
 public final class PlanVerifier {
@@ -34,7 +36,7 @@ public final class PlanVerifier {
         if (!before.brokers().equals(after.brokers()) || before.partitionCount() != after.partitionCount()) {
             findings.add("The plan changes the set of brokers or partitions: after " + after + ", before " + before);
         } else {
-            moves(plan, findings);
+            checkMoveList(plan, findings);
             if (plan.request().goal() instanceof ReassignmentGoal.EvenLogDirs
                     || plan.request().goal() instanceof ReassignmentGoal.EmptyLogDir) {
                 MovementBound found = new VerifierLogDirs(plan, findings).check();
@@ -46,32 +48,33 @@ public final class PlanVerifier {
         return new PlanVerification(findings.all(), VerifierDrift.of(plan, state), recomputed);
     }
 
-    private static void moves(ReassignmentPlan plan, VerifierNotes findings) {
+    /** Checks that the plan has one move and one reason for each changed partition, and says why it is empty exactly when it is. */
+    private static void checkMoveList(ReassignmentPlan plan, VerifierNotes findings) {
         List<PartitionMove> moves = plan.moves();
-        int next = 0;
+        int changedCount = 0;
         for (int partition = 0; partition < plan.before().partitionCount(); partition++) {
             if (!plan.before().replicas(partition).equals(plan.after().replicas(partition))) {
-                PartitionMove move = next < moves.size() ? moves.get(next) : null;
+                PartitionMove move = changedCount < moves.size() ? moves.get(changedCount) : null;
                 if (move == null
                         || !move.partition().equals(plan.before().name(partition))
                         || !move.from().equals(plan.before().replicas(partition))
                         || !move.to().equals(plan.after().replicas(partition))) {
                     findings.add(plan.before().name(partition) + " changes, but the plan lists the move " + move + ".");
                 }
-                next++;
+                changedCount++;
             }
         }
-        if (moves.size() != next || plan.reasons().size() != next) {
-            findings.add(Text.count(next, "partition changes", "partitions change") + ", but the plan has "
+        if (moves.size() != changedCount || plan.reasons().size() != changedCount) {
+            findings.add(Text.count(changedCount, "partition changes", "partitions change") + ", but the plan has "
                     + Text.count(moves.size(), "move") + " and "
                     + Text.count(plan.reasons().size(), "reason") + ".");
         }
-        boolean idle = next == 0
+        boolean hasNothingToDo = changedCount == 0
                 && plan.logDirMoves().isEmpty()
                 && plan.elections().isEmpty()
                 && plan.problems().isEmpty();
-        if (plan.whyEmpty().isPresent() != idle) {
-            findings.add(Text.count(next, "partition changes", "partitions change") + ", but whyEmpty() is "
+        if (plan.whyEmpty().isPresent() != hasNothingToDo) {
+            findings.add(Text.count(changedCount, "partition changes", "partitions change") + ", but whyEmpty() is "
                     + plan.whyEmpty() + ".");
         }
     }

@@ -13,15 +13,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What a request lets each broker do, worked out once more from its words. */
+/**
+ * Works out from a request what each broker may do, and how evenly replicas are spread over racks. {@link VerifierRules} and
+ * {@link VerifierFigures} use it instead of the planner's {@code BrokerRoles}. Brokers are identified by node id, not by index.
+ */
 final class VerifierBrokers {
     private static final String NO_RACK = "no rack";
 
-    private final Map<Integer, PlacementBroker> byId = new HashMap<>();
-    private final Map<String, Integer> receiversOfRack = new TreeMap<>();
+    private final Map<Integer, PlacementBroker> brokersById = new HashMap<>();
+    private final Map<String, Integer> receiverCountByRack = new TreeMap<>();
+    /** The brokers that the goal takes all replicas in scope off. */
     private final Set<Integer> leaving = new HashSet<>();
     private final Set<Integer> receiving = new HashSet<>();
-    private final boolean offlineStays;
+    private final boolean offlineReplicasStay;
     private final boolean hasRacks;
 
     VerifierBrokers(ReplicaMap before, ReassignmentRequest request) {
@@ -41,31 +45,32 @@ final class VerifierBrokers {
         if (arriving.isEmpty()) {
             before.loads().stream().filter(load -> load.replicas() == 0).forEach(load -> arriving.add(load.broker()));
         }
-        boolean onlyNew = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
+        boolean newBrokersOnly = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
         this.hasRacks = before.brokers().stream().anyMatch(broker -> broker.rack() != null);
-        this.offlineStays = request.movement() != MovementPolicy.FULL_BALANCE
+        this.offlineReplicasStay = request.movement() != MovementPolicy.FULL_BALANCE
                 || goal.relieves()
                 || goal instanceof ReassignmentGoal.ChangeReplicationFactor;
         for (PlacementBroker broker : before.brokers()) {
-            byId.put(broker.id(), broker);
+            brokersById.put(broker.id(), broker);
             boolean receives = isAvailable(broker.id())
                     && !leaving.contains(broker.id())
                     && !(request.excluded().contains(broker.id()) && !(goal instanceof ReassignmentGoal.ExplicitTarget))
-                    && (!onlyNew || goal instanceof ReassignmentGoal.ExplicitTarget || arriving.contains(broker.id()));
+                    && (!newBrokersOnly || goal instanceof ReassignmentGoal.ExplicitTarget || arriving.contains(broker.id()));
             if (receives) {
                 receiving.add(broker.id());
-                receiversOfRack.merge(rack(broker.id()), 1, Integer::sum);
+                receiverCountByRack.merge(rackOf(broker.id()), 1, Integer::sum);
             }
         }
     }
 
     boolean isAvailable(int node) {
-        PlacementBroker broker = byId.get(node);
+        PlacementBroker broker = brokersById.get(node);
         return broker != null && broker.status() == PlacementBroker.Status.AVAILABLE;
     }
 
+    /** Whether the broker is online, even if it accepts no replicas. */
     boolean isLive(int node) {
-        PlacementBroker broker = byId.get(node);
+        PlacementBroker broker = brokersById.get(node);
         return broker != null && broker.status() != PlacementBroker.Status.OFFLINE;
     }
 
@@ -77,14 +82,14 @@ final class VerifierBrokers {
         return receiving.contains(node);
     }
 
-    /** Whether a replica on this broker has to go wherever it is. */
+    /** Whether the broker may keep no replica that can move: the goal empties it, or it is offline and the request moves such replicas. */
     boolean mustGo(int node) {
-        return leaves(node) || (!isLive(node) && !offlineStays);
+        return leaves(node) || (!isLive(node) && !offlineReplicasStay);
     }
 
-    /** The bytes that its log dirs can take together; as many as there are where that is not known. */
+    /** The free bytes of the broker's uncordoned log dirs together; {@code Long.MAX_VALUE} if no log dir reports its free space. */
     long room(int node) {
-        PlacementBroker broker = byId.get(node);
+        PlacementBroker broker = brokersById.get(node);
         if (broker == null
                 || broker.logDirs().stream().noneMatch(dir -> dir.usableBytes().isPresent())) {
             return Long.MAX_VALUE;
@@ -95,48 +100,64 @@ final class VerifierBrokers {
                 .sum();
     }
 
-    /** How many replicas stand in racks that have more than their even share. */
+    /** How many of a partition's replicas must change their rack for an even spread; 0 if they are spread as evenly as possible. */
     int crowd(List<Integer> replicas) {
         return crowd(replicas, replicas.size());
     }
 
-    /** How many of these replicas have to leave their racks so that as many as wanted can be spread evenly. */
-    int crowd(List<Integer> replicas, int wanted) {
-        Map<String, Integer> has = new TreeMap<>();
-        Map<String, Integer> room = new TreeMap<>(receiversOfRack);
+    /**
+     * How many of these replicas must be replaced in another rack so that {@code replicationFactor} replicas are spread as evenly as
+     * possible. Replicas that are dropped anyway, because there are more than {@code replicationFactor}, do not count.
+     *
+     * <p>The even spread is found by water-filling. A rack can hold one replica for each of its brokers that may receive one or already has
+     * one. The level is the highest number of replicas per rack, each rack limited to what it can hold, that needs no more than
+     * {@code replicationFactor} replicas. The remainder lets that many racks hold one more. Replicas beyond that are the excess.
+     *
+     * <p>For example, take three replicas in the racks a, a and b, and two brokers in each rack. With the racks a, b and c, the level is 1
+     * and nothing remains, so the excess is 1. With only a and b, the level is 1 and one rack may hold a second replica, so the excess is
+     * 0. {@code VerifierExamplesTest} runs both cases.
+     */
+    int crowd(List<Integer> replicas, int replicationFactor) {
+        Map<String, Integer> replicasByRack = new TreeMap<>();
+        Map<String, Integer> maxReplicasByRack = new TreeMap<>(receiverCountByRack);
         for (int node : replicas) {
-            has.merge(rack(node), 1, Integer::sum);
-            room.merge(rack(node), receives(node) ? 0 : 1, Integer::sum);
+            replicasByRack.merge(rackOf(node), 1, Integer::sum);
+            maxReplicasByRack.merge(rackOf(node), receives(node) ? 0 : 1, Integer::sum);
         }
         int level = 0;
-        while (level < wanted && upTo(room, level + 1) <= wanted) {
+        while (level < replicationFactor && replicasUpToLevel(maxReplicasByRack, level + 1) <= replicationFactor) {
             level++;
         }
-        int above = Math.max(0, wanted - upTo(room, level));
-        int stays = 0;
-        for (int count : has.values()) {
-            stays += Math.min(count, level);
-            if (count > level && above > 0) {
-                above--;
-                stays++;
+        int racksAboveLevel = Math.max(0, replicationFactor - replicasUpToLevel(maxReplicasByRack, level));
+        int staying = 0;
+        for (int count : replicasByRack.values()) {
+            staying += Math.min(count, level);
+            if (count > level && racksAboveLevel > 0) {
+                racksAboveLevel--;
+                staying++;
             }
         }
-        return Math.max(0, Math.min(replicas.size(), wanted) - stays);
+        return Math.max(0, Math.min(replicas.size(), replicationFactor) - staying);
     }
 
     List<String> racks(List<Integer> replicas) {
-        return replicas.stream().map(this::rack).toList();
+        return replicas.stream().map(this::rackOf).toList();
     }
 
-    private static int upTo(Map<String, Integer> room, int level) {
-        return room.values().stream()
+    /** The number of replicas that the racks hold together if none holds more than {@code level}. */
+    private static int replicasUpToLevel(Map<String, Integer> maxReplicasByRack, int level) {
+        return maxReplicasByRack.values().stream()
                 .mapToInt(brokers -> Math.min(brokers, level))
                 .sum();
     }
 
-    private String rack(int node) {
-        PlacementBroker broker = byId.get(node);
-        String unknown = hasRacks && !isLive(node) && !mustGo(node) ? "the unknown rack of " + node : NO_RACK;
-        return broker == null || broker.rack() == null ? unknown : broker.rack();
+    /**
+     * Brokers without a rack count as one rack. The exception is an offline broker that keeps its replicas in a cluster with racks: its
+     * rack may only be unknown, so it counts as a rack of its own.
+     */
+    private String rackOf(int node) {
+        PlacementBroker broker = brokersById.get(node);
+        String fallbackRack = hasRacks && !isLive(node) && !mustGo(node) ? "the unknown rack of " + node : NO_RACK;
+        return broker == null || broker.rack() == null ? fallbackRack : broker.rack();
     }
 }

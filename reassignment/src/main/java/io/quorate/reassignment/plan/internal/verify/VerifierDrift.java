@@ -12,72 +12,76 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/** Where the cluster is no longer what a plan was made from. */
+/**
+ * Lists how the cluster has changed since a plan was made: topics that were deleted, recreated or added, other partition counts or
+ * replicas, and receivers that are no longer available. It is the last step of {@link PlanVerifier}.
+ */
 final class VerifierDrift {
     private final ReassignmentPlan plan;
-    private final ReplicaMap state;
+    private final ReplicaMap current;
     private final VerifierNotes drift = new VerifierNotes();
-    private final Map<String, ReplicaMap.Topic> topics = new HashMap<>();
+    /** The current topics by name. Each topic that the plan knows is removed when it is compared, so the new ones remain. */
+    private final Map<String, ReplicaMap.Topic> unmatchedTopics = new HashMap<>();
 
-    private VerifierDrift(ReassignmentPlan plan, ReplicaMap state) {
+    private VerifierDrift(ReassignmentPlan plan, ReplicaMap current) {
         this.plan = plan;
-        this.state = state;
-        state.topics().forEach(topic -> topics.put(topic.name(), topic));
+        this.current = current;
+        current.topics().forEach(topic -> unmatchedTopics.put(topic.name(), topic));
     }
 
-    static List<String> of(ReassignmentPlan plan, ReplicaMap state) {
-        if (plan.before() == state) {
+    static List<String> of(ReassignmentPlan plan, ReplicaMap current) {
+        if (plan.before() == current) {
             return List.of();
         }
-        VerifierDrift drift = new VerifierDrift(plan, state);
-        drift.topics();
-        drift.receivers();
-        return drift.drift.all();
+        VerifierDrift comparison = new VerifierDrift(plan, current);
+        comparison.compareTopics();
+        comparison.checkReceiversAvailable();
+        return comparison.drift.all();
     }
 
-    private void topics() {
-        for (ReplicaMap.Topic was : plan.before().topics()) {
-            ReplicaMap.Topic is = topics.remove(was.name());
-            if (is == null) {
-                drift.add("Topic " + was.name() + " was deleted.");
-            } else if (!was.id().equals(is.id())
-                    && !was.id().equals(Uuid.ZERO_UUID)
-                    && !is.id().equals(Uuid.ZERO_UUID)) {
-                drift.add("Topic " + was.name() + " was deleted and recreated: expected id " + was.id() + ", found "
-                        + is.id() + ".");
+    private void compareTopics() {
+        for (ReplicaMap.Topic plannedTopic : plan.before().topics()) {
+            ReplicaMap.Topic currentTopic = unmatchedTopics.remove(plannedTopic.name());
+            if (currentTopic == null) {
+                drift.add("Topic " + plannedTopic.name() + " was deleted.");
+            } else if (!plannedTopic.id().equals(currentTopic.id())
+                    && !plannedTopic.id().equals(Uuid.ZERO_UUID)
+                    && !currentTopic.id().equals(Uuid.ZERO_UUID)) {
+                drift.add("Topic " + plannedTopic.name() + " was deleted and recreated: expected id " + plannedTopic.id() + ", found "
+                        + currentTopic.id() + ".");
             } else {
-                partitions(was, is);
+                comparePartitions(plannedTopic, currentTopic);
             }
         }
-        topics.keySet().stream().sorted().forEach(name -> drift.add("Topic " + name + " is new."));
+        unmatchedTopics.keySet().stream().sorted().forEach(name -> drift.add("Topic " + name + " is new."));
     }
 
-    private void partitions(ReplicaMap.Topic was, ReplicaMap.Topic is) {
-        if (was.partitionCount() != is.partitionCount()) {
-            drift.add("Topic " + was.name() + ": expected " + Text.count(was.partitionCount(), "partition") + ", found "
-                    + is.partitionCount() + ".");
+    private void comparePartitions(ReplicaMap.Topic plannedTopic, ReplicaMap.Topic currentTopic) {
+        if (plannedTopic.partitionCount() != currentTopic.partitionCount()) {
+            drift.add("Topic " + plannedTopic.name() + ": expected " + Text.count(plannedTopic.partitionCount(), "partition") + ", found "
+                    + currentTopic.partitionCount() + ".");
         }
-        for (int number = 0; number < Math.min(was.partitionCount(), is.partitionCount()); number++) {
-            List<Integer> now = state.replicas(is.firstPartition() + number);
-            List<Integer> before = plan.before().replicas(was.firstPartition() + number);
-            if (!now.equals(before)) {
-                boolean done = now.equals(plan.after().replicas(was.firstPartition() + number));
-                drift.add(was.name() + "-" + number + " has replicas " + now
-                        + (done ? ", which is the plan's target." : ", expected " + before + "."));
+        for (int number = 0; number < Math.min(plannedTopic.partitionCount(), currentTopic.partitionCount()); number++) {
+            List<Integer> currentReplicas = current.replicas(currentTopic.firstPartition() + number);
+            List<Integer> originalReplicas = plan.before().replicas(plannedTopic.firstPartition() + number);
+            if (!currentReplicas.equals(originalReplicas)) {
+                boolean isAtTarget = currentReplicas.equals(plan.after().replicas(plannedTopic.firstPartition() + number));
+                drift.add(plannedTopic.name() + "-" + number + " has replicas " + currentReplicas
+                        + (isAtTarget ? ", which is the plan's target." : ", expected " + originalReplicas + "."));
             }
         }
     }
 
-    private void receivers() {
+    private void checkReceiversAvailable() {
         Set<Integer> receivers = new HashSet<>();
         plan.moves().forEach(move -> receivers.addAll(move.adding()));
         receivers.stream().sorted().forEach(node -> {
-            int index = state.brokerIndex(node);
-            if (index < 0 || state.brokers().get(index).status() != PlacementBroker.Status.AVAILABLE) {
+            int index = current.brokerIndex(node);
+            if (index < 0 || current.brokers().get(index).status() != PlacementBroker.Status.AVAILABLE) {
                 drift.add("Broker " + node + " should receive replicas, but is "
                         + (index < 0
                                 ? "not registered"
-                                : state.brokers().get(index).status()) + ".");
+                                : current.brokers().get(index).status()) + ".");
             }
         });
     }

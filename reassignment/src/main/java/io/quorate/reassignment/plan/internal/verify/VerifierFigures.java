@@ -15,19 +15,22 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Counts a plan's moves and bytes once more, and checks its lower bounds by the brokers of their proof.
+ * Recounts the replicas and bytes that a plan moves, and checks its lower bounds. {@link PlanVerifier} calls it after
+ * {@link VerifierRules}.
  *
- * <p>A proof names brokers, and is checked with what those hold after the plan: no plan in which they hold as little (for an
- * overflow) or as much (for an underflow) can move less than
+ * <p>A bound comes with a kind of proof and a cut, which is a list of brokers. It is checked against what those brokers hold after the
+ * plan. No plan in which they hold as little (overflow) or as much (underflow) can move less than this:
  *
  * <ul>
- *   <li>forced: replicas wanted, less those that can stay where they are as far as brokers and racks go;
- *   <li>overflow: replicas wanted, less those that can stay if each named broker keeps no more than it has after;
- *   <li>underflow: what the named brokers have after, less what they may keep of before;
- *   <li>pools and flow: what all brokers have after, less what they may keep of before.
+ *   <li>{@code FORCED}: all replicas after the plan, minus those that the rules for brokers and racks allow to stay where they are.
+ *   <li>{@code OVERFLOW}: the same, but each broker of the cut keeps no more than it has after the plan.
+ *   <li>{@code UNDERFLOW}: what each broker of the cut has after the plan, minus what it may keep of its old replicas.
+ *   <li>{@code POOLS} and {@code FLOW_DUAL}: these proofs are not recomputed. The bound only must not exceed what the plan moves.
  * </ul>
  *
- * <p>What a plan claims may not be more than that, and not less than what is forced.
+ * <p>The plan's bound may not be above that value. It may not be below the forced moves either, which is checked only if no replica limits
+ * are set and no log dirs are known. A new rule that forces replicas to move must be counted in {@code Sums.addPartition}, or be added to
+ * {@code Sums.hasCapacityLimits}; otherwise correct bounds are reported as too high.
  */
 final class VerifierFigures {
     private final ReassignmentPlan plan;
@@ -42,52 +45,61 @@ final class VerifierFigures {
         this.brokers = new VerifierBrokers(before, plan.request());
     }
 
+    /** Adds a finding for each wrong figure, and returns the recounted totals with the bounds that the plan's proof supports. */
     MovementBound check(VerifierNotes findings) {
         MovementBound claimed = plan.bound();
         Sums replicas = new Sums(false);
         Sums bytes = new Sums(true);
-        compare(findings, "moves", claimed.moves(), replicas.moved);
-        compare(findings, "bytes", claimed.bytes(), bytes.moved);
-        bound(findings, "moves", claimed.moves(), claimed.movesLowerBound(), replicas);
-        bound(findings, "bytes", claimed.bytes(), claimed.bytesLowerBound(), bytes);
-        long movesLeast = replicas.least(claimed);
-        long bytesLeast = bytes.least(claimed);
-        return new MovementBound(replicas.moved, movesLeast, bytes.moved, bytesLeast, claimed.proof(), claimed.cut());
+        checkTotal(findings, "moves", claimed.moves(), replicas.moved);
+        checkTotal(findings, "bytes", claimed.bytes(), bytes.moved);
+        checkLowerBound(findings, "moves", claimed.moves(), claimed.movesLowerBound(), replicas);
+        checkLowerBound(findings, "bytes", claimed.bytes(), claimed.bytesLowerBound(), bytes);
+        long movesLowerBound = replicas.supportedLowerBound(claimed);
+        long bytesLowerBound = bytes.supportedLowerBound(claimed);
+        return new MovementBound(replicas.moved, movesLowerBound, bytes.moved, bytesLowerBound, claimed.proof(), claimed.cut());
     }
 
-    private static void compare(VerifierNotes findings, String what, long claimed, long found) {
-        if (claimed != found) {
-            findings.add("The plan's total of " + what + " is " + claimed + ", but a recount gives " + found + ".");
+    private static void checkTotal(VerifierNotes findings, String unit, long claimed, long recounted) {
+        if (claimed != recounted) {
+            findings.add("The plan's total of " + unit + " is " + claimed + ", but a recount gives " + recounted + ".");
         }
     }
 
-    private void bound(VerifierNotes findings, String what, long moved, long claimed, Sums sums) {
-        if (moved < claimed) {
+    private void checkLowerBound(VerifierNotes findings, String unit, long moved, long claimedBound, Sums sums) {
+        if (moved < claimedBound) {
             findings.add(
-                    "The plan's total of " + what + " is " + moved + ", below its own lower bound of " + claimed + ".");
+                    "The plan's total of " + unit + " is " + moved + ", below its own lower bound of " + claimedBound + ".");
         }
-        boolean byProof = sums.inBytes == (plan.request().weight() == BalanceWeight.BYTES);
-        long most = byProof ? sums.least(plan.bound()) : sums.moved;
-        if (!sums.capped && claimed < sums.forced && plan.problems().isEmpty()) {
-            findings.add("The plan's lower bound on " + what + " is " + claimed + ", but the forced moves give "
+        // The proof is about the request's weight, replicas or bytes. In the other unit, only the total limits the
+        // bound.
+        boolean proofUsesThisUnit = sums.inBytes == (plan.request().weight() == BalanceWeight.BYTES);
+        long highestSupportedBound = proofUsesThisUnit ? sums.supportedLowerBound(plan.bound()) : sums.moved;
+        if (!sums.hasCapacityLimits && claimedBound < sums.forced && plan.problems().isEmpty()) {
+            findings.add("The plan's lower bound on " + unit + " is " + claimedBound + ", but the forced moves give "
                     + sums.forced + ".");
         }
-        if (claimed > most && plan.problems().isEmpty()) {
-            findings.add("The plan's lower bound on " + what + " is " + claimed + " ("
-                    + plan.bound().proof() + "), but its proof supports at most " + most + ".");
+        if (claimedBound > highestSupportedBound && plan.problems().isEmpty()) {
+            findings.add("The plan's lower bound on " + unit + " is " + claimedBound + " ("
+                    + plan.bound().proof() + "), but its proof supports at most " + highestSupportedBound + ".");
         }
     }
 
-    /** A change of the factor alone leaves replicas where they are, whatever the racks; so does what the caller named. */
-    private boolean racksForce() {
+    /**
+     * Whether an uneven spread over racks forces moves. It does not if racks are ignored, if the request only changes the replication
+     * factor with {@code FORCED_ONLY}, or if the goal forces no replica off its broker.
+     */
+    private boolean racksForceMoves() {
         ReassignmentGoal goal = plan.request().goal();
         boolean onlyFactor = goal instanceof ReassignmentGoal.ChangeReplicationFactor
                 && plan.request().movement() == MovementPolicy.FORCED_ONLY;
-        return plan.request().racks() != RackRule.IGNORE && !onlyFactor && !onlyOrders();
+        return plan.request().racks() != RackRule.IGNORE && !onlyFactor && !goalForcesNoReplicaOff();
     }
 
-    /** These goals need not repair racks. Their stored plans of earlier releases do, and remain valid. */
-    private boolean mayLeaveRacks() {
+    /**
+     * Whether the plan need not repair racks. Stored plans of earlier releases did repair them for these goals, and remain valid. So racks
+     * still count as forcing for a partition from which the plan removes a replica that could have stayed.
+     */
+    private boolean maySkipRackRepairs() {
         ReassignmentGoal goal = plan.request().goal();
         return plan.request().movement() == MovementPolicy.FORCED_ONLY
                 && plan.request().racks() != RackRule.STRICT
@@ -96,7 +108,7 @@ final class VerifierFigures {
                         || goal instanceof ReassignmentGoal.RepairLogDirs);
     }
 
-    private boolean repairs() {
+    private boolean replacesReplicasInFailedLogDirs() {
         ReassignmentGoal goal = plan.request().goal();
         return goal instanceof ReassignmentGoal.RepairLogDirs
                 || (goal instanceof ReassignmentGoal.Rebalance
@@ -104,7 +116,8 @@ final class VerifierFigures {
                         && plan.request().strategy() != PlacementStrategy.TOTALS_ONLY);
     }
 
-    private boolean onlyOrders() {
+    /** Whether the goal only reorders replicas, takes them from the caller, or chooses freely which ones relieve a broker or a disk. */
+    private boolean goalForcesNoReplicaOff() {
         ReassignmentGoal goal = plan.request().goal();
         return goal instanceof ReassignmentGoal.BalanceLeaders
                 || goal instanceof ReassignmentGoal.EvacuateLeadership
@@ -112,122 +125,147 @@ final class VerifierFigures {
                 || goal.relieves();
     }
 
-    /** The same sums over replicas, or over their bytes. */
+    /** The sums over all partitions from which the bounds follow. Every sum is in one unit: replicas, or bytes if {@code inBytes}. */
     private final class Sums {
         private final boolean inBytes;
 
-        /** With caps, or disks that are known, what is forced depends on all partitions: not worked out here. */
-        private final boolean capped =
+        /**
+         * With replica limits or known log dirs, the forced moves of a partition depend on all other partitions. That is not recomputed, so
+         * {@link #forced} may be too low, and a {@code FORCED} bound is accepted up to the amount that the plan moves.
+         */
+        private final boolean hasCapacityLimits =
                 plan.request().limits().replicasPerTopicAndBroker().isPresent()
                         || plan.request().limits().replicasPerBroker().isPresent()
                         || before.brokers().stream()
                                 .anyMatch(broker -> !broker.logDirs().isEmpty());
 
-        private final long[] held = new long[before.brokers().size()];
-        private final long[] free = new long[held.length];
-        private final long[] end = new long[held.length];
-        private long wanted;
-        private long conflicted;
+        /** By broker index: its replicas from before the plan that no rule about the broker or the single replica removes. */
+        private final long[] keepable = new long[before.brokers().size()];
+        /**
+         * By broker index: the part of {@link #keepable} that belongs to partitions without a conflict. A partition has a conflict if not
+         * all of its keepable replicas can stay, because of racks or a lower replication factor.
+         */
+        private final long[] keepableWithoutConflict = new long[keepable.length];
+        /** By broker index: what it holds after the plan. */
+        private final long[] loadAfter = new long[keepable.length];
+        private long totalAfter;
+        /** What can stay of the partitions that have a conflict. It is not known on which brokers. */
+        private long stayingDespiteConflict;
+        /** What every valid plan must copy. */
         private long forced;
+        /** What this plan copies. */
         private long moved;
 
         Sums(boolean inBytes) {
             this.inBytes = inBytes;
             for (int partition = 0; partition < before.partitionCount(); partition++) {
-                add(partition, inBytes ? Math.max(0, before.size(partition)) : 1);
+                addPartition(partition, inBytes ? Math.max(0, before.size(partition)) : 1);
             }
         }
 
-        private void add(int partition, long weight) {
+        /** Adds a partition to all sums; {@code weight} is what one of its replicas counts. */
+        private void addPartition(int partition, long weight) {
             List<Integer> from = before.replicas(partition);
             List<Integer> to = after.replicas(partition);
             ReplicaMap.Topic topic = before.topics().get(before.topicOf(partition));
-            boolean fixed = !plan.request().inScope(topic.name())
+            // Nothing is forced for a fixed partition. That includes one which RepairLogDirs leaves unchanged.
+            boolean isFixed = !plan.request().inScope(topic.name())
                     || plan.request().isPinned(topic.name(), partition - topic.firstPartition())
                     || (plan.request().goal() instanceof ReassignmentGoal.RepairLogDirs && from.equals(to));
             List<Integer> kept = new ArrayList<>(from);
-            if (!fixed && !onlyOrders()) {
+            if (!isFixed && !goalForcesNoReplicaOff()) {
                 kept.removeIf(brokers::mustGo);
-                int first = before.firstSlot(partition);
-                if (repairs() && from.stream().anyMatch(node -> before.isInSync(first + from.indexOf(node)))) {
-                    kept.removeIf(node -> before.isInFailedLogDir(first + from.indexOf(node)) && !to.contains(node));
+                int firstSlot = before.firstSlot(partition);
+                // The replacement of a replica in a failed log dir is forced only if there is an in-sync replica.
+                if (replacesReplicasInFailedLogDirs() && from.stream().anyMatch(node -> before.isInSync(firstSlot + from.indexOf(node)))) {
+                    kept.removeIf(node -> before.isInFailedLogDir(firstSlot + from.indexOf(node)) && !to.contains(node));
                 }
-                dropFirst(partition, kept, to.size());
+                dropOfflineAndOutOfSync(partition, kept, to.size());
             }
-            boolean racks = !fixed && racksForce() && !(mayLeaveRacks() && to.containsAll(kept));
-            int stays = Math.min(kept.size(), to.size()) - (racks ? brokers.crowd(kept, to.size()) : 0);
-            wanted += weight * to.size();
-            forced += weight * (to.size() - stays);
+            boolean racksApply = !isFixed && racksForceMoves() && !(maySkipRackRepairs() && to.containsAll(kept));
+            int staying = Math.min(kept.size(), to.size()) - (racksApply ? brokers.crowd(kept, to.size()) : 0);
+            totalAfter += weight * to.size();
+            forced += weight * (to.size() - staying);
             for (int node : to) {
-                end[before.brokerIndex(node)] += weight;
+                loadAfter[before.brokerIndex(node)] += weight;
                 moved += from.contains(node) ? 0 : weight;
             }
-            if (stays < kept.size()) {
-                conflicted += weight * stays;
+            if (staying < kept.size()) {
+                stayingDespiteConflict += weight * staying;
             }
             for (int node : kept) {
-                held[before.brokerIndex(node)] += weight;
-                free[before.brokerIndex(node)] += stays < kept.size() ? 0 : weight;
+                keepable[before.brokerIndex(node)] += weight;
+                keepableWithoutConflict[before.brokerIndex(node)] += staying < kept.size() ? 0 : weight;
             }
         }
 
-        /** Fewer replicas: those that are offline or out of sync go first, whatever that costs. */
-        private void dropFirst(int partition, List<Integer> kept, int wanted) {
+        /**
+         * Removes from {@code kept} what a lower replication factor drops first, even if that costs moves: offline replicas, and then
+         * out-of-sync replicas other than the preferred leader.
+         */
+        private void dropOfflineAndOutOfSync(int partition, List<Integer> kept, int replicationFactor) {
             if (plan.request().goal() instanceof ReassignmentGoal.ChangeReplicationFactor) {
-                dropWhile(kept, wanted, node -> !brokers.isLive(node));
+                dropWhile(kept, replicationFactor, node -> !brokers.isLive(node));
                 List<Integer> replicas = before.replicas(partition);
-                int first = before.firstSlot(partition);
+                int firstSlot = before.firstSlot(partition);
                 dropWhile(
                         kept,
-                        wanted,
-                        node -> !node.equals(replicas.get(0)) && !before.isInSync(first + replicas.indexOf(node)));
+                        replicationFactor,
+                        node -> !node.equals(replicas.get(0)) && !before.isInSync(firstSlot + replicas.indexOf(node)));
             }
         }
 
-        /** Of several that could go, the one that leaves the racks least crowded. */
-        private void dropWhile(List<Integer> kept, int wanted, Predicate<Integer> which) {
-            while (kept.size() > wanted && kept.stream().anyMatch(which)) {
+        /** Removes droppable replicas while there are too many, each time the one whose removal leaves the smallest rack excess. */
+        private void dropWhile(List<Integer> kept, int replicationFactor, Predicate<Integer> isDroppable) {
+            while (kept.size() > replicationFactor && kept.stream().anyMatch(isDroppable)) {
                 Integer best = kept.stream()
-                        .filter(which)
-                        .min(Comparator.comparingInt(node -> crowdWithout(kept, node, wanted)))
+                        .filter(isDroppable)
+                        .min(Comparator.comparingInt(node -> rackExcessWithout(kept, node, replicationFactor)))
                         .orElseThrow();
                 kept.remove(best);
             }
         }
 
-        private int crowdWithout(List<Integer> kept, Integer node, int wanted) {
-            List<Integer> left = new ArrayList<>(kept);
-            left.remove(node);
-            return brokers.crowd(left, wanted);
+        private int rackExcessWithout(List<Integer> kept, Integer node, int replicationFactor) {
+            List<Integer> remaining = new ArrayList<>(kept);
+            remaining.remove(node);
+            return brokers.crowd(remaining, replicationFactor);
         }
 
-        long least(MovementBound claimed) {
+        /** The highest lower bound that the plan's proof supports; the amount moved if the proof is not recomputed. */
+        long supportedLowerBound(MovementBound claimed) {
             return switch (claimed.proof()) {
-                case FORCED -> capped ? moved : forced;
-                case OVERFLOW -> capped && inBytes ? moved : Math.max(forced, overflow(claimed.cut()));
-                case UNDERFLOW -> Math.max(forced, underflow(claimed.cut()));
+                case FORCED -> hasCapacityLimits ? moved : forced;
+                case OVERFLOW -> hasCapacityLimits && inBytes ? moved : Math.max(forced, overflowBound(claimed.cut()));
+                case UNDERFLOW -> Math.max(forced, underflowBound(claimed.cut()));
                 case POOLS, FLOW_DUAL -> moved;
             };
         }
 
-        private long overflow(List<Integer> cut) {
-            long stays = conflicted;
-            long staysAtMost = 0;
-            for (int broker = 0; broker < held.length; broker++) {
-                boolean named = cut.contains(before.brokers().get(broker).id());
-                stays += named ? Math.min(free[broker], end[broker]) : free[broker];
-                staysAtMost += named ? Math.min(held[broker], end[broker]) : held[broker];
+        /**
+         * What must be copied if no broker of the cut keeps more than it holds after the plan. What can stay is limited in two ways, and
+         * the smaller limit applies. The first counts partitions with a conflict as a whole, apart from the brokers' loads. The second
+         * ignores the conflicts, and counts all keepable replicas on their brokers.
+         */
+        private long overflowBound(List<Integer> cut) {
+            long stayingByPartitions = stayingDespiteConflict;
+            long stayingByBrokers = 0;
+            for (int broker = 0; broker < keepable.length; broker++) {
+                boolean isInCut = cut.contains(before.brokers().get(broker).id());
+                stayingByPartitions += isInCut ? Math.min(keepableWithoutConflict[broker], loadAfter[broker]) : keepableWithoutConflict[broker];
+                stayingByBrokers += isInCut ? Math.min(keepable[broker], loadAfter[broker]) : keepable[broker];
             }
-            return wanted - Math.min(stays, staysAtMost);
+            return totalAfter - Math.min(stayingByPartitions, stayingByBrokers);
         }
 
-        private long underflow(List<Integer> cut) {
-            long comes = 0;
+        /** What the brokers of the cut must receive to reach their loads after the plan, even if they keep all that they may. */
+        private long underflowBound(List<Integer> cut) {
+            long mustArrive = 0;
             for (int node : cut) {
                 int broker = before.brokerIndex(node);
-                comes += Math.max(0, end[broker] - held[broker]);
+                mustArrive += Math.max(0, loadAfter[broker] - keepable[broker]);
             }
-            return comes;
+            return mustArrive;
         }
     }
 }

@@ -15,40 +15,46 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks moves between the log dirs of brokers, and their bound: whoever ends with as little as the plan leaves in a log dir takes
- * as much out of it.
+ * Checks a plan for {@code EvenLogDirs} or {@code EmptyLogDir}, on behalf of {@link PlanVerifier}. Each move must take a replica that is in
+ * scope and not pinned from a known log dir to another, uncordoned log dir of its broker. The target must have room for all that it
+ * receives.
+ *
+ * <p>The plan's lower bound on bytes may not exceed the sum of the net losses of all log dirs. Any plan that leaves as little in those log
+ * dirs must move at least that much out of them.
  */
 final class VerifierLogDirs {
     private final ReassignmentPlan plan;
     private final ReplicaMap before;
     private final VerifierNotes findings;
-    private final Map<String, Integer> partitions = new HashMap<>();
+    private final Map<String, Integer> partitionIndexByName = new HashMap<>();
 
     VerifierLogDirs(ReassignmentPlan plan, VerifierNotes findings) {
         this.plan = plan;
         this.before = plan.before();
         this.findings = findings;
         for (int partition = 0; partition < before.partitionCount(); partition++) {
-            partitions.put(before.name(partition).toString(), partition);
+            partitionIndexByName.put(before.name(partition).toString(), partition);
         }
     }
 
+    /** Adds a finding for each violation, and returns the recounted figures. The bound on the number of moves is taken from the plan. */
     MovementBound check() {
-        Map<Integer, long[]> taken = new HashMap<>();
-        Map<Integer, long[]> given = new HashMap<>();
-        Set<String> moved = new HashSet<>();
+        // Both maps are keyed by broker index, and their arrays are indexed by the broker's log dirs.
+        Map<Integer, long[]> bytesOut = new HashMap<>();
+        Map<Integer, long[]> bytesIn = new HashMap<>();
+        Set<String> movedReplicas = new HashSet<>();
         long bytes = 0;
         for (LogDirMove move : plan.logDirMoves()) {
-            int partition = partitions.getOrDefault(move.topic() + "-" + move.partition(), -1);
+            int partition = partitionIndexByName.getOrDefault(move.topic() + "-" + move.partition(), -1);
             int broker = before.brokerIndex(move.broker());
-            int slot = partition < 0 ? -1 : slot(partition, broker);
-            if (slot < 0 || before.logDirAt(slot) < 0 || !moved.add(partition + " on " + broker)) {
+            int slot = partition < 0 ? -1 : findSlot(partition, broker);
+            if (slot < 0 || before.logDirAt(slot) < 0 || !movedReplicas.add(partition + " on " + broker)) {
                 findings.add(move + ": the replica is not in a known log dir, or is moved twice.");
                 continue;
             }
             List<LogDirRoom> dirs = before.brokers().get(broker).logDirs();
-            int to = dirs.stream().map(LogDirRoom::path).toList().indexOf(move.logDir());
-            if (to < 0 || dirs.get(to).cordoned() || to == before.logDirAt(slot)) {
+            int targetDir = dirs.stream().map(LogDirRoom::path).toList().indexOf(move.logDir());
+            if (targetDir < 0 || dirs.get(targetDir).cordoned() || targetDir == before.logDirAt(slot)) {
                 findings.add(
                         move + ": the broker has no such log dir, it is cordoned, or the replica is already there.");
                 continue;
@@ -58,12 +64,12 @@ final class VerifierLogDirs {
             }
             long size = Math.max(0, before.size(partition));
             bytes += size;
-            taken.computeIfAbsent(broker, any -> new long[dirs.size()])[before.logDirAt(slot)] += size;
-            given.computeIfAbsent(broker, any -> new long[dirs.size()])[to] += size;
+            bytesOut.computeIfAbsent(broker, any -> new long[dirs.size()])[before.logDirAt(slot)] += size;
+            bytesIn.computeIfAbsent(broker, any -> new long[dirs.size()])[targetDir] += size;
         }
-        given.forEach((broker, dirs) -> room(before.brokers().get(broker), dirs));
-        long least = taken.entrySet().stream()
-                .mapToLong(entry -> lost(entry.getValue(), given.getOrDefault(entry.getKey(), new long[0])))
+        bytesIn.forEach((broker, dirs) -> checkFreeSpace(before.brokers().get(broker), dirs));
+        long bytesLowerBound = bytesOut.entrySet().stream()
+                .mapToLong(entry -> netBytesRemoved(entry.getValue(), bytesIn.getOrDefault(entry.getKey(), new long[0])))
                 .sum();
         MovementBound claimed = plan.bound();
         if (claimed.moves() != plan.logDirMoves().size() || claimed.bytes() != bytes) {
@@ -71,14 +77,15 @@ final class VerifierLogDirs {
                     + Text.count(claimed.bytes(), "byte") + ", but a recount gives "
                     + plan.logDirMoves().size() + " of " + bytes + ".");
         }
-        if (claimed.bytesLowerBound() > least || claimed.movesLowerBound() > claimed.moves()) {
+        if (claimed.bytesLowerBound() > bytesLowerBound || claimed.movesLowerBound() > claimed.moves()) {
             findings.add("The plan's lower bound on bytes is " + claimed.bytesLowerBound()
-                    + ", but its log dirs need at most " + least + ".");
+                    + ", but its log dirs need at most " + bytesLowerBound + ".");
         }
-        return new MovementBound(moved.size(), claimed.movesLowerBound(), bytes, least, claimed.proof(), claimed.cut());
+        return new MovementBound(movedReplicas.size(), claimed.movesLowerBound(), bytes, bytesLowerBound, claimed.proof(), claimed.cut());
     }
 
-    private int slot(int partition, int broker) {
+    /** The slot of the partition's replica on the broker with this index, or -1. */
+    private int findSlot(int partition, int broker) {
         for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
             if (before.brokerAt(slot) == broker) {
                 return slot;
@@ -87,19 +94,20 @@ final class VerifierLogDirs {
         return -1;
     }
 
-    private static long lost(long[] taken, long[] given) {
-        long lost = 0;
-        for (int dir = 0; dir < taken.length; dir++) {
-            lost += Math.max(0, taken[dir] - given[dir]);
+    /** Sums the net losses of those log dirs of one broker that give more bytes than they receive. */
+    private static long netBytesRemoved(long[] bytesOut, long[] bytesIn) {
+        long removed = 0;
+        for (int dir = 0; dir < bytesOut.length; dir++) {
+            removed += Math.max(0, bytesOut[dir] - bytesIn[dir]);
         }
-        return lost;
+        return removed;
     }
 
-    private void room(PlacementBroker broker, long[] given) {
-        for (int dir = 0; dir < given.length; dir++) {
-            if (given[dir] > broker.logDirs().get(dir).usableBytes().orElse(Long.MAX_VALUE)) {
+    private void checkFreeSpace(PlacementBroker broker, long[] bytesIn) {
+        for (int dir = 0; dir < bytesIn.length; dir++) {
+            if (bytesIn[dir] > broker.logDirs().get(dir).usableBytes().orElse(Long.MAX_VALUE)) {
                 findings.add("Log dir " + broker.logDirs().get(dir).path() + " of broker " + broker.id()
-                        + " would receive " + given[dir] + " bytes, more than it has room for.");
+                        + " would receive " + bytesIn[dir] + " bytes, more than it has room for.");
             }
         }
     }

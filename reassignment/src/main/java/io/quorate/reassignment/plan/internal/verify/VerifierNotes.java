@@ -5,25 +5,25 @@ import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sentences, the first hundred of them: a plan that is wrong a million times needs no million lines to say so. */
+/** Collects the verifier's messages. It keeps the first hundred and only counts the rest, because a plan can have a million errors. */
 final class VerifierNotes {
-    private static final int MOST = 100;
+    private static final int MAX_NOTES = 100;
 
     private final List<String> notes = new ArrayList<>();
-    private int left;
+    private int omittedCount;
 
     void add(String note) {
-        if (notes.size() < MOST) {
+        if (notes.size() < MAX_NOTES) {
             notes.add(note);
         } else {
-            left++;
+            omittedCount++;
         }
     }
 
     List<String> all() {
         List<String> all = new ArrayList<>(notes);
-        if (left > 0) {
-            all.add(Text.more(left, "... "));
+        if (omittedCount > 0) {
+            all.add(Text.more(omittedCount, "... "));
         }
         return all;
     }

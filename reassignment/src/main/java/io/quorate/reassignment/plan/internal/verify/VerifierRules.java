@@ -16,7 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The rules that each changed partition has to keep, and each broker that gains replicas. */
+/**
+ * Checks that a plan obeys the placement rules: first those of each partition, then the limits of each broker that receives replicas.
+ * {@link PlanVerifier} calls it for every goal except the two that move replicas between log dirs. Each violation becomes a finding.
+ *
+ * <p>A broker that is above a limit but receives nothing is no violation. Brokers are identified by node id, not by index.
+ */
 final class VerifierRules {
     private final ReplicaMap before;
     private final ReplicaMap after;
@@ -24,69 +29,73 @@ final class VerifierRules {
     private final ReassignmentGoal goal;
     private final VerifierNotes findings;
     private final VerifierBrokers brokers;
-    private final boolean hasPlan;
+    private final boolean isExecutable;
 
-    /** Whether the goal leaves replicas where they are, or wherever the caller wants them. */
-    private final boolean onlyOrders;
+    /** Whether the goal only reorders replicas, or places them where the caller says. */
+    private final boolean isExemptFromRackRule;
 
-    private final Map<Integer, Long> incoming = new HashMap<>();
-    private final Map<Integer, Integer> gained = new HashMap<>();
+    private final Map<Integer, Long> incomingBytesByNode = new HashMap<>();
+    private final Map<Integer, Integer> newReplicasByNode = new HashMap<>();
 
     VerifierRules(ReassignmentPlan plan, VerifierNotes findings) {
         this.before = plan.before();
         this.after = plan.after();
         this.request = plan.request();
         this.goal = request.goal();
-        this.onlyOrders = goal instanceof ReassignmentGoal.BalanceLeaders
+        this.isExemptFromRackRule = goal instanceof ReassignmentGoal.BalanceLeaders
                 || goal instanceof ReassignmentGoal.EvacuateLeadership
                 || goal instanceof ReassignmentGoal.ExplicitTarget;
         this.findings = findings;
-        this.hasPlan = plan.problems().isEmpty();
+        this.isExecutable = plan.problems().isEmpty();
         this.brokers = new VerifierBrokers(before, request);
     }
 
     void check() {
         for (ReplicaMap.Topic topic : before.topics()) {
-            Map<Integer, Integer> held = new HashMap<>();
-            Set<Integer> gainers = new HashSet<>();
+            Map<Integer, Integer> topicReplicasByNode = new HashMap<>();
+            Set<Integer> receivers = new HashSet<>();
             for (int number = 0; number < topic.partitionCount(); number++) {
                 int partition = topic.firstPartition() + number;
                 List<Integer> from = before.replicas(partition);
                 List<Integer> to = after.replicas(partition);
-                partition(topic, number, from, to);
-                to.forEach(node -> held.merge(node, 1, Integer::sum));
+                checkPartition(topic, number, from, to);
+                to.forEach(node -> topicReplicasByNode.merge(node, 1, Integer::sum));
                 for (int node : to) {
                     if (!from.contains(node)) {
-                        gainers.add(node);
-                        gained.merge(node, 1, Integer::sum);
-                        incoming.merge(node, Math.max(0, before.size(partition)), Long::sum);
+                        receivers.add(node);
+                        newReplicasByNode.merge(node, 1, Integer::sum);
+                        incomingBytesByNode.merge(node, Math.max(0, before.size(partition)), Long::sum);
                     }
                 }
             }
-            topicCap(topic, held, gainers);
+            checkTopicLimit(topic, topicReplicasByNode, receivers);
         }
-        limits();
+        checkBrokerLimits();
     }
 
-    private void partition(ReplicaMap.Topic topic, int number, List<Integer> from, List<Integer> to) {
+    /**
+     * Checks one partition. A changed partition must obey all rules. An unchanged one is checked only for whether it should have changed,
+     * and not at all if it is pinned or out of scope, or if the plan has problems and therefore moves nothing.
+     */
+    private void checkPartition(ReplicaMap.Topic topic, int number, List<Integer> from, List<Integer> to) {
         String name = topic.name() + "-" + number;
-        boolean fixed = !request.inScope(topic.name()) || request.isPinned(topic.name(), number);
-        int first = before.firstSlot(topic.firstPartition() + number);
-        List<Integer> failed = from.stream()
-                .filter(node -> before.isInFailedLogDir(first + from.indexOf(node)))
+        boolean isFixed = !request.inScope(topic.name()) || request.isPinned(topic.name(), number);
+        int firstSlot = before.firstSlot(topic.firstPartition() + number);
+        List<Integer> inFailedLogDir = from.stream()
+                .filter(node -> before.isInFailedLogDir(firstSlot + from.indexOf(node)))
                 .toList();
         if (from.equals(to)) {
-            if (!fixed && hasPlan) {
-                settled(
+            if (!isFixed && isExecutable) {
+                checkFinalReplicas(
                         name,
                         to,
-                        failed,
+                        inFailedLogDir,
                         goal instanceof ReassignmentGoal.ChangeReplicationFactor
                                 || goal instanceof ReassignmentGoal.RepairLogDirs);
             }
             return;
         }
-        if (fixed && !(goal instanceof ReassignmentGoal.ExplicitTarget)) {
+        if (isFixed && !(goal instanceof ReassignmentGoal.ExplicitTarget)) {
             findings.add(name + " is out of scope or pinned, but changes from " + from + " to " + to + ".");
         }
         if (new HashSet<>(to).size() < to.size() || to.isEmpty()) {
@@ -97,53 +106,68 @@ final class VerifierRules {
                 .filter(node -> !brokers.receives(node))
                 .forEach(node -> findings.add(name + " would get a replica on broker " + node
                         + ", which cannot receive replicas: " + from + " -> " + to));
-        settled(name, to, failed, false);
-        factor(topic, name, from, to, failed);
-        policy(name, goal instanceof ReassignmentGoal.RepairLogDirs ? without(from, failed) : from, to);
+        checkFinalReplicas(name, to, inFailedLogDir, false);
+        checkReplicationFactor(topic, name, from, to, inFailedLogDir);
+        // RepairLogDirs has to remove the replicas in failed log dirs, so they do not count as needless moves.
+        checkMovementPolicy(name, goal instanceof ReassignmentGoal.RepairLogDirs ? without(from, inFailedLogDir) : from, to);
     }
 
-    /** What holds of a partition in scope, changed or not; racks do not concern one that the goal does not name. */
-    private void settled(String name, List<Integer> to, List<Integer> failed, boolean notNamed) {
+    /**
+     * Checks the replicas that a partition ends with: none is on a leaving broker, an evacuated broker is the preferred leader only if no
+     * other replica could be, and with {@code RackRule.STRICT} they are spread over racks.
+     *
+     * @param skipsRackCheck true for a partition that {@code ChangeReplicationFactor} or {@code RepairLogDirs} leaves unchanged
+     */
+    private void checkFinalReplicas(String name, List<Integer> to, List<Integer> inFailedLogDir, boolean skipsRackCheck) {
         if (to.stream().anyMatch(brokers::leaves)) {
             findings.add(name + " still has a replica on a broker that is being removed: " + to);
         }
         if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate
                 && evacuate.brokers().contains(to.get(0))
-                && without(to, failed).stream()
+                && without(to, inFailedLogDir).stream()
                         .anyMatch(node ->
                                 brokers.receives(node) && !evacuate.brokers().contains(node))) {
             findings.add(name + " is still led by broker " + to.get(0) + ": " + to);
         }
-        if (request.racks() == RackRule.STRICT && !onlyOrders && !notNamed && brokers.crowd(to) > 0) {
+        if (request.racks() == RackRule.STRICT && !isExemptFromRackRule && !skipsRackCheck && brokers.crowd(to) > 0) {
             findings.add(name + " is not spread over racks: " + to + " is " + brokers.racks(to));
         }
     }
 
-    private void factor(
-            ReplicaMap.Topic topic, String name, List<Integer> from, List<Integer> to, List<Integer> failed) {
+    /**
+     * Checks that a changed partition keeps its replication factor, or gets the requested one. A requested factor may not be below
+     * {@code min.insync.replicas}, and changing the factor may not replace a preferred leader that is available and has a working log dir.
+     */
+    private void checkReplicationFactor(
+            ReplicaMap.Topic topic, String name, List<Integer> from, List<Integer> to, List<Integer> inFailedLogDir) {
         if (goal instanceof ReassignmentGoal.ExplicitTarget) {
             return;
         }
-        int wanted = from.size();
+        int expectedFactor = from.size();
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change && change.factorOf(topic.name()) > 0) {
-            wanted = change.factorOf(topic.name());
+            expectedFactor = change.factorOf(topic.name());
             if (to.size() < topic.minInSyncReplicas()) {
                 findings.add(name + " would have " + Text.count(to.size(), "replica")
                         + ", below its min.insync.replicas of " + topic.minInSyncReplicas() + ".");
             }
-            if (wanted != from.size()
+            if (expectedFactor != from.size()
                     && brokers.isAvailable(from.get(0))
-                    && !failed.contains(from.get(0))
+                    && !inFailedLogDir.contains(from.get(0))
                     && !to.get(0).equals(from.get(0))) {
                 findings.add(name + " loses its live preferred leader: " + from + " -> " + to);
             }
         }
-        if (to.size() != wanted) {
-            findings.add(name + ": expected " + Text.count(wanted, "replica") + ", found " + to);
+        if (to.size() != expectedFactor) {
+            findings.add(name + ": expected " + Text.count(expectedFactor, "replica") + ", found " + to);
         }
     }
 
-    private void policy(String name, List<Integer> from, List<Integer> to) {
+    /**
+     * Checks that a goal about leaders only reorders replicas, and that a {@code FORCED_ONLY} plan makes no needless move. Apart from the
+     * replicas whose brokers must give them up, it may remove as many as a lower replication factor or an even spread over racks requires.
+     * This second check is skipped for an explicit target, for goals that relieve, and if there is a limit per topic and broker.
+     */
+    private void checkMovementPolicy(String name, List<Integer> from, List<Integer> to) {
         List<Integer> adding = without(to, from);
         List<Integer> removing = without(from, to);
         if ((goal instanceof ReassignmentGoal.BalanceLeaders || goal instanceof ReassignmentGoal.EvacuateLeadership)
@@ -158,33 +182,33 @@ final class VerifierRules {
         }
         List<Integer> kept = new ArrayList<>(from);
         kept.removeIf(brokers::mustGo);
-        long allowed = Math.max(0, kept.size() - to.size());
-        long freely = removing.stream().filter(node -> !brokers.mustGo(node)).count();
-        if (freely > Math.max(allowed, brokers.crowd(kept, to.size()))) {
+        long surplusReplicas = Math.max(0, kept.size() - to.size());
+        long removedByChoice = removing.stream().filter(node -> !brokers.mustGo(node)).count();
+        if (removedByChoice > Math.max(surplusReplicas, brokers.crowd(kept, to.size()))) {
             findings.add(name + " loses replicas that need not move: " + from + " -> " + to);
         }
     }
 
-    private void topicCap(ReplicaMap.Topic topic, Map<Integer, Integer> held, Set<Integer> gainers) {
-        int most = request.limits().replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE);
-        for (int node : gainers) {
-            if (held.getOrDefault(node, 0) > most) {
-                int count = held.getOrDefault(node, 0);
+    private void checkTopicLimit(ReplicaMap.Topic topic, Map<Integer, Integer> topicReplicasByNode, Set<Integer> receivers) {
+        int limit = request.limits().replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE);
+        for (int node : receivers) {
+            if (topicReplicasByNode.getOrDefault(node, 0) > limit) {
+                int count = topicReplicasByNode.getOrDefault(node, 0);
                 findings.add("Broker " + node + " would host " + Text.count(count, "replica") + " of " + topic.name()
-                        + "; the request allows " + most + ".");
+                        + "; the request allows " + limit + ".");
             }
         }
     }
 
-    private void limits() {
-        int most = request.limits().replicasPerBroker().orElse(Integer.MAX_VALUE);
+    private void checkBrokerLimits() {
+        int limit = request.limits().replicasPerBroker().orElse(Integer.MAX_VALUE);
         for (BrokerLoad load : after.loads()) {
-            if (gained.containsKey(load.broker()) && load.replicas() > most) {
+            if (newReplicasByNode.containsKey(load.broker()) && load.replicas() > limit) {
                 findings.add("Broker " + load.broker() + " would host " + Text.count(load.replicas(), "replica")
-                        + "; the request allows " + most + ".");
+                        + "; the request allows " + limit + ".");
             }
         }
-        incoming.forEach((node, bytes) -> {
+        incomingBytesByNode.forEach((node, bytes) -> {
             long room = brokers.room(node);
             if (bytes > room) {
                 findings.add("Broker " + node + " would receive " + bytes + " bytes, but has room for " + room + ".");
@@ -193,8 +217,8 @@ final class VerifierRules {
     }
 
     private static List<Integer> without(List<Integer> some, List<Integer> others) {
-        List<Integer> left = new ArrayList<>(some);
-        left.removeAll(others);
-        return left;
+        List<Integer> remaining = new ArrayList<>(some);
+        remaining.removeAll(others);
+        return remaining;
     }
 }

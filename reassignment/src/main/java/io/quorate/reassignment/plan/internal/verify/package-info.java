@@ -1,5 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks a plan without any code of the planner. Start at {@code PlanVerifier}. */
+/**
+ * Checks a finished plan without the planner's code. {@code ReassignmentPlan.verify} calls {@link PlanVerifier}; planning and runs do not.
+ *
+ * <p><b>Every placement rule has a second, independent implementation here.</b> The duplication is deliberate: a mistake in the planner
+ * must not be able to hide in shared code. So a new or changed rule needs a change here too, written from the request and without a call
+ * into the planner's packages.
+ *
+ * <ul>
+ *   <li>{@link VerifierBrokers}: which brokers may receive replicas, which must give them up, their free space, and what an even spread
+ *       over racks is. It is the counterpart of the planner's {@code BrokerRoles} and of its rack logic.
+ *   <li>{@link VerifierRules}: the rules for each partition (scope, pins, distinct brokers, receivers, replication factor, racks, movement
+ *       policy), and the limits for each broker (replicas, replicas of one topic, bytes).
+ *   <li>{@link VerifierLogDirs}: the rules and the figures of {@code EvenLogDirs} and {@code EmptyLogDir}, which it checks instead of
+ *       {@code VerifierRules} and {@code VerifierFigures}.
+ *   <li>{@link VerifierFigures}: the totals and the lower bounds. It must know every rule that forces a replica to move.
+ * </ul>
+ *
+ * <p>Some checks are weaker than the planner's rules. Disk space is compared only with the free bytes, without reserves or usage limits.
+ * The spread over racks is required only with {@code RackRule.STRICT}, and only as an even spread, which accepts two replicas in one rack
+ * if there are too few racks. The quality of the balance is not checked.
+ *
+ * <p>{@link VerifierDrift} compares the current cluster with the one that the plan was made from. {@link VerifierNotes} collects the
+ * messages.
+ */
 @NullMarked
 package io.quorate.reassignment.plan.internal.verify;
 
