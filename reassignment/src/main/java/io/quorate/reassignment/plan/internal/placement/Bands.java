@@ -4,28 +4,35 @@ package io.quorate.reassignment.plan.internal.placement;
 import java.util.Arrays;
 
 /**
- * How many replicas each broker should hold at least and at most.
+ * The lowest and the highest number of replicas that each broker should hold.
  *
- * <p>The same for all algorithms that follow: what they reach, and what the bound is proven for.
+ * <p>{@link FairShares} computes the bands. The algorithms of the package {@code totals} move replicas until each broker is within its
+ * band, and prove their lower bound for the same bands. They change the bands in place, for example to widen one that cannot be reached.
  */
 public final class Bands {
+    /** Indexed by broker: the fewest replicas that it should hold. */
     public final int[] low;
+
+    /** Indexed by broker: the most replicas that it should hold. */
     public final int[] high;
 
-    /** The fair share that low and high are rounded from. */
+    /** Indexed by broker: its share in replicas, from which {@link #low} and {@link #high} are rounded. */
     public final double[] share;
 
-    /** Brokers that share one level, so that replicas can be evened out among them; numbered from 0. */
+    /** Indexed by broker: its pool, numbered from 0. Replicas can be evened out among the brokers of one pool. */
     public final int[] pool;
 
-    Bands(int brokers) {
-        this.low = new int[brokers];
-        this.high = new int[brokers];
-        this.share = new double[brokers];
-        this.pool = new int[brokers];
+    Bands(int brokerCount) {
+        this.low = new int[brokerCount];
+        this.high = new int[brokerCount];
+        this.share = new double[brokerCount];
+        this.pool = new int[brokerCount];
     }
 
-    /** Any load up to the limit of the request, and what is there already: only what must move does. */
+    /**
+     * Returns bands that ask for no balance, so that only forced moves are made. Each reaches from 0 to the broker cap, or to the broker's
+     * current count if that is higher. All shares and pools are 0.
+     */
     public static Bands open(ReplicaSlots slots) {
         Bands bands = new Bands(slots.task.brokerCount());
         for (int broker = 0; broker < bands.high.length; broker++) {
@@ -34,7 +41,7 @@ public final class Bands {
         return bands;
     }
 
-    /** Lets every broker have what it has now: what cannot be reached is not part of what is proven. */
+    /** Widens each band to include the broker's current count, so that the lower bound is proven for the balance that was reached. */
     public void widen(ReplicaSlots slots) {
         lowerLows(slots);
         raiseHighs(slots);

@@ -4,11 +4,23 @@ package io.quorate.reassignment.plan.internal.placement;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
 
-/** Finds the broker that should get the next replica: for each rack a heap of the brokers that receive. */
+/**
+ * Finds the least loaded receiving broker that may take a replica, with one {@link LoadHeap} for each rack.
+ *
+ * <p>{@link HoleFilling}, the relief of full brokers and the greedy steps of the package {@code totals} choose their receivers with it. The
+ * caller defines the load, for example as replicas per capacity or as the distance from the share. Loads are cached, so the caller must
+ * report each change with {@link #changed}.
+ */
 public final class BrokerHeaps {
+    /** Indexed by broker: its rack. */
     private final int[] rackOf;
+
+    /** Indexed by broker: the last result of {@code loadOf}, in the caller's unit. All heaps share this array. */
     private final double[] load;
-    private final LoadHeap[] racks;
+
+    /** Indexed by rack: the heap of its receiving brokers. */
+    private final LoadHeap[] heapOfRack;
+
     private final IntToDoubleFunction loadOf;
 
     public BrokerHeaps(PlacementTask task, IntToDoubleFunction loadOf) {
@@ -18,40 +30,40 @@ public final class BrokerHeaps {
         for (int broker = 0; broker < load.length; broker++) {
             load[broker] = loadOf.applyAsDouble(broker);
         }
-        this.racks = new LoadHeap[task.rackCount];
-        for (int rack = 0; rack < racks.length; rack++) {
-            racks[rack] = new LoadHeap(load, task.receives, rackOf, rack);
+        this.heapOfRack = new LoadHeap[task.rackCount];
+        for (int rack = 0; rack < heapOfRack.length; rack++) {
+            heapOfRack[rack] = new LoadHeap(load, task.receives, rackOf, rack);
         }
     }
 
-    /** Must be told of every broker whose load has changed. */
+    /** Reads a broker's load again, and restores the heap order. Must be called whenever that load has changed. */
     public void changed(int broker) {
         load[broker] = loadOf.applyAsDouble(broker);
-        racks[rackOf[broker]].changed(broker);
+        heapOfRack[rackOf[broker]].changed(broker);
     }
 
-    /** The least loaded broker of a rack whose load is below a limit and that will do, or -1. */
-    public int least(int rack, double below, IntPredicate willDo) {
-        return racks[rack].least(below, willDo);
+    /** Returns the least loaded eligible receiver in a rack whose load is below {@code loadLimit}, or -1 if there is none. */
+    public int least(int rack, double loadLimit, IntPredicate isEligible) {
+        return heapOfRack[rack].least(loadLimit, isEligible);
     }
 
     /**
-     * The least loaded broker that may take a replica from another one, or -1: in the same rack, or in one that holds fewer of the
-     * partition, so that no rack gets further from its even share.
+     * Returns the least loaded eligible receiver below {@code loadLimit} to which a replica may move from a broker, or -1 if there is none.
+     * It searches the same rack and the racks with fewer replicas of the partition, which is the rule of {@link ReplicaSlots#keepsRacks}.
      */
-    public int inPlaceOf(int from, int partition, ReplicaSlots slots, double below, IntPredicate willDo) {
-        int own = rackOf[from];
-        int to = least(own, below, willDo);
-        int held = slots.inRack(partition, own);
-        for (int rack = 0; rack < racks.length; rack++) {
-            if (rack != own && slots.inRack(partition, rack) < held) {
-                to = lesser(to, least(rack, below, willDo));
+    public int inPlaceOf(int from, int partition, ReplicaSlots slots, double loadLimit, IntPredicate isEligible) {
+        int fromRack = rackOf[from];
+        int to = least(fromRack, loadLimit, isEligible);
+        int replicasInFromRack = slots.inRack(partition, fromRack);
+        for (int rack = 0; rack < heapOfRack.length; rack++) {
+            if (rack != fromRack && slots.inRack(partition, rack) < replicasInFromRack) {
+                to = lesser(to, least(rack, loadLimit, isEligible));
             }
         }
         return to;
     }
 
-    /** The less loaded of two brokers, where -1 stands for none. */
+    /** Returns the less loaded of two brokers, or the first if they are equal. Either may be -1 for none. */
     public int lesser(int a, int b) {
         if (a < 0 || b < 0) {
             return Math.max(a, b);

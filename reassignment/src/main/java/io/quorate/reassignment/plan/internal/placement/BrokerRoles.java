@@ -15,62 +15,79 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What each broker may do for a request: keep, receive, take another's place. See {@link PlacementTask}. */
+/**
+ * Derives from a request which brokers keep and receive replicas, and each broker's rack, capacity and substitute. {@link PlacementTask}
+ * calls it once and takes over the arrays, which are described there. The static methods also serve the code that explains and runs a plan.
+ *
+ * <ul>
+ *   <li>A broker <em>keeps</em> its replicas unless the goal makes it leave, or it is offline and the policy is
+ *       {@link MovementPolicy#FULL_BALANCE}. With other policies an offline broker keeps them, because it may only be restarting. It also
+ *       keeps them with any policy if the goal relieves brokers or changes replication factors.
+ *   <li>A broker <em>receives</em> if it keeps, is {@code AVAILABLE}, and is not excluded by the request. With
+ *       {@link MovementPolicy#NEW_BROKERS_ONLY}, it must also be new.
+ * </ul>
+ */
 public final class BrokerRoles {
-    /** Disks of one nominal size differ a little between file systems and vendors. */
-    private static final double SAME_SIZE = 0.03;
+    /**
+     * A broker whose disk size differs from the median by less than this fraction gets capacity 1. Disks of one nominal size differ a
+     * little between file systems and vendors.
+     */
+    private static final double SAME_SIZE_TOLERANCE = 0.03;
 
     private final int[] rackOf;
     private final boolean[] keeps;
     private final boolean[] receives;
     private final double[] capacity;
-    private final int[] substitute;
+    private final int[] substituteOf;
     private int rackCount = 1;
 
-    private BrokerRoles(int brokers) {
-        this.rackOf = new int[brokers];
-        this.keeps = new boolean[brokers];
-        this.receives = new boolean[brokers];
-        this.capacity = new double[brokers];
-        this.substitute = new int[brokers];
-        Arrays.fill(substitute, -1);
+    private BrokerRoles(int brokerCount) {
+        this.rackOf = new int[brokerCount];
+        this.keeps = new boolean[brokerCount];
+        this.receives = new boolean[brokerCount];
+        this.capacity = new double[brokerCount];
+        this.substituteOf = new int[brokerCount];
+        Arrays.fill(substituteOf, -1);
     }
 
     public static BrokerRoles of(ReplicaMap cluster, ReassignmentRequest request) {
         List<PlacementBroker> brokers = cluster.brokers();
         BrokerRoles roles = new BrokerRoles(brokers.size());
-        Set<Integer> leaving = leaving(cluster, request.goal());
-        boolean onlyNew = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
-        Set<Integer> arriving = onlyNew ? arriving(cluster, request.goal()) : Set.of();
+        Set<Integer> leavingNodeIds = leaving(cluster, request.goal());
+        boolean onlyNewReceive = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
+        Set<Integer> newNodeIds = onlyNewReceive ? arriving(cluster, request.goal()) : Set.of();
         double[] capacities = capacities(cluster, request);
-        boolean offlineStays = request.movement() != MovementPolicy.FULL_BALANCE
+        boolean offlineBrokersKeep = request.movement() != MovementPolicy.FULL_BALANCE
                 || request.goal().relieves()
                 || request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor;
         for (int i = 0; i < brokers.size(); i++) {
             PlacementBroker broker = brokers.get(i);
             boolean offline = broker.status() == PlacementBroker.Status.OFFLINE;
-            roles.keeps[i] = !leaving.contains(broker.id()) && (!offline || offlineStays);
+            roles.keeps[i] = !leavingNodeIds.contains(broker.id()) && (!offline || offlineBrokersKeep);
             roles.receives[i] = roles.keeps[i]
                     && broker.status() == PlacementBroker.Status.AVAILABLE
                     && !request.excluded().contains(broker.id())
-                    && (!onlyNew || arriving.contains(broker.id()));
+                    && (!onlyNewReceive || newNodeIds.contains(broker.id()));
             roles.capacity[i] = capacities[i];
         }
         if (request.goal() instanceof ReassignmentGoal.ReplaceBroker replace) {
-            roles.substitute[cluster.brokerIndex(replace.broker())] = cluster.brokerIndex(replace.replacement());
+            roles.substituteOf[cluster.brokerIndex(replace.broker())] = cluster.brokerIndex(replace.replacement());
         }
         if (request.racks() != RackRule.IGNORE) {
-            roles.number(brokers);
+            roles.numberRacks(brokers);
         }
         return roles;
     }
 
-    /** The capacities that the caller gave; without any, the size of each broker's disks over the median size. */
+    /**
+     * Returns the capacities, indexed by broker. If the request or the cluster gives any capacity, or no disk size is known, these are the
+     * given capacities. Otherwise each is the broker's disk size divided by the median size, or 1 if its size is unknown.
+     */
     public static double[] capacities(ReplicaMap cluster, ReassignmentRequest request) {
         List<PlacementBroker> brokers = cluster.brokers();
-        double[] sizes = brokers.stream().mapToDouble(BrokerRoles::diskSize).toArray();
-        double[] known = Arrays.stream(sizes).filter(size -> size > 0).sorted().toArray();
-        if (known.length == 0
+        double[] sizes = brokers.stream().mapToDouble(BrokerRoles::effectiveDiskBytes).toArray();
+        double[] sortedKnownSizes = Arrays.stream(sizes).filter(size -> size > 0).sorted().toArray();
+        if (sortedKnownSizes.length == 0
                 || !request.capacities().isEmpty()
                 || brokers.stream().anyMatch(broker -> broker.capacity() != 1)) {
             return brokers.stream()
@@ -78,13 +95,16 @@ public final class BrokerRoles {
                     .toArray();
         }
         return Arrays.stream(sizes)
-                .map(size -> size / known[known.length / 2])
-                .map(ratio -> ratio == 0 || Math.abs(ratio - 1) < SAME_SIZE ? 1 : ratio)
+                .map(size -> size / sortedKnownSizes[sortedKnownSizes.length / 2])
+                .map(ratio -> ratio == 0 || Math.abs(ratio - 1) < SAME_SIZE_TOLERANCE ? 1 : ratio)
                 .toArray();
     }
 
-    /** A broker gives each log dir the same number of replicas, so each counts as much as the smallest. */
-    private static double diskSize(PlacementBroker broker) {
+    /**
+     * Returns the size of the smallest log dir times the number of log dirs, because a broker gives each the same number of replicas.
+     * Returns 0 if a size is unknown.
+     */
+    private static double effectiveDiskBytes(PlacementBroker broker) {
         return broker.logDirs().size()
                 * broker.logDirs().stream()
                         .mapToDouble(dir -> dir.totalBytes().orElse(0))
@@ -92,7 +112,9 @@ public final class BrokerRoles {
                         .orElse(0);
     }
 
-    /** The brokers that the goal takes everything in scope off. */
+    /**
+     * Returns the node ids of the brokers that must give up all replicas in scope. For {@code MoveTopics}, these are all but its targets.
+     */
     public static Set<Integer> leaving(ReplicaMap cluster, ReassignmentGoal goal) {
         if (goal instanceof ReassignmentGoal.MoveTopics move) {
             return cluster.brokers().stream()
@@ -106,7 +128,7 @@ public final class BrokerRoles {
         return goal instanceof ReassignmentGoal.ReplaceBroker replace ? Set.of(replace.broker()) : Set.of();
     }
 
-    /** The brokers that the goal brings in; those that hold nothing yet where it names none. */
+    /** Returns the node ids of the brokers that the goal adds. For a goal that adds none, returns those that hold no replica. */
     public static Set<Integer> arriving(ReplicaMap cluster, ReassignmentGoal goal) {
         if (goal instanceof ReassignmentGoal.AddBrokers add) {
             return add.brokers();
@@ -120,25 +142,26 @@ public final class BrokerRoles {
                 .collect(Collectors.toSet());
     }
 
-    /** Racks are numbered in the order of their names, and brokers without a rack are one together. */
-    private void number(List<PlacementBroker> brokers) {
+    /** Numbers the racks in the order of their names. Brokers without a rack form one rack together, with the exception below. */
+    private void numberRacks(List<PlacementBroker> brokers) {
         boolean hasRacks = brokers.stream().anyMatch(broker -> broker.rack() != null);
-        TreeMap<String, Integer> names = new TreeMap<>();
-        String[] nameOf = new String[rackOf.length];
+        TreeMap<String, Integer> rackIndexByName = new TreeMap<>();
+        String[] rackNameOf = new String[rackOf.length];
         for (int i = 0; i < rackOf.length; i++) {
-            // The racks of offline brokers may be unknown. To take them for one would move their replicas apart.
-            boolean unknown = hasRacks && keeps[i] && brokers.get(i).status() == PlacementBroker.Status.OFFLINE;
-            nameOf[i] = Objects.requireNonNullElse(brokers.get(i).rack(), unknown ? "\0" + i : "");
-            names.put(nameOf[i], 0);
+            // An offline broker's rack may be unknown, so one that keeps its replicas gets a rack of its own.
+            // If all of them counted as one rack, the plan would move their replicas apart.
+            boolean rackMayBeUnknown = hasRacks && keeps[i] && brokers.get(i).status() == PlacementBroker.Status.OFFLINE;
+            rackNameOf[i] = Objects.requireNonNullElse(brokers.get(i).rack(), rackMayBeUnknown ? "\0" + i : "");
+            rackIndexByName.put(rackNameOf[i], 0);
         }
-        int next = 0;
-        for (var name : names.entrySet()) {
-            name.setValue(next++);
+        int nextRack = 0;
+        for (var name : rackIndexByName.entrySet()) {
+            name.setValue(nextRack++);
         }
         for (int i = 0; i < rackOf.length; i++) {
-            rackOf[i] = names.getOrDefault(nameOf[i], 0);
+            rackOf[i] = rackIndexByName.getOrDefault(rackNameOf[i], 0);
         }
-        rackCount = Math.max(1, next);
+        rackCount = Math.max(1, nextRack);
     }
 
     int[] rackOf() {
@@ -162,6 +185,6 @@ public final class BrokerRoles {
     }
 
     int[] substitute() {
-        return substitute;
+        return substituteOf;
     }
 }

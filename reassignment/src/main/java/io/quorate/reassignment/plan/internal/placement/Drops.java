@@ -6,39 +6,55 @@ import io.quorate.reassignment.plan.PlacementBroker;
 import java.util.function.IntToDoubleFunction;
 
 /**
- * Takes replicas off where they cannot stay: brokers that do not keep, more replicas than wanted, racks that hold more than
- * their share (if the goal repairs racks), topics above their cap on a broker. Nothing else is taken, so what is left is the most that can stay; with a
- * cap that binds it is as much as one pass finds.
+ * Removes the replicas that cannot stay where they are, and counts the moves that this forces. It is the first step of the spread, count
+ * and byte placements; {@link HoleFilling} fills the holes that it leaves. Frozen partitions are skipped.
+ *
+ * <ol>
+ *   <li>For all partitions, it drops the replicas on brokers that do not keep, and the lost replicas.
+ *   <li>Then, partition by partition, it drops the replicas beyond the target factor, those in a rack that holds more than an even spread
+ *       allows (if the goal repairs racks), and those on a broker that is above the topic cap.
+ * </ol>
+ *
+ * <p>It drops nothing else, so as many replicas stay as possible, and {@link #forced()} is a lower bound on the moves of any plan. The
+ * exception is the topic cap: one greedy pass may not find the best replicas to drop, which {@link ReplicaSlots#limited} then shows.
  */
 public final class Drops {
-    /** Ranks above any number of replicas in a rack. */
-    private static final int OUT_OF_SYNC = 1 << 20;
+    /** The drop priority of a replica that is out of sync. It exceeds any number of replicas in a rack, which is added to it. */
+    private static final int OUT_OF_SYNC_PRIORITY = 1 << 20;
 
-    private static final int OFFLINE = 2 * OUT_OF_SYNC;
+    /** The drop priority of a replica on an offline broker or in a failed log dir, which is the highest. */
+    private static final int OFFLINE_PRIORITY = 2 * OUT_OF_SYNC_PRIORITY;
 
     private final PlacementTask task;
     private final ReplicaSlots slots;
     private final RackSpread spread;
+
+    /** Indexed by broker: whether it is offline. */
     private final boolean[] offline;
+
     private final IntToDoubleFunction loadOf;
 
-    /** A change of the factor alone only adds or only drops: what breaks racks or caps is reported, not moved. */
-    private final boolean onlyFactor;
+    /**
+     * Whether the request changes factors with {@code FORCED_ONLY}. It then only adds or only drops replicas, and moves none for the topic
+     * cap.
+     */
+    private final boolean onlyChangesFactor;
 
-    private long forced;
+    private long forcedMoves;
     private long forcedBytes;
 
+    /** Measures a broker's load in replicas per capacity. */
     public Drops(ReplicaSlots slots) {
         this(slots, broker -> slots.count(broker) / slots.task.capacity[broker]);
     }
 
-    /** The fullest broker is the one of which a function says most. */
+    /** Measures a broker's load with {@code loadOf}. Of two replicas that are otherwise equal, the one on the fuller broker is dropped. */
     public Drops(ReplicaSlots slots, IntToDoubleFunction loadOf) {
         this.loadOf = loadOf;
         this.task = slots.task;
         this.slots = slots;
         this.spread = new RackSpread(task);
-        this.onlyFactor = task.changesFactor && task.request.movement() == MovementPolicy.FORCED_ONLY;
+        this.onlyChangesFactor = task.changesFactor && task.request.movement() == MovementPolicy.FORCED_ONLY;
         this.offline = new boolean[task.brokerCount()];
         for (int broker = 0; broker < offline.length; broker++) {
             offline[broker] = task.cluster.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
@@ -46,10 +62,10 @@ public final class Drops {
     }
 
     public void run() {
-        // First what has no choice, so that the choices after it see true loads.
+        // The drops that leave no choice come first, so that the later choices compare the remaining loads.
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
             if (!task.frozen.get(partition)) {
-                leave(partition);
+                dropLeavingAndLostReplicas(partition);
             }
         }
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
@@ -57,31 +73,31 @@ public final class Drops {
                 continue;
             }
             for (int filled = slots.filled(partition); filled > task.factor[partition]; filled--) {
-                slots.clear(partition, dispensable(partition));
+                slots.clear(partition, mostDispensableSlot(partition));
             }
             if (task.repairsRacks()) {
-                uncrowd(partition);
+                dropFromCrowdedRacks(partition);
             }
-            if (!onlyFactor) {
-                uncap(partition);
+            if (!onlyChangesFactor) {
+                dropAboveTopicCap(partition);
             }
             int missing = task.factor[partition] - slots.filled(partition);
-            forced += missing;
+            forcedMoves += missing;
             forcedBytes += missing * Math.max(0, task.cluster.size(partition));
         }
     }
 
-    /** How many replicas have to be copied, whatever balance is asked for. */
+    /** Returns how many replicas must be copied whatever balance is requested: the number of holes after {@link #run}. */
     public long forced() {
-        return forced;
+        return forcedMoves;
     }
 
-    /** The bytes of {@link #forced()}. */
+    /** Returns the total size of the replicas that {@link #forced()} counts. */
     public long forcedBytes() {
         return forcedBytes;
     }
 
-    private void leave(int partition) {
+    private void dropLeavingAndLostReplicas(int partition) {
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             if (slots.now(slot) != ReplicaSlots.NONE && (!task.keeps[slots.now(slot)] || slots.isLost(slot))) {
                 slots.clear(partition, slot);
@@ -89,73 +105,80 @@ public final class Drops {
         }
     }
 
-    private void uncrowd(int partition) {
+    /** While a rack is crowded, drops its replica on the fullest broker. Gives up if all replicas in that rack are locked. */
+    private void dropFromCrowdedRacks(int partition) {
         if (task.rackCount == 1 || !slots.sharesRack(partition)) {
             return;
         }
         spread.of(slots, partition);
         for (int rack = spread.crowded(); rack >= 0; rack = spread.crowded()) {
-            int worst = ReplicaSlots.NONE;
+            int slotToDrop = ReplicaSlots.NONE;
             for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                 if (slots.now(slot) != ReplicaSlots.NONE
                         && task.rackOf[slots.now(slot)] == rack
                         && !slots.isLocked(partition, slot)
-                        && (worst == ReplicaSlots.NONE || load(slot) >= load(worst))) {
-                    worst = slot;
+                        && (slotToDrop == ReplicaSlots.NONE || brokerLoadAt(slot) >= brokerLoadAt(slotToDrop))) {
+                    slotToDrop = slot;
                 }
             }
-            if (worst == ReplicaSlots.NONE) {
+            if (slotToDrop == ReplicaSlots.NONE) {
                 return;
             }
-            slots.clear(partition, worst);
+            slots.clear(partition, slotToDrop);
             spread.dropped(rack);
         }
     }
 
-    private void uncap(int partition) {
+    private void dropAboveTopicCap(int partition) {
         for (int slot = slots.end(partition) - 1; slot >= slots.first(partition); slot--) {
             int broker = slots.now(slot);
             if (broker != ReplicaSlots.NONE
                     && slots.aboveTopicCap(partition, broker)
                     && !slots.isLocked(partition, slot)) {
-                // Another of the topic's replicas might have gone from this broker instead: sums do not see which.
+                // Another replica of the topic could have left this broker instead. The lower bounds cannot see
+                // that choice, so record that a limit was hit.
                 slots.clear(partition, slot);
                 slots.limit();
             }
         }
     }
 
-    /** The replica to give up: offline, then out of sync, then in a crowded rack, then on the fullest broker. */
-    private int dispensable(int partition) {
-        int worst = ReplicaSlots.NONE;
+    /**
+     * Chooses the replica to drop when the factor falls: an offline one, else one that is out of sync, else one in the rack with the most
+     * replicas of the partition, else the one on the fullest broker. The preferred leader is a candidate only if it is offline.
+     */
+    private int mostDispensableSlot(int partition) {
+        int slotToDrop = ReplicaSlots.NONE;
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             boolean leads = slot == slots.first(partition) && slots.now(slot) != ReplicaSlots.NONE;
             if (slots.now(slot) != ReplicaSlots.NONE
                     && !(leads && !isOffline(partition, slot))
-                    && (worst == ReplicaSlots.NONE || isWorse(partition, slot, worst))) {
-                worst = slot;
+                    && (slotToDrop == ReplicaSlots.NONE || isMoreDispensable(partition, slot, slotToDrop))) {
+                slotToDrop = slot;
             }
         }
-        return worst;
+        return slotToDrop;
     }
 
-    private boolean isWorse(int partition, int slot, int than) {
-        int byRank = Integer.compare(rank(partition, slot), rank(partition, than));
-        return byRank != 0 ? byRank > 0 : load(slot) >= load(than);
+    private boolean isMoreDispensable(int partition, int slot, int otherSlot) {
+        int byPriority = Integer.compare(dropPriority(partition, slot), dropPriority(partition, otherSlot));
+        return byPriority != 0 ? byPriority > 0 : brokerLoadAt(slot) >= brokerLoadAt(otherSlot);
     }
 
-    private int rank(int partition, int slot) {
+    /** Returns a number that is higher for a replica that should be dropped sooner. */
+    private int dropPriority(int partition, int slot) {
         int broker = slots.now(slot);
-        int inPartition = slot - slots.first(partition);
-        int health = task.cluster.isInSync(task.cluster.firstSlot(partition) + inPartition) ? 0 : OUT_OF_SYNC;
-        return (isOffline(partition, slot) ? OFFLINE : health) + slots.inRack(partition, task.rackOf[broker]);
+        int position = slot - slots.first(partition);
+        int syncPriority = task.cluster.isInSync(task.cluster.firstSlot(partition) + position) ? 0 : OUT_OF_SYNC_PRIORITY;
+        return (isOffline(partition, slot) ? OFFLINE_PRIORITY : syncPriority) + slots.inRack(partition, task.rackOf[broker]);
     }
 
+    /** Returns whether the replica is on an offline broker or in a failed log dir. */
     private boolean isOffline(int partition, int slot) {
         return offline[slots.now(slot)] || PlacementTask.hasFailed(task.cluster, partition, slots.now(slot));
     }
 
-    private double load(int slot) {
+    private double brokerLoadAt(int slot) {
         return loadOf.applyAsDouble(slots.now(slot));
     }
 }

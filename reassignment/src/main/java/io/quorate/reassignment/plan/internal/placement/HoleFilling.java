@@ -4,21 +4,33 @@ package io.quorate.reassignment.plan.internal.placement;
 import java.util.function.IntPredicate;
 
 /**
- * Fills the empty slots of partitions that have too few replicas.
+ * Gives each partition its missing replicas, greedily and one hole at a time. The spread, count and byte placements run it after
+ * {@link Drops}. The package description has an example.
  *
- * <p>A hole goes to one of the racks that hold the fewest replicas of its partition and have a broker that can take it:
- * filled in this order, racks end up as even as they can be. Among those racks the least loaded broker gets it.
+ * <ol>
+ *   <li>A hole goes to the substitute of its original broker, if there is one and it may take the replica.
+ *   <li>Otherwise it goes to a rack with the fewest replicas of the partition, among the racks with a broker that may take it. Filling in
+ *       this order spreads the partition over racks as evenly as possible. The least loaded broker of those racks gets the replica, unless
+ *       its disk would get very full and another's would not.
+ *   <li>If no broker may take the replica, the hole stays empty and a problem is recorded, which fails the placement.
+ * </ol>
+ *
+ * <p>The caller's {@link BrokerHeaps} defines the load. Only a substitute is checked against the broker cap here: callers steer replicas
+ * away from full brokers through the load, and check the cap at the end.
  */
 public final class HoleFilling {
-    /** After a few sweeps hardly anything moves any more. */
-    private static final int SWEEPS = 4;
+    /** The most passes over all slots that {@link #even} makes. After a few passes, hardly any replica moves. */
+    private static final int MAX_SWEEPS = 4;
 
     private final ReplicaSlots slots;
     private final PlacementTask task;
     private final BrokerHeaps heaps;
     private final PlacementFindings findings;
+
+    /** The partition that is being worked on. It is a field so that one predicate serves all partitions. */
     private int partition;
-    private final IntPredicate takes = this::mayTake;
+
+    private final IntPredicate mayTakePartition = this::mayTake;
 
     public HoleFilling(ReplicaSlots slots, BrokerHeaps heaps, PlacementFindings findings) {
         this.slots = slots;
@@ -29,56 +41,61 @@ public final class HoleFilling {
 
     public void run() {
         for (partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            fill();
+            fillHolesOfPartition();
         }
     }
 
-    /** The same in another order, from its end. */
-    public void runBackwards(int[] order) {
-        for (int i = order.length - 1; i >= 0; i--) {
-            partition = order[i];
-            fill();
+    /** Fills the holes from the last partition of an order to its first. With a {@link SizeOrder}, the largest partitions come first. */
+    public void runBackwards(int[] partitionOrder) {
+        for (int i = partitionOrder.length - 1; i >= 0; i--) {
+            partition = partitionOrder[i];
+            fillHolesOfPartition();
         }
     }
 
     /**
-     * Moves what was placed from fuller to emptier brokers, which costs nothing: while holes are filled one by one, nobody
-     * knows which brokers the last ones will need. A broker that took the place of another keeps what it took.
+     * Moves newly placed replicas from fuller to emptier brokers, by replicas per capacity. That adds no move, because they are copied
+     * anyway. The greedy filling can end unevenly, because it cannot foresee which brokers the last holes will need. A substitute keeps
+     * what it got.
+     *
+     * <p>The count placement calls this after the holes are filled, if only forced moves are allowed.
      */
     public void even() {
         long moved = 1;
-        for (int sweep = 0; sweep < SWEEPS && moved > 0; sweep++) {
+        for (int sweep = 0; sweep < MAX_SWEEPS && moved > 0; sweep++) {
             moved = 0;
-            double least = Double.MAX_VALUE;
+            // A broker that is no fuller than this has no receiver to give a replica to, and is skipped.
+            double lowestLoadAfterMove = Double.MAX_VALUE;
             for (int broker = 0; broker < task.brokerCount(); broker++) {
-                least = task.receives[broker] ? Math.min(least, loadWith(broker, 1)) : least;
+                lowestLoadAfterMove = task.receives[broker] ? Math.min(lowestLoadAfterMove, loadWithExtra(broker, 1)) : lowestLoadAfterMove;
             }
             for (partition = 0; partition < task.cluster.partitionCount(); partition++) {
                 for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                     int broker = slots.now(slot);
                     if (broker != slots.origin(slot)
                             && broker != ReplicaSlots.NONE
-                            && loadWith(broker, 0) > least
-                            && !isSubstitute(slot)) {
-                        moved += shift(slot) ? 1 : 0;
+                            && loadWithExtra(broker, 0) > lowestLoadAfterMove
+                            && !holdsSubstitute(slot)) {
+                        moved += tryMoveToEmptierBroker(slot) ? 1 : 0;
                     }
                 }
             }
         }
     }
 
-    private boolean shift(int slot) {
+    /** Moves a replica to the least loaded broker that keeps the rack spread, if that broker then has less load than the giver has now. */
+    private boolean tryMoveToEmptierBroker(int slot) {
         int from = slots.now(slot);
-        double limit = loadWith(from, 0);
-        int own = task.rackOf[from];
-        int held = slots.inRack(partition, own);
+        double fromLoad = loadWithExtra(from, 0);
+        int fromRack = task.rackOf[from];
+        int replicasInFromRack = slots.inRack(partition, fromRack);
         int to = -1;
         for (int rack = 0; rack < task.rackCount; rack++) {
-            if (rack == own || slots.inRack(partition, rack) < held) {
-                to = heaps.lesser(to, heaps.least(rack, limit, takes));
+            if (rack == fromRack || slots.inRack(partition, rack) < replicasInFromRack) {
+                to = heaps.lesser(to, heaps.least(rack, fromLoad, mayTakePartition));
             }
         }
-        if (to < 0 || loadWith(to, 1) >= limit) {
+        if (to < 0 || loadWithExtra(to, 1) >= fromLoad) {
             return false;
         }
         slots.put(partition, slot, to);
@@ -87,23 +104,27 @@ public final class HoleFilling {
         return true;
     }
 
-    private double loadWith(int broker, int more) {
-        return (slots.count(broker) + more) / task.capacity[broker];
+    /** Returns the replicas per capacity that a broker would have with some more replicas. */
+    private double loadWithExtra(int broker, int extraReplicas) {
+        return (slots.count(broker) + extraReplicas) / task.capacity[broker];
     }
 
-    private boolean isSubstitute(int slot) {
+    private boolean holdsSubstitute(int slot) {
         int origin = slots.origin(slot);
         return origin != ReplicaSlots.NONE && task.substitute[origin] == slots.now(slot);
     }
 
-    private void fill() {
+    private void fillHolesOfPartition() {
         int missing = task.frozen.get(partition) ? 0 : task.factor[partition] - slots.filled(partition);
         for (; missing > 0; missing--) {
-            fill(firstHole());
+            fillHole(firstHole());
         }
     }
 
-    /** Looked for again each time: a broker that comes back takes its own slot, and may leave the one before it empty. */
+    /**
+     * Returns the partition's first empty slot. It is searched again for each replica, because a broker that returns takes its own slot,
+     * which can leave an earlier slot empty.
+     */
     private int firstHole() {
         int slot = slots.first(partition);
         while (slots.now(slot) != ReplicaSlots.NONE) {
@@ -112,10 +133,10 @@ public final class HoleFilling {
         return slot;
     }
 
-    private void fill(int slot) {
-        int broker = substitute(slot);
+    private void fillHole(int slot) {
+        int broker = eligibleSubstitute(slot);
         if (broker < 0) {
-            broker = leastWithLowDisk();
+            broker = bestReceiverPreferringLowDisk();
         }
         if (broker < 0) {
             findings.unplaced(slots, partition);
@@ -125,46 +146,53 @@ public final class HoleFilling {
         }
     }
 
-    /** Who takes the place of the broker that had the slot, if the goal names one and the racks do not mind. */
-    private int substitute(int slot) {
+    /**
+     * Returns the substitute of the slot's original broker, or -1 if there is none, it may not take the replica, or a rack with fewer
+     * replicas of the partition could take it.
+     */
+    private int eligibleSubstitute(int slot) {
         int origin = slots.origin(slot);
         int broker = origin == ReplicaSlots.NONE ? -1 : task.substitute[origin];
         if (broker < 0 || slots.count(broker) >= task.brokerCap || !slots.mayTake(partition, broker)) {
             return -1;
         }
-        int held = slots.inRack(partition, task.rackOf[broker]);
-        for (int rack = 0; rack < task.rackCount && held > 0; rack++) {
-            if (slots.inRack(partition, rack) < held && heaps.least(rack, Double.MAX_VALUE, takes) >= 0) {
+        int replicasInRack = slots.inRack(partition, task.rackOf[broker]);
+        for (int rack = 0; rack < task.rackCount && replicasInRack > 0; rack++) {
+            if (slots.inRack(partition, rack) < replicasInRack && heaps.least(rack, Double.MAX_VALUE, mayTakePartition) >= 0) {
                 return -1;
             }
         }
         return broker;
     }
 
-    /** Passes over a disk that would get very full, if another broker keeps the racks as even. */
-    private int leastWithLowDisk() {
-        int best = least(takes);
+    /**
+     * Returns the best receiver, or -1 if there is none. If its disk would pass the high-usage mark, prefers a broker whose disk would not,
+     * provided that the racks end up equally even.
+     */
+    private int bestReceiverPreferringLowDisk() {
+        int best = bestReceiver(mayTakePartition);
         if (best < 0 || slots.disks.staysLow(best, slots.size(partition))) {
             return best;
         }
-        int other = least(broker -> mayTake(broker) && slots.disks.staysLow(broker, slots.size(partition)));
-        return other >= 0 && slots.inRack(partition, task.rackOf[other]) == slots.inRack(partition, task.rackOf[best])
-                ? other
+        int bestWithLowDisk = bestReceiver(broker -> mayTake(broker) && slots.disks.staysLow(broker, slots.size(partition)));
+        return bestWithLowDisk >= 0 && slots.inRack(partition, task.rackOf[bestWithLowDisk]) == slots.inRack(partition, task.rackOf[best])
+                ? bestWithLowDisk
                 : best;
     }
 
-    private int least(IntPredicate allowed) {
+    /** Returns the least loaded eligible broker of the racks that have one and hold the fewest replicas of the partition, or -1. */
+    private int bestReceiver(IntPredicate isEligible) {
         int best = -1;
-        int fewest = Integer.MAX_VALUE;
+        int fewestInRack = Integer.MAX_VALUE;
         for (int rack = 0; rack < task.rackCount; rack++) {
-            int held = slots.inRack(partition, rack);
-            if (held > fewest) {
+            int replicasInRack = slots.inRack(partition, rack);
+            if (replicasInRack > fewestInRack) {
                 continue;
             }
-            int broker = heaps.least(rack, Double.MAX_VALUE, allowed);
+            int broker = heaps.least(rack, Double.MAX_VALUE, isEligible);
             if (broker >= 0) {
-                best = held < fewest ? broker : heaps.lesser(best, broker);
-                fewest = held;
+                best = replicasInRack < fewestInRack ? broker : heaps.lesser(best, broker);
+                fewestInRack = replicasInRack;
             }
         }
         return best;

@@ -10,97 +10,129 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Counts what a plan sends to each broker, and works out which of its log dirs must have the {@link DiskSpace} for it.
+ * Counts the bytes that a plan copies to each broker, and decides whether they fit its log dirs by the rules of {@link DiskSpace}.
  *
- * <p>A broker chooses the log dir of a new replica by count, not by space, so each dir gets an equal part once those with fewer
- * replicas have caught up, and the first to fill is the limit.
+ * <p>{@link ReplicaSlots} keeps an instance up to date while replicas are placed. Separate instances serve the check of an explicit target,
+ * the choice of log dirs, the plan's warnings, and a run's search for a replacement broker. Bytes that leave a broker are not credited.
+ * Only <em>open</em> log dirs count, which are those that are not cordoned. If a broker's free space is unknown, everything fits.
  *
- * <p>Where that is too little and the disk sizes are known, the space of all log dirs counts, and the plan must choose the log dirs
- * ({@link #needsChosenLogDirs}).
+ * <p>The incoming replicas fit in either of two ways:
+ *
+ * <ul>
+ *   <li><em>The broker chooses the log dirs.</em> Kafka chooses by the number of replicas, not by space. Once the log dirs with fewer
+ *       replicas have caught up, each gets an equal part, so the first one to fill up is the limit.
+ *   <li><em>The plan chooses the log dirs</em> ({@link #needsChosenLogDirs}). The space of all log dirs then counts. This needs at least
+ *       two open log dirs, all of known size, and a goal other than an explicit target.
+ * </ul>
+ *
+ * <p>For example, a broker has two log dirs of 1,000 GB with equally many replicas, and with 100 GB and 900 GB free. If the broker chooses,
+ * 2 replicas of 50 GB fit: the fuller log dir gets one, and needs 50 GB of reserve. If the plan chooses, 16 fit.
+ * {@code PlacementExamplesTest} checks both numbers.
  */
 public final class IncomingBytes {
+    /** The room of a broker that reports no disk space, which is unlimited. */
     private static final long UNKNOWN = Long.MAX_VALUE;
 
-    private final long[] usable;
-    private final long[] spare;
+    /** Indexed by broker: the free bytes of its open log dir with the least free space. */
+    private final long[] minDirFree;
+
+    /** Indexed by broker: the fewest {@link DiskSpace#spare} bytes of any open log dir, which is what optional moves may add to it. */
+    private final long[] minDirSpare;
+
+    /** Indexed by broker: the bytes that the plan copies to it so far. */
     private final long[] received;
-    private final long[] largest;
+
+    /** Indexed by broker: the bytes of its largest incoming replica. When replicas are taken back, it falls only once no bytes remain. */
+    private final long[] largestReceived;
+
+    /** Indexed by broker: the highest {@link DiskSpace#maxReplicaReserve()} of its open log dirs, in bytes. */
     private final long[] maxReserve;
-    /** What a broker can receive until one of its log dirs is full, and until one passes {@link DiskSpace#HIGH_USAGE}. */
-    private final long[] allUsable;
 
-    private final long[] allSpare;
-    /** The same without the {@link DiskSpace#NEGLIGIBLE} part. */
-    private final long[] belowHigh;
+    /** Indexed by broker: the bytes that it can receive, if it chooses the log dirs, until one of them is full. */
+    private final long[] totalUntilFull;
 
-    private final int[] dirs;
+    /** Indexed by broker: the bytes that it can receive, if it chooses the log dirs, until one of them has used up its spare bytes. */
+    private final long[] totalUntilSpareUsed;
 
-    /** The log dirs that the plan may choose from; none if there is no choice, or a size is unknown. */
-    private final LogDirRoom[][] choices;
+    /**
+     * Indexed by broker: the bytes that it can receive, if it chooses the log dirs, until one of them reaches {@link DiskSpace#HIGH_USAGE}.
+     * Unlike the spare bytes, this does not allow a {@link DiskSpace#NEGLIGIBLE} amount on a disk that is above that mark.
+     */
+    private final long[] totalUntilHighUsage;
 
-    /** The usage that no receiving disk may pass, and the least that a log dir of each broker can take until then. */
+    /** Indexed by broker: how many open log dirs with known free space it has. */
+    private final int[] openDirCount;
+
+    /** Indexed by broker: the log dirs that the plan may choose from; empty if the plan cannot choose. */
+    private final LogDirRoom[][] choosableDirs;
+
+    /** The used fraction that no receiving disk may pass: the limit of {@code RelieveDisks}, and 1 for other goals. */
     private final double maxUsage;
 
-    private final long[] belowMax;
+    /** Indexed by broker: the fewest bytes that any open log dir can take until it reaches {@code maxUsage}; unlimited if that is 1. */
+    private final long[] minDirRoomToMaxUsage;
 
     public IncomingBytes(ReplicaMap cluster, ReassignmentGoal goal) {
         this.maxUsage = goal instanceof ReassignmentGoal.RelieveDisks relieve ? relieve.maxDiskUsage() : 1;
-        this.choices = cluster.brokers().stream()
-                .map(broker -> choices(broker.logDirs(), goal))
+        this.choosableDirs = cluster.brokers().stream()
+                .map(broker -> choosableDirsOf(broker.logDirs(), goal))
                 .toArray(LogDirRoom[][]::new);
-        this.usable = new long[cluster.brokers().size()];
-        this.received = new long[usable.length];
-        this.largest = new long[usable.length];
-        this.maxReserve = new long[usable.length];
-        this.dirs = new int[usable.length];
-        Arrays.fill(usable, UNKNOWN);
-        this.spare = usable.clone();
-        this.allUsable = usable.clone();
-        this.allSpare = usable.clone();
-        this.belowHigh = usable.clone();
-        this.belowMax = usable.clone();
-        double[][] held = held(cluster);
-        for (int broker = 0; broker < usable.length; broker++) {
-            List<LogDirRoom> rooms = cluster.brokers().get(broker).logDirs();
-            double[] own = held[broker];
-            int[] open = IntStream.range(0, rooms.size())
-                    .filter(dir -> !rooms.get(dir).cordoned()
-                            && rooms.get(dir).usableBytes().isPresent())
+        this.minDirFree = new long[cluster.brokers().size()];
+        this.received = new long[minDirFree.length];
+        this.largestReceived = new long[minDirFree.length];
+        this.maxReserve = new long[minDirFree.length];
+        this.openDirCount = new int[minDirFree.length];
+        Arrays.fill(minDirFree, UNKNOWN);
+        this.minDirSpare = minDirFree.clone();
+        this.totalUntilFull = minDirFree.clone();
+        this.totalUntilSpareUsed = minDirFree.clone();
+        this.totalUntilHighUsage = minDirFree.clone();
+        this.minDirRoomToMaxUsage = minDirFree.clone();
+        double[][] heldByBroker = replicaCountsAsBytes(cluster);
+        for (int broker = 0; broker < minDirFree.length; broker++) {
+            List<LogDirRoom> logDirs = cluster.brokers().get(broker).logDirs();
+            double[] heldByDir = heldByBroker[broker];
+            int[] openDirs = IntStream.range(0, logDirs.size())
+                    .filter(dir -> !logDirs.get(dir).cordoned()
+                            && logDirs.get(dir).usableBytes().isPresent())
                     .toArray();
-            dirs[broker] = open.length;
-            for (int dir : open) {
-                DiskSpace disk = space(rooms.get(dir));
+            openDirCount[broker] = openDirs.length;
+            for (int dir : openDirs) {
+                DiskSpace disk = space(logDirs.get(dir));
                 long free = disk.free();
-                long exact = disk.isKnown() ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : UNKNOWN;
-                long low = disk.spare();
-                belowHigh[broker] = Math.min(belowHigh[broker], until(exact, own[dir], own, open));
+                long roomToHighUsage = disk.isKnown() ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : UNKNOWN;
+                long spare = disk.spare();
+                totalUntilHighUsage[broker] = Math.min(totalUntilHighUsage[broker], totalUntilDirReceives(roomToHighUsage, heldByDir[dir], heldByDir, openDirs));
                 if (maxUsage < 1) {
-                    belowMax[broker] = Math.min(belowMax[broker], disk.roomUpTo(maxUsage));
+                    minDirRoomToMaxUsage[broker] = Math.min(minDirRoomToMaxUsage[broker], disk.roomUpTo(maxUsage));
                 }
                 maxReserve[broker] = Math.max(maxReserve[broker], disk.maxReplicaReserve());
-                usable[broker] = Math.min(usable[broker], free);
-                spare[broker] = Math.min(spare[broker], low);
-                allUsable[broker] = Math.min(allUsable[broker], until(free, own[dir], own, open));
-                allSpare[broker] = Math.min(allSpare[broker], until(low, own[dir], own, open));
+                minDirFree[broker] = Math.min(minDirFree[broker], free);
+                minDirSpare[broker] = Math.min(minDirSpare[broker], spare);
+                totalUntilFull[broker] = Math.min(totalUntilFull[broker], totalUntilDirReceives(free, heldByDir[dir], heldByDir, openDirs));
+                totalUntilSpareUsed[broker] = Math.min(totalUntilSpareUsed[broker], totalUntilDirReceives(spare, heldByDir[dir], heldByDir, openDirs));
             }
         }
     }
 
-    private static LogDirRoom[] choices(List<LogDirRoom> dirs, ReassignmentGoal goal) {
-        LogDirRoom[] open = dirs.stream().filter(dir -> !dir.cordoned()).toArray(LogDirRoom[]::new);
-        boolean chooses = open.length > 1
-                && Arrays.stream(open).allMatch(dir -> space(dir).isKnown())
+    private static LogDirRoom[] choosableDirsOf(List<LogDirRoom> dirs, ReassignmentGoal goal) {
+        LogDirRoom[] openDirs = dirs.stream().filter(dir -> !dir.cordoned()).toArray(LogDirRoom[]::new);
+        boolean planMayChoose = openDirs.length > 1
+                && Arrays.stream(openDirs).allMatch(dir -> space(dir).isKnown())
                 && !(goal instanceof ReassignmentGoal.ExplicitTarget);
-        return chooses ? open : new LogDirRoom[0];
+        return planMayChoose ? openDirs : new LogDirRoom[0];
     }
 
     public static DiskSpace space(LogDirRoom dir) {
         return DiskSpace.of(dir.usableBytes(), dir.totalBytes());
     }
 
-    /** The number of replicas in each log dir, times the average size of a partition. */
-    private static double[][] held(ReplicaMap cluster) {
-        double size = IntStream.range(0, cluster.partitionCount())
+    /**
+     * Returns, by broker and log dir, the number of replicas times the average size of a partition. This expresses in bytes how far a log
+     * dir with fewer replicas has to catch up.
+     */
+    private static double[][] replicaCountsAsBytes(ReplicaMap cluster) {
+        double averageSize = IntStream.range(0, cluster.partitionCount())
                 .mapToLong(partition -> Math.max(0, cluster.size(partition)))
                 .average()
                 .orElse(0);
@@ -109,90 +141,113 @@ public final class IncomingBytes {
                 .toArray(double[][]::new);
         for (int slot = 0; slot < cluster.slotCount(); slot++) {
             if (cluster.logDirAt(slot) >= 0) {
-                held[cluster.brokerAt(slot)][cluster.logDirAt(slot)] += size;
+                held[cluster.brokerAt(slot)][cluster.logDirAt(slot)] += averageSize;
             }
         }
         return held;
     }
 
-    /** What the open log dirs receive together until one, which holds {@code own}, has received {@code room}. */
-    private static long until(long room, double own, double[] held, int[] open) {
-        return (long) Arrays.stream(open)
-                .mapToDouble(dir -> Math.max(0, own - held[dir] + room))
+    /**
+     * Returns the bytes that all open log dirs receive together until one of them has received {@code room} bytes. The broker fills each
+     * log dir up to the same number of replicas, so one that holds less now receives that much more.
+     */
+    private static long totalUntilDirReceives(long room, double heldByThisDir, double[] heldByDir, int[] openDirs) {
+        return (long) Arrays.stream(openDirs)
+                .mapToDouble(dir -> Math.max(0, heldByThisDir - heldByDir[dir] + room))
                 .sum();
     }
 
-    /** The free bytes of a broker's fullest log dir. */
+    /** Returns the free bytes of the broker's open log dir with the least free space. */
     public long usable(int broker) {
-        return usable[broker];
+        return minDirFree[broker];
     }
 
     public long received(int broker) {
         return received[broker];
     }
 
+    /**
+     * Returns whether one more replica of this size fits, in addition to what the broker receives already. With 0, checks only the latter.
+     */
     public boolean fits(int broker, long bytes) {
-        return fitsByCount(broker, bytes) || fitsByChoice(broker, bytes, 1);
+        return fitsIfBrokerChooses(broker, bytes) || fitsIfPlanChooses(broker, bytes, 1);
     }
 
-    private boolean fitsByCount(int broker, long bytes) {
-        long needed = received[broker] + bytes;
-        long one = Math.max(bytes, largest[broker]);
-        // One of several log dirs may get a replica more than its part. The plan avoids that if it can choose.
-        long reserve = choices[broker].length > 0 ? one : Math.min(one, maxReserve[broker]);
-        return Math.max(one, needed / Math.max(1, dirs[broker])) + reserve <= usable[broker]
-                && DiskSpace.withReserve(needed, reserve) <= allUsable[broker]
-                && needed <= belowMax[broker];
+    private boolean fitsIfBrokerChooses(int broker, long bytes) {
+        long total = received[broker] + bytes;
+        long largestReplica = Math.max(bytes, largestReceived[broker]);
+        // One of several log dirs may get one replica more than its equal part. If the plan could choose the log dirs
+        // instead, require room for that whole replica; otherwise only the limited reserve.
+        long reserve = choosableDirs[broker].length > 0 ? largestReplica : Math.min(largestReplica, maxReserve[broker]);
+        // Each log dir must hold its equal part, the total must fit although log dirs with fewer replicas get more,
+        // and no log dir may pass maxUsage even if it gets everything.
+        return Math.max(largestReplica, total / Math.max(1, openDirCount[broker])) + reserve <= minDirFree[broker]
+                && DiskSpace.withReserve(total, reserve) <= totalUntilFull[broker]
+                && total <= minDirRoomToMaxUsage[broker];
     }
 
     /**
-     * Whether the replicas are sure to fit if the largest get their log dirs first. A replica finds no place only when each log dir has
-     * less than its size left, and is more than half used unless it was too small from the start.
+     * Returns whether the replicas are sure to fit below a disk usage if the plan assigns the log dirs, largest replica first. It is false
+     * if the plan cannot choose.
+     *
+     * <p>This is a sufficient test for bin packing. A replica finds no place only if each log dir has less than its size left. Each log dir
+     * that can take the largest replica is then more than half used, so its unused room is at most the largest replica, and at most half of
+     * its room. The replica without a place is itself larger than what any log dir has left, so the unused room of one log dir is added
+     * back.
      */
-    private boolean fitsByChoice(int broker, long bytes, double usage) {
-        long one = Math.max(bytes, largest[broker]);
-        long sure = 0;
+    private boolean fitsIfPlanChooses(int broker, long bytes, double usageLimit) {
+        long largestReplica = Math.max(bytes, largestReceived[broker]);
+        long surelyUsable = 0;
         long mostUnused = -1;
-        for (LogDirRoom dir : choices[broker]) {
-            long room = Math.min(room(dir, one), space(dir).roomUpTo(usage));
-            if (room >= one) {
-                long unused = Math.min(one, room / 2);
-                sure += room - unused;
+        for (LogDirRoom dir : choosableDirs[broker]) {
+            long room = Math.min(room(dir, largestReplica), space(dir).roomUpTo(usageLimit));
+            if (room >= largestReplica) {
+                long unused = Math.min(largestReplica, room / 2);
+                surelyUsable += room - unused;
                 mostUnused = Math.max(mostUnused, unused);
             }
         }
-        return received[broker] + bytes <= sure + mostUnused;
+        return received[broker] + bytes <= surelyUsable + mostUnused;
     }
 
-    /** The bytes that a plan may direct to a log dir, in replicas of up to {@code largest} bytes. */
+    /** Returns the bytes that a plan may direct to a log dir, in replicas of up to {@code largest} bytes. */
     public long room(LogDirRoom dir, long largest) {
         return Math.min(space(dir).roomUpTo(maxUsage), space(dir).room(largest));
     }
 
-    /** Whether a disk may get too full if the broker chooses the log dirs of what it receives. */
+    /**
+     * Returns whether the plan should choose the log dirs of a broker's incoming replicas: if the broker chose, they would not fit, or they
+     * could take a disk past {@link DiskSpace#HIGH_USAGE} although the plan's choice would not.
+     */
     public boolean needsChosenLogDirs(int broker) {
-        return !fitsByCount(broker, 0)
-                || ((received[broker] > allSpare[broker] || largest[broker] > spare[broker])
-                        && fitsByChoice(broker, 0, DiskSpace.HIGH_USAGE));
+        return !fitsIfBrokerChooses(broker, 0)
+                || ((received[broker] > totalUntilSpareUsed[broker] || largestReceived[broker] > minDirSpare[broker])
+                        && fitsIfPlanChooses(broker, 0, DiskSpace.HIGH_USAGE));
     }
 
-    /** Whether a broker can receive this much more without passing {@link DiskSpace#HIGH_USAGE}. */
+    /**
+     * Returns whether a broker can receive one more replica of this size without passing {@link DiskSpace#HIGH_USAGE}. A
+     * {@link DiskSpace#NEGLIGIBLE} amount is allowed on any disk.
+     */
     public boolean staysLow(int broker, long bytes) {
-        return (bytes <= spare[broker] && received[broker] + bytes <= allSpare[broker])
-                || fitsByChoice(broker, bytes, DiskSpace.HIGH_USAGE);
+        return (bytes <= minDirSpare[broker] && received[broker] + bytes <= totalUntilSpareUsed[broker])
+                || fitsIfPlanChooses(broker, bytes, DiskSpace.HIGH_USAGE);
     }
 
-    /** Whether what a broker receives may leave a disk above {@link DiskSpace#HIGH_USAGE}, unless it is only {@code few} bytes. */
-    public boolean endsHigh(int broker, double few) {
+    /**
+     * Returns whether the incoming replicas may leave a disk above {@link DiskSpace#HIGH_USAGE}, for the plan's warning. It is stricter
+     * than {@link #staysLow}: an amount that is negligible for the disk also counts, once it reaches {@code negligibleBytes}.
+     */
+    public boolean endsHigh(int broker, double negligibleBytes) {
         return !staysLow(broker, 0)
-                || (received[broker] >= few
-                        && received[broker] > belowHigh[broker]
-                        && !(needsChosenLogDirs(broker) && fitsByChoice(broker, 0, DiskSpace.HIGH_USAGE)));
+                || (received[broker] >= negligibleBytes
+                        && received[broker] > totalUntilHighUsage[broker]
+                        && !(needsChosenLogDirs(broker) && fitsIfPlanChooses(broker, 0, DiskSpace.HIGH_USAGE)));
     }
 
-    /** Notes a replica that a broker receives; with negative bytes, one that it does not receive after all. */
+    /** Records a replica that a broker receives. Negative bytes take back a replica that it does not receive after all. */
     public void receive(int broker, long bytes) {
         received[broker] += bytes;
-        largest[broker] = received[broker] == 0 ? 0 : Math.max(largest[broker], bytes);
+        largestReceived[broker] = received[broker] == 0 ? 0 : Math.max(largestReceived[broker], bytes);
     }
 }

@@ -4,19 +4,28 @@ package io.quorate.reassignment.plan.internal.placement;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
-/** The brokers of a rack that receive, the least loaded on top; ties go to the lower index. */
+/**
+ * An indexed binary min-heap of the receiving brokers of one rack, ordered by load and then by broker index. {@link BrokerHeaps} has one
+ * for each rack. Its members never change, only their loads.
+ */
 final class LoadHeap {
     private static final int ABSENT = -1;
 
+    /** Indexed by broker: its load. {@link BrokerHeaps} owns and updates the array. */
     private final double[] load;
+
+    /** Indexed by heap position: a broker. The children of position p are at 2p + 1 and 2p + 2. */
     private final int[] heap;
-    private final int[] at;
+
+    /** Indexed by broker: its heap position, or {@code ABSENT} if it is in another rack or does not receive. */
+    private final int[] positionOf;
+
     private int size;
 
     LoadHeap(double[] load, boolean[] receives, int[] rackOf, int rack) {
         this.load = load;
-        this.at = new int[load.length];
-        Arrays.fill(at, ABSENT);
+        this.positionOf = new int[load.length];
+        Arrays.fill(positionOf, ABSENT);
         int members = 0;
         for (int broker = 0; broker < load.length; broker++) {
             members += receives[broker] && rackOf[broker] == rack ? 1 : 0;
@@ -25,62 +34,63 @@ final class LoadHeap {
         for (int broker = 0; broker < load.length; broker++) {
             if (receives[broker] && rackOf[broker] == rack) {
                 heap[size] = broker;
-                at[broker] = size++;
-                up(size - 1);
+                positionOf[broker] = size++;
+                siftUp(size - 1);
             }
         }
     }
 
-    /** Puts a broker where its load belongs after that has changed. */
+    /** Restores the heap order after a broker's load has changed. */
     void changed(int broker) {
-        if (at[broker] != ABSENT) {
-            up(at[broker]);
-            down(at[broker]);
+        if (positionOf[broker] != ABSENT) {
+            siftUp(positionOf[broker]);
+            siftDown(positionOf[broker]);
         }
     }
 
     /**
-     * The least loaded broker below a limit that will do, or -1. Only what is less loaded than the answer, or refused, is
-     * looked at.
+     * Returns the least loaded eligible broker whose load is below the limit, or -1. The search descends only below brokers that are not
+     * eligible, so it takes constant time if the least loaded broker is eligible.
      */
-    int least(double below, IntPredicate willDo) {
-        return least(0, -1, below, willDo);
+    int least(double loadLimit, IntPredicate isEligible) {
+        return leastLoadedInSubtree(0, -1, loadLimit, isEligible);
     }
 
-    private int least(int position, int best, double below, IntPredicate willDo) {
-        if (position >= size || !(load[heap[position]] < below) || (best >= 0 && !before(heap[position], best))) {
+    /** Returns the better of {@code best} and the best eligible broker at or below a position. */
+    private int leastLoadedInSubtree(int position, int best, double loadLimit, IntPredicate isEligible) {
+        if (position >= size || !(load[heap[position]] < loadLimit) || (best >= 0 && !precedes(heap[position], best))) {
             return best;
         }
-        if (willDo.test(heap[position])) {
+        if (isEligible.test(heap[position])) {
             return heap[position];
         }
-        int left = least(2 * position + 1, best, below, willDo);
-        return least(2 * position + 2, left, below, willDo);
+        int bestAfterLeft = leastLoadedInSubtree(2 * position + 1, best, loadLimit, isEligible);
+        return leastLoadedInSubtree(2 * position + 2, bestAfterLeft, loadLimit, isEligible);
     }
 
-    private boolean before(int a, int b) {
+    private boolean precedes(int a, int b) {
         return load[a] < load[b] || (load[a] == load[b] && a < b);
     }
 
-    private void up(int from) {
-        int position = from;
+    private void siftUp(int startPosition) {
+        int position = startPosition;
         int broker = heap[position];
-        while (position > 0 && before(broker, heap[(position - 1) >>> 1])) {
+        while (position > 0 && precedes(broker, heap[(position - 1) >>> 1])) {
             set(position, heap[(position - 1) >>> 1]);
             position = (position - 1) >>> 1;
         }
         set(position, broker);
     }
 
-    private void down(int from) {
-        int position = from;
+    private void siftDown(int startPosition) {
+        int position = startPosition;
         int broker = heap[position];
         while (2 * position + 1 < size) {
             int child = 2 * position + 1;
-            if (child + 1 < size && before(heap[child + 1], heap[child])) {
+            if (child + 1 < size && precedes(heap[child + 1], heap[child])) {
                 child++;
             }
-            if (!before(heap[child], broker)) {
+            if (!precedes(heap[child], broker)) {
                 break;
             }
             set(position, heap[child]);
@@ -91,6 +101,6 @@ final class LoadHeap {
 
     private void set(int position, int broker) {
         heap[position] = broker;
-        at[broker] = position;
+        positionOf[broker] = position;
     }
 }

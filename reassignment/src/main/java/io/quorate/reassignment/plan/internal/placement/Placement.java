@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where an algorithm puts the replicas, how close that is to the least that could move, and what did not work.
+ * The result of a placement algorithm, from which {@code PlacementSummary} makes the plan.
  *
- * @param after the cluster afterwards; the cluster as it is if there are problems
- * @param bound what is moved and the least that could be
- * @param warnings what a reader should know
+ * @param after the cluster after the moves; the unchanged cluster if there are problems
+ * @param bound the replicas and bytes that move, and their lower bounds
+ * @param warnings what the user should know about the result
  * @param problems why there is no valid placement; empty if there is one
- * @param logDirMoves replicas that go to a certain log dir; empty if the brokers choose
+ * @param logDirMoves the replicas that the algorithm directs to a certain log dir; if empty, the plan may still choose log dirs later
  */
 public record Placement(
         ReplicaMap after,
@@ -36,11 +36,12 @@ public record Placement(
         logDirMoves = List.copyOf(logDirMoves);
     }
 
-    /** No valid placement. */
+    /** Returns the result of an algorithm that found no valid placement, which moves nothing. */
     public static Placement failed(ReplicaMap cluster, List<PlanWarning> warnings, List<PlanProblem> problems) {
         return new Placement(cluster, NO_MOVES, warnings, problems);
     }
 
+    /** Returns a copy with a warning in front of the others. */
     public Placement withWarning(PlanWarning warning) {
         return new Placement(
                 after,

@@ -18,29 +18,38 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Collects what stands in the way of a placement, once per topic or broker, and what its reader should know. */
+/**
+ * Collects the problems and warnings of one placement. The algorithm calls the checks that it needs: for sizes before it starts, and for
+ * racks and the broker cap on its result. {@link HoleFilling} adds the replicas that it cannot place. Any problem fails the placement.
+ */
 public final class PlacementFindings {
-    private static final int NAMED = 5;
+    /** The most partitions that a message lists by name. */
+    private static final int MAX_NAMED_PARTITIONS = 5;
 
-    private final TreeMap<String, PlanProblem> byTopic = new TreeMap<>();
-    private final List<PlanProblem> problems = new ArrayList<>();
+    /** The problems of unplaced replicas, keyed by topic and kind of problem, so that each topic reports each kind once. */
+    private final TreeMap<String, PlanProblem> topicProblems = new TreeMap<>();
+
+    private final List<PlanProblem> otherProblems = new ArrayList<>();
     private final List<PlanWarning> warnings = new ArrayList<>();
 
-    /** No broker can take a replica that a partition should have. */
+    /**
+     * Records that no broker may take a missing replica. The problem is {@code TooFewBrokers} if the partition's holders and the other
+     * receivers are fewer than its factor. Otherwise disk space or a cap is the cause, and the problem is {@code NoRoom}.
+     */
     void unplaced(ReplicaSlots slots, int partition) {
         PlacementTask task = slots.task;
         TopicPartition name = task.cluster.name(partition);
-        int usable = slots.filled(partition);
+        int usableBrokers = slots.filled(partition);
         for (int broker = 0; broker < task.brokerCount(); broker++) {
-            usable += task.receives[broker] && !slots.holds(partition, broker) ? 1 : 0;
+            usableBrokers += task.receives[broker] && !slots.holds(partition, broker) ? 1 : 0;
         }
-        PlanProblem problem = usable < task.factor[partition]
-                ? new PlanProblem.TooFewBrokers(name.topic(), task.factor[partition], usable)
-                : new PlanProblem.NoRoom(-1, noRoomFor(task, name, partition));
-        byTopic.putIfAbsent(name.topic() + " " + problem.getClass().getSimpleName(), problem);
+        PlanProblem problem = usableBrokers < task.factor[partition]
+                ? new PlanProblem.TooFewBrokers(name.topic(), task.factor[partition], usableBrokers)
+                : new PlanProblem.NoRoom(-1, describeNoRoom(task, name, partition));
+        topicProblems.putIfAbsent(name.topic() + " " + problem.getClass().getSimpleName(), problem);
     }
 
-    private static String noRoomFor(PlacementTask task, TopicPartition name, int partition) {
+    private static String describeNoRoom(PlacementTask task, TopicPartition name, int partition) {
         String cap = task.topicCap == PlacementTask.NO_CAP
                 ? ""
                 : ", or already hosts the request's limit of " + Text.count(task.topicCap, "replica") + " of the topic";
@@ -55,8 +64,8 @@ public final class PlacementFindings {
     }
 
     public List<PlanProblem> problems() {
-        List<PlanProblem> all = new ArrayList<>(byTopic.values());
-        all.addAll(problems);
+        List<PlanProblem> all = new ArrayList<>(topicProblems.values());
+        all.addAll(otherProblems);
         return all;
     }
 
@@ -65,16 +74,16 @@ public final class PlacementFindings {
     }
 
     public boolean areFatal() {
-        return !byTopic.isEmpty() || !problems.isEmpty();
+        return !topicProblems.isEmpty() || !otherProblems.isEmpty();
     }
 
-    /** Checks that sizes are known, for a request that balances bytes. */
+    /** For a request that balances bytes, adds a problem if all partition sizes are unknown, and a warning if some are. */
     public void sizes(ReplicaMap cluster) {
         long unknown = IntStream.range(0, cluster.partitionCount())
                 .filter(partition -> cluster.size(partition) < 0)
                 .count();
         if (unknown == cluster.partitionCount() && unknown > 0) {
-            problems.add(
+            otherProblems.add(
                     new PlanProblem.NotSeen(
                             "sizes",
                             "all partition sizes are unknown, so bytes cannot be balanced. Provide sizes, or use BalanceWeight.COUNT."));
@@ -86,38 +95,46 @@ public final class PlacementFindings {
         }
     }
 
-    /** Reports partitions with two replicas in one rack, if that can be repaired, is new, or defeats the purpose of the goal. */
+    /**
+     * Reports the partitions that end up with two replicas in one rack.
+     *
+     * <p>With {@link RackRule#STRICT}, that is a problem unless all of them are frozen. Otherwise there is one warning for each remedy. A
+     * partition that the request covers is included if it could be spread better, the plan spreads it worse, its factor grows, or the goal
+     * is to repair racks. The others are no worse than before, and cannot be improved.
+     */
     public void racks(ReplicaSlots slots) {
         PlacementTask task = slots.task;
         if (task.rackCount == 1) {
             return;
         }
-        int[] shared = IntStream.range(0, task.cluster.partitionCount())
+        int[] sharingRack = IntStream.range(0, task.cluster.partitionCount())
                 .filter(slots::sharesRack)
                 .toArray();
-        int[] open = Arrays.stream(shared)
+        int[] movableSharingRack = Arrays.stream(sharingRack)
                 .filter(partition -> !task.frozen.get(partition))
                 .toArray();
-        if (open.length > 0 && task.request.racks() == RackRule.STRICT) {
-            problems.add(new PlanProblem.RacksNotSpread(
-                    names(task, open), open.length, "two replicas stay in one rack (" + widest(task, open) + ")."));
+        if (movableSharingRack.length > 0 && task.request.racks() == RackRule.STRICT) {
+            otherProblems.add(new PlanProblem.RacksNotSpread(
+                    firstPartitionNames(task, movableSharingRack), movableSharingRack.length, "two replicas stay in one rack (" + describeReplicasAndRacks(task, movableSharingRack) + ")."));
             return;
         }
-        boolean asked = task.request.goal() instanceof ReassignmentGoal.RepairRacks;
+        boolean goalIsRackRepair = task.request.goal() instanceof ReassignmentGoal.RepairRacks;
+        // With NEW_BROKERS_ONLY the old brokers do not receive, but count here: a later repair could use them.
         RackSpread spread = new RackSpread(
                 task,
                 broker -> task.receives[broker]
                         || (task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY && task.mayLead(broker)));
         Map<String, IntStream.Builder> byRemedy = new TreeMap<>();
-        for (int partition : shared) {
+        for (int partition : sharingRack) {
             spread.of(slots, partition);
             boolean repairable = spread.crowded() >= 0;
-            boolean worse =
+            boolean gotWorse =
                     pairsInOneRack(slots, partition, slots::now) > pairsInOneRack(slots, partition, slots::origin);
-            boolean grows = task.factor[partition] > task.cluster.replicationFactor(partition);
-            if ((repairable || worse || grows || asked) && isRequested(task, partition)) {
-                boolean blocked = asked || (slots.limited() && (worse || task.repairsRacks()));
-                byRemedy.computeIfAbsent(remedy(task, repairable, blocked), any -> IntStream.builder())
+            boolean factorGrows = task.factor[partition] > task.cluster.replicationFactor(partition);
+            if ((repairable || gotWorse || factorGrows || goalIsRackRepair) && isCoveredByRequest(task, partition)) {
+                // Blocked means that RepairRacks is no remedy: it is the goal already, or a limit stood in the way.
+                boolean blocked = goalIsRackRepair || (slots.limited() && (gotWorse || task.repairsRacks()));
+                byRemedy.computeIfAbsent(rackRemedy(task, repairable, blocked), any -> IntStream.builder())
                         .add(partition);
             }
         }
@@ -126,12 +143,16 @@ public final class PlacementFindings {
             warn(
                     PlanWarning.Kind.RACKS,
                     Text.count(partitions.length, "partition has", "partitions have") + " two replicas in one rack ("
-                            + String.join(", ", names(task, partitions)) + (partitions.length > NAMED ? ", ..." : "")
-                            + "): " + widest(task, partitions) + ". " + remedy);
+                            + String.join(", ", firstPartitionNames(task, partitions)) + (partitions.length > MAX_NAMED_PARTITIONS ? ", ..." : "")
+                            + "): " + describeReplicasAndRacks(task, partitions) + ". " + remedy);
         });
     }
 
-    private static boolean isRequested(PlacementTask task, int partition) {
+    /**
+     * Returns whether the request applies to a partition. That includes one which is frozen only because {@code RepairLogDirs} replaces
+     * none of its replicas.
+     */
+    private static boolean isCoveredByRequest(PlacementTask task, int partition) {
         TopicPartition name = task.cluster.name(partition);
         return !task.frozen.get(partition)
                 || (!task.changesFactor
@@ -151,14 +172,14 @@ public final class PlacementFindings {
         return pairs;
     }
 
-    private static List<String> names(PlacementTask task, int[] partitions) {
+    private static List<String> firstPartitionNames(PlacementTask task, int[] partitions) {
         return Arrays.stream(partitions)
-                .limit(NAMED)
+                .limit(MAX_NAMED_PARTITIONS)
                 .mapToObj(partition -> task.cluster.name(partition).toString())
                 .toList();
     }
 
-    private static String widest(PlacementTask task, int[] partitions) {
+    private static String describeReplicasAndRacks(PlacementTask task, int[] partitions) {
         int replicas = Arrays.stream(partitions)
                 .map(partition -> task.factor[partition])
                 .max()
@@ -171,7 +192,7 @@ public final class PlacementFindings {
         return "up to " + Text.count(replicas, "replica") + ", " + Text.count(racks, "rack");
     }
 
-    private static String remedy(PlacementTask task, boolean repairable, boolean blocked) {
+    private static String rackRemedy(PlacementTask task, boolean repairable, boolean blocked) {
         if (!repairable) {
             return task.request.goal() instanceof ReassignmentGoal.MoveTopics
                     ? "Include brokers from more racks to spread them."
@@ -182,7 +203,10 @@ public final class PlacementFindings {
                 : "There are enough racks: spread them with the goal RepairRacks.";
     }
 
-    /** Tells that some brokers end outside of the bands that the policy asks for. */
+    /**
+     * Warns that some brokers end up outside their bands, with the range of the receivers' replica counts. The caller has found that they
+     * do.
+     */
     public void balance(ReplicaSlots slots, Bands bands) {
         int fewest = Integer.MAX_VALUE;
         int most = 0;
@@ -198,14 +222,14 @@ public final class PlacementFindings {
                         + " replicas: pinned or out-of-scope partitions, or the request's limits, prevent a better balance.");
     }
 
-    /** Looks for brokers above the limit of the request, or above what is advisable. */
+    /** Adds a problem for each broker that holds more replicas than the broker cap. */
     public void replicasPerBroker(ReplicaSlots slots) {
         PlacementTask task = slots.task;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             int id = task.cluster.brokers().get(broker).id();
             int count = slots.count(broker);
             if (count > task.brokerCap) {
-                problems.add(new PlanProblem.NoRoom(
+                otherProblems.add(new PlanProblem.NoRoom(
                         id,
                         "it would host " + Text.count(count, "replica") + ", but the request allows " + task.brokerCap
                                 + ". Add brokers, raise the limit, or move pinned and out-of-scope partitions."));

@@ -12,63 +12,67 @@ import java.util.BitSet;
 import java.util.function.BiFunction;
 
 /**
- * What a request means for one cluster, in arrays: which brokers may keep and receive replicas, how many replicas each
- * partition should have, and what must hold. It is what every placement algorithm starts from.
+ * A request applied to one cluster, as arrays: which brokers keep and receive replicas, which partitions are frozen, how many replicas each
+ * should have, and which caps apply. The package description defines these terms, and {@link BrokerRoles} has the rules for brokers.
  *
- * <p>Who may do what:
- *
- * <ul>
- *   <li>A broker <em>keeps</em> what it has unless it leaves ({@code Decommission}, the old one of {@code ReplaceBroker})
- *       or is offline. Replicas on a broker that does not keep are holes to be filled elsewhere. An offline broker may only
- *       be restarting, so it loses replicas only with {@link MovementPolicy#FULL_BALANCE}, and even then not to
- *       {@code ChangeReplicationFactor}, which only adds or only drops.
- *   <li>A broker <em>receives</em> if it keeps, is {@code AVAILABLE}, and is not excluded; with
- *       {@link MovementPolicy#NEW_BROKERS_ONLY} only if it is also one of the new ones.
- *   <li>A <em>frozen</em> partition (out of scope, pinned, or not named by the goal) stays as it is, and is load.
- *   <li>A <em>locked</em> first replica (the live preferred leader where the factor changes) stays.
- * </ul>
+ * <p>The planner creates one task for a plan, except for an explicit target and for moves between log dirs. The algorithms only read it:
+ * everything that changes is in {@link ReplicaSlots}.
  */
 public final class PlacementTask {
     /** Stands for "no limit" in {@link #topicCap} and {@link #brokerCap}. */
     public static final int NO_CAP = Integer.MAX_VALUE;
 
+    /** The cluster before any move. */
     public final ReplicaMap cluster;
+
     public final ReassignmentRequest request;
 
-    /** The rack of each broker, from 0; all are in rack 0 where racks do not matter. */
+    /** Indexed by broker: its rack. All brokers are in rack 0 if the request ignores racks, or no broker has one. */
     public final int[] rackOf;
 
     public final int rackCount;
+
+    /** Indexed by broker: whether its replicas may stay. If not, all but its frozen replicas become holes. */
     public final boolean[] keeps;
+
+    /** Indexed by broker: whether it may get new replicas. A broker that receives also keeps. */
     public final boolean[] receives;
+
+    /** Indexed by broker: its relative size, which is 1 for a standard broker. */
     public final double[] capacity;
 
-    /** The broker whose place another one takes, by index: -1 if there is none. */
+    /** Indexed by broker: the broker that replaces it, or -1 if there is none. */
     public final int[] substitute;
 
+    /** Indexed by partition: whether it must stay as it is. */
     public final BitSet frozen;
 
-    /** How many replicas each partition should have; what it has where it is frozen. */
+    /** Indexed by partition: how many replicas it should have. A frozen partition keeps its current number. */
     public final int[] factor;
 
-    /** Whether the goal changes replication factors: existing replicas are then kept, or only dropped. */
+    /** Whether the goal is {@code ChangeReplicationFactor}. */
     public final boolean changesFactor;
 
-    /** The most replicas of one topic on one broker. */
+    /** The most replicas of one topic that a broker may hold. */
     public final int topicCap;
 
-    /** The most replicas on one broker. */
+    /** The most replicas that a broker may hold in total. */
     public final int brokerCap;
 
-    /** The slots of the cluster whose replicas are replaced because their log dir has failed. */
+    /** Indexed by the slots of {@link #cluster}: whether the replica is replaced because its log dir has failed. */
     final BitSet lost = new BitSet();
 
-    private final BiFunction<int[], int[], ReplicaMap> rearranged;
+    private final BiFunction<int[], int[], ReplicaMap> mapFactory;
 
-    /** {@code rearranged} makes the cluster with other first slots and brokers, which only {@link ReplicaMap}'s package can. */
+    /**
+     * Translates the request.
+     *
+     * @param mapFactory builds the same cluster with other replicas, for {@link #with}. It is passed in because only the package of
+     *     {@link ReplicaMap} can do that
+     */
     public PlacementTask(
-            ReplicaMap cluster, ReassignmentRequest request, BiFunction<int[], int[], ReplicaMap> rearranged) {
-        this.rearranged = rearranged;
+            ReplicaMap cluster, ReassignmentRequest request, BiFunction<int[], int[], ReplicaMap> mapFactory) {
+        this.mapFactory = mapFactory;
         this.cluster = cluster;
         this.request = request;
         BrokerRoles roles = BrokerRoles.of(cluster, request);
@@ -81,82 +85,102 @@ public final class PlacementTask {
         this.changesFactor = request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor;
         this.frozen = new BitSet(cluster.partitionCount());
         this.factor = new int[cluster.partitionCount()];
-        scope();
+        markFrozenAndSetFactors();
         this.topicCap = request.limits().replicasPerTopicAndBroker().orElse(NO_CAP);
         this.brokerCap = request.limits().replicasPerBroker().orElse(NO_CAP);
     }
 
-    private void scope() {
-        boolean repairs = repairsLogDirs()
+    /**
+     * Sets each partition's target factor, marks the lost replicas, and freezes a partition in these cases:
+     *
+     * <ul>
+     *   <li>It is pinned, or its topic is out of scope.
+     *   <li>The goal changes factors but names none for its topic, or the partition has that factor already and only forced moves are
+     *       allowed.
+     *   <li>The goal is {@code RepairLogDirs}, and the partition has no lost replica.
+     * </ul>
+     */
+    private void markFrozenAndSetFactors() {
+        boolean replacesFailed = repairsLogDirs()
                 || (request.goal() instanceof ReassignmentGoal.Rebalance
                         && request.movement() == MovementPolicy.FULL_BALANCE
                         && request.strategy() != PlacementStrategy.TOTALS_ONLY);
         for (ReplicaMap.Topic topic : cluster.topics()) {
             int from = topic.firstPartition();
             int to = from + topic.partitionCount();
-            int wanted = request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change
+            // 0 means that the goal names no factor for this topic.
+            int requestedFactor = request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change
                     ? change.factorOf(topic.name())
                     : 0;
-            boolean out = !request.inScope(topic.name()) || (changesFactor && wanted == 0);
+            boolean outOfScope = !request.inScope(topic.name()) || (changesFactor && requestedFactor == 0);
             for (int partition = from; partition < to; partition++) {
-                int has = cluster.replicationFactor(partition);
-                // A change of the factor alone leaves partitions alone that have it already.
-                boolean stays = out
-                        || (changesFactor && wanted == has && request.movement() == MovementPolicy.FORCED_ONLY)
+                int currentFactor = cluster.replicationFactor(partition);
+                boolean stays = outOfScope
+                        || (changesFactor && requestedFactor == currentFactor && request.movement() == MovementPolicy.FORCED_ONLY)
                         || request.isPinned(topic.name(), partition - from);
-                boolean repaired = repairs && !stays && markLost(partition);
-                frozen.set(partition, stays || (repairsLogDirs() && !repaired));
-                factor[partition] = stays || wanted == 0 ? has : wanted;
+                boolean hasLostReplica = replacesFailed && !stays && markLostReplicas(partition);
+                frozen.set(partition, stays || (repairsLogDirs() && !hasLostReplica));
+                factor[partition] = stays || requestedFactor == 0 ? currentFactor : requestedFactor;
             }
         }
     }
 
-    /** Whether replicas in failed log dirs must move. */
+    /**
+     * Returns whether the goal is {@code RepairLogDirs}. A rebalance can also replace failed replicas: see {@link #replacesFailedReplicas}.
+     */
     public boolean repairsLogDirs() {
         return request.goal() instanceof ReassignmentGoal.RepairLogDirs;
     }
 
-    /** Whether replicas move only to spread a partition over racks. A strict rack rule asks for that, except of a new factor. */
+    /**
+     * Returns whether a replica is moved for the sole purpose of spreading its partition over racks. A relief never does that. With
+     * {@code FORCED_ONLY}, neither does a change of the factor, and {@code Decommission}, {@code ReplaceBroker} and {@code RepairLogDirs}
+     * do it only with a strict rack rule.
+     */
     public boolean repairsRacks() {
         ReassignmentGoal goal = request.goal();
-        boolean replaces = goal instanceof ReassignmentGoal.Decommission
+        boolean replacesReplicas = goal instanceof ReassignmentGoal.Decommission
                 || goal instanceof ReassignmentGoal.ReplaceBroker
                 || repairsLogDirs();
-        boolean onlyOwnMoves = changesFactor || (replaces && request.racks() != RackRule.STRICT);
-        return !goal.relieves() && !(onlyOwnMoves && request.movement() == MovementPolicy.FORCED_ONLY);
+        boolean goalSkipsRackRepair = changesFactor || (replacesReplicas && request.racks() != RackRule.STRICT);
+        return !goal.relieves() && !(goalSkipsRackRepair && request.movement() == MovementPolicy.FORCED_ONLY);
     }
 
-    /** Whether any replica in a failed log dir is replaced. */
+    /** Returns whether any replica is lost, that is, replaced because its log dir has failed. */
     public boolean replacesFailedReplicas() {
         return !lost.isEmpty();
     }
 
-    /** Marks as many failed replicas of a partition as other brokers can take, if there is one to copy from. */
-    private boolean markLost(int partition) {
+    /**
+     * Marks a partition's replicas in failed log dirs as lost, but only as many as other brokers can take, and only if an online in-sync
+     * replica exists to copy from. Returns whether it marked any.
+     */
+    private boolean markLostReplicas(int partition) {
         int first = cluster.firstSlot(partition);
         int end = cluster.firstSlot(partition + 1);
-        boolean failed = false;
-        boolean source = false;
-        int spare = 0;
+        boolean anyFailed = false;
+        boolean hasCopySource = false;
+        int freeReceivers = 0;
         for (int slot = first; slot < end; slot++) {
             int broker = cluster.brokerAt(slot);
-            failed |= cluster.isInFailedLogDir(slot);
-            source |= !cluster.isInFailedLogDir(slot) && cluster.isInSync(slot) && isOnline(broker);
-            spare -= receives[broker] || !keeps[broker] ? 1 : 0;
+            anyFailed |= cluster.isInFailedLogDir(slot);
+            hasCopySource |= !cluster.isInFailedLogDir(slot) && cluster.isInSync(slot) && isOnline(broker);
+            // A receiver that holds the partition is not free, and a replica on a leaving broker needs a receiver too.
+            freeReceivers -= receives[broker] || !keeps[broker] ? 1 : 0;
         }
-        if (!failed || !source) {
+        if (!anyFailed || !hasCopySource) {
             return false;
         }
         for (boolean receiver : receives) {
-            spare += receiver ? 1 : 0;
+            freeReceivers += receiver ? 1 : 0;
         }
         for (int slot = first; slot < end; slot++) {
-            lost.set(slot, cluster.isInFailedLogDir(slot) && spare-- > 0);
+            lost.set(slot, cluster.isInFailedLogDir(slot) && freeReceivers-- > 0);
         }
         return lost.nextSetBit(first) >= 0;
     }
 
-    /** Whether a broker has its replica of a partition in a failed log dir. */
+    /** Returns whether a broker has its replica of a partition in a failed log dir. */
     public static boolean hasFailed(ReplicaMap cluster, int partition, int broker) {
         for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
             if (cluster.isInFailedLogDir(slot) && cluster.brokerAt(slot) == broker) {
@@ -166,30 +190,38 @@ public final class PlacementTask {
         return false;
     }
 
-    /** Whether a broker may become a preferred leader. */
+    /** Returns whether a broker may become a preferred leader. */
     public boolean mayLead(int broker) {
         return keeps[broker]
                 && isOnline(broker)
                 && !request.excluded().contains(cluster.brokers().get(broker).id());
     }
 
-    /** Whether the goal may copy replicas, and not only reorder them. */
+    /** Returns whether the goal may copy replicas. The leader goals only reorder them. */
     public boolean copies() {
         return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
                 || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }
 
-    /** Whether leaders stay: a replacement leads what it replaces, and a new replication factor changes none. */
+    /**
+     * Returns whether the replica lists must not be reordered. A substitute leads what the replaced broker led, and a change of the factor
+     * leaves the preferred leaders alone.
+     */
     public boolean keepsOrder() {
         return changesFactor || request.goal() instanceof ReassignmentGoal.ReplaceBroker;
     }
 
-    /** The same cluster with other replicas. The arrays become the map's own. */
+    /**
+     * Returns the same cluster with other replicas. The map takes ownership of both arrays.
+     *
+     * @param firstSlot indexed by partition: its first slot, with one more element for the end of the last partition
+     * @param brokers indexed by slot: the broker that holds the replica
+     */
     public ReplicaMap with(int[] firstSlot, int[] brokers) {
-        return rearranged.apply(firstSlot, brokers);
+        return mapFactory.apply(firstSlot, brokers);
     }
 
-    /** The partition that a slot of a cluster belongs to. */
+    /** Returns the partition that a slot of the cluster belongs to, by binary search. */
     public static int partitionAt(ReplicaMap cluster, int slot) {
         int low = 0;
         int high = cluster.partitionCount() - 1;
@@ -212,7 +244,10 @@ public final class PlacementTask {
         return cluster.brokers().get(broker).status() != PlacementBroker.Status.OFFLINE;
     }
 
-    /** Whether the first replica must stay: it leads, and the factor is what changes. */
+    /**
+     * Returns whether the preferred leader's slot is locked: the partition's factor changes, and that broker keeps its replicas.
+     * {@link Drops} can still drop an offline preferred leader when the factor falls.
+     */
     boolean locksLeader(int partition) {
         return changesFactor
                 && factor[partition] != cluster.replicationFactor(partition)

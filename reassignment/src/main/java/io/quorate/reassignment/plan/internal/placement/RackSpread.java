@@ -5,20 +5,32 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * How many replicas of one partition each rack holds when they are spread evenly.
+ * Computes how many replicas of one partition each rack holds in an even spread, and finds a rack that holds more. {@link Drops} and the
+ * rack checks use it for single partitions; the shares and the lower bounds use it for all partitions of a replication factor. It is a
+ * reusable calculator: each computation replaces the last result.
  *
- * <p>Racks are filled level by level, each as far as it has brokers: with {@link #level()} the number of full levels, rack
- * g holds at least min(brokers of g, level), and {@link #above()} racks hold one more. Where every rack has brokers enough
- * that is floor and ceiling of RF / racks; a rack with too few brokers holds one on each, and the others share the rest.
+ * <p>The racks are filled level by level, each as far as it has brokers. Each rack then holds {@link #level()} replicas, or one on each
+ * broker if it has fewer brokers, and {@link #above()} racks hold one more. If all racks have enough brokers, that is the factor divided by
+ * the number of racks, rounded down and up.
+ *
+ * <p>For example, take 6 replicas on racks with 1, 3 and 3 brokers. Level 2 places 1 + 2 + 2 = 5 replicas, and level 3 would need 7. So the
+ * level is 2, with 1 extra replica ({@code PlacementExamplesTest}).
  */
 public final class RackSpread {
     private final PlacementTask task;
     private final IntPredicate receives;
-    private final int[] receivers;
-    private final int[] room;
-    private final int[] has;
+
+    /** Indexed by rack: how many of its brokers receive. */
+    private final int[] receiversInRack;
+
+    /** Indexed by rack: how many of its brokers can hold a replica of the partition, because they receive or hold one already. */
+    private final int[] holdersInRack;
+
+    /** Indexed by rack: how many replicas of the partition it holds now. */
+    private final int[] replicasInRack;
+
     private int level;
-    private int above;
+    private int extraReplicas;
 
     public RackSpread(PlacementTask task) {
         this(task, broker -> task.receives[broker]);
@@ -27,78 +39,82 @@ public final class RackSpread {
     RackSpread(PlacementTask task, IntPredicate receives) {
         this.receives = receives;
         this.task = task;
-        this.receivers = new int[task.rackCount];
+        this.receiversInRack = new int[task.rackCount];
         for (int broker = 0; broker < task.brokerCount(); broker++) {
-            receivers[task.rackOf[broker]] += receives.test(broker) ? 1 : 0;
+            receiversInRack[task.rackOf[broker]] += receives.test(broker) ? 1 : 0;
         }
-        this.room = new int[task.rackCount];
-        this.has = new int[task.rackCount];
+        this.holdersInRack = new int[task.rackCount];
+        this.replicasInRack = new int[task.rackCount];
     }
 
-    /** Works out the spread of a partition that keeps what its slots hold now. */
+    /** Computes the even spread of a partition at its target factor, and counts its current replicas in each rack. */
     public void of(ReplicaSlots slots, int partition) {
-        System.arraycopy(receivers, 0, room, 0, room.length);
-        Arrays.fill(has, 0);
+        System.arraycopy(receiversInRack, 0, holdersInRack, 0, holdersInRack.length);
+        Arrays.fill(replicasInRack, 0);
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             int broker = slots.now(slot);
             if (broker != ReplicaSlots.NONE) {
-                has[task.rackOf[broker]]++;
-                room[task.rackOf[broker]] += receives.test(broker) ? 0 : 1;
+                replicasInRack[task.rackOf[broker]]++;
+                holdersInRack[task.rackOf[broker]] += receives.test(broker) ? 0 : 1;
             }
         }
-        fill(task.factor[partition]);
+        fillLevels(task.factor[partition]);
     }
 
-    /** Works out the spread of any partition with this many replicas over brokers that are all free to take one. */
-    public void of(int[] brokersOfRack, int replicas) {
-        System.arraycopy(brokersOfRack, 0, room, 0, room.length);
-        fill(replicas);
+    /** Computes the even spread of any partition with this many replicas, given the number of possible holders in each rack. */
+    public void of(int[] holderCounts, int replicas) {
+        System.arraycopy(holderCounts, 0, holdersInRack, 0, holdersInRack.length);
+        fillLevels(replicas);
     }
 
-    private void fill(int replicas) {
+    private void fillLevels(int replicas) {
         int filled = 0;
         for (level = 0; level < replicas; level++) {
-            int next = 0;
-            for (int rack : room) {
-                next += Math.min(rack, level + 1);
+            int filledAtNextLevel = 0;
+            for (int holders : holdersInRack) {
+                filledAtNextLevel += Math.min(holders, level + 1);
             }
-            if (next > replicas) {
+            if (filledAtNextLevel > replicas) {
                 break;
             }
-            filled = next;
+            filled = filledAtNextLevel;
         }
-        above = replicas - filled;
+        extraReplicas = replicas - filled;
     }
 
+    /** Returns how many replicas each rack holds at least, as far as it has brokers. */
     public int level() {
         return level;
     }
 
-    /** How many racks hold one more than {@link #level()}. */
+    /** Returns how many replicas remain beyond the {@link #level()}. If there are enough brokers, each goes to a different rack. */
     public int above() {
-        return above;
+        return extraReplicas;
     }
 
-    /** How many replicas a rack has now, after {@link #of(ReplicaSlots, int)}. */
+    /** Returns how many replicas a rack holds now. Valid only after {@link #of(ReplicaSlots, int)}. */
     int has(int rack) {
-        return has[rack];
+        return replicasInRack[rack];
     }
 
-    /** A rack that holds more than its even share, or -1. */
+    /**
+     * Returns the rack with the most replicas if the partition is spread unevenly, and otherwise -1. It is uneven if a rack is two or more
+     * above the level, or more racks are above the level than there are extra replicas. Valid only after {@link #of(ReplicaSlots, int)}.
+     */
     int crowded() {
-        int over = 0;
-        int most = -1;
-        for (int rack = 0; rack < has.length; rack++) {
-            over += has[rack] > level ? 1 : 0;
-            if (has[rack] > level && (most < 0 || has[rack] > has[most])) {
-                most = rack;
+        int racksAboveLevel = 0;
+        int fullestRack = -1;
+        for (int rack = 0; rack < replicasInRack.length; rack++) {
+            racksAboveLevel += replicasInRack[rack] > level ? 1 : 0;
+            if (replicasInRack[rack] > level && (fullestRack < 0 || replicasInRack[rack] > replicasInRack[fullestRack])) {
+                fullestRack = rack;
             }
         }
-        return most >= 0 && (has[most] > level + 1 || over > above) ? most : -1;
+        return fullestRack >= 0 && (replicasInRack[fullestRack] > level + 1 || racksAboveLevel > extraReplicas) ? fullestRack : -1;
     }
 
-    /** Notes that a rack has one replica fewer. */
+    /** Records that a rack has lost a replica, without computing the level again. */
     void dropped(int rack) {
-        has[rack]--;
+        replicasInRack[rack]--;
     }
 }

@@ -6,50 +6,59 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of all partitions in their order, the preferred leader first, and who led before anything was moved.
+ * The replica lists of all partitions while they are reordered, with the preferred leader first. The packages {@code leaders} and
+ * {@code spread} use it once the brokers of each partition are final. Its slots have no holes.
  *
- * <p>A partition whose leader keeps its replica has a <em>home</em>: to lead it from elsewhere is a change, to bring it home
- * takes one back. One whose leader went has none, and is changed whoever leads it.
+ * <p>It also counts leader changes. A partition's <em>home</em> leader is the broker that led it at the start, if that broker still has a
+ * replica. To choose another leader is one change, and to return to the home leader takes that change back. A partition without a home
+ * leader changes whoever leads it, so the choice is free.
  */
 public final class ReplicaOrder {
     private static final int NONE = -1;
 
-    /** Where the replicas of each partition begin, and the end. */
+    /** Indexed by partition: its first slot. One more element holds the end of the last partition. */
     public final int[] firstSlot;
 
-    /** The broker index of each replica. */
+    /** Indexed by slot: the broker that holds the replica. */
     public final int[] slots;
 
-    private final int[] home;
+    /** Indexed by partition: its home leader, or {@code NONE}. */
+    private final int[] homeLeader;
+
+    /** The map that says which replicas are in failed log dirs; null if the order was made from arrays. */
     private @Nullable ReplicaMap before;
 
-    /** The orders are changed in place; who leads now is at home. */
-    public ReplicaOrder(int[] firstSlot, int[] slots) {
+    /** Wraps the arrays, and reorders the brokers in place. The current preferred leaders are the home leaders. */
+    public ReplicaOrder(int[] firstSlot, int[] brokerAt) {
         this.firstSlot = firstSlot;
-        this.slots = slots;
-        this.home = new int[firstSlot.length - 1];
-        Arrays.setAll(home, partition -> slots[firstSlot[partition]]);
+        this.slots = brokerAt;
+        this.homeLeader = new int[firstSlot.length - 1];
+        Arrays.setAll(homeLeader, partition -> brokerAt[firstSlot[partition]]);
     }
 
+    /** Copies the replica lists of a map. Its preferred leaders are the home leaders. */
     public static ReplicaOrder of(ReplicaMap map) {
         int[] firstSlot = new int[map.partitionCount() + 1];
         Arrays.setAll(firstSlot, map::firstSlot);
-        int[] slots = new int[map.slotCount()];
-        Arrays.setAll(slots, map::brokerAt);
-        ReplicaOrder order = new ReplicaOrder(firstSlot, slots);
+        int[] brokerAt = new int[map.slotCount()];
+        Arrays.setAll(brokerAt, map::brokerAt);
+        ReplicaOrder order = new ReplicaOrder(firstSlot, brokerAt);
         order.before = map;
         return order;
     }
 
-    /** The orders after replicas were moved: at home is who led before that. */
+    /**
+     * Copies the replica lists after moves. The preferred leaders before the moves are the home leaders, and are brought to the front where
+     * they still have a replica.
+     */
     public static ReplicaOrder of(ReplicaMap before, ReplicaMap after) {
         ReplicaOrder order = of(after);
         order.before = before;
-        for (int partition = 0; partition < order.home.length; partition++) {
-            int led = before.brokerAt(before.firstSlot(partition));
-            if (led != order.home[partition]) {
-                order.home[partition] = led;
-                if (!order.bringToFront(partition, led)) {
+        for (int partition = 0; partition < order.homeLeader.length; partition++) {
+            int originalLeader = before.brokerAt(before.firstSlot(partition));
+            if (originalLeader != order.homeLeader[partition]) {
+                order.homeLeader[partition] = originalLeader;
+                if (!order.bringToFront(partition, originalLeader)) {
                     order.uproot(partition);
                 }
             }
@@ -57,30 +66,32 @@ public final class ReplicaOrder {
         return order;
     }
 
-    /** The leader of a partition went: whoever leads it now, it is changed. */
+    /** Records that a partition's original leader has no replica any more, so that all leaders cost the same. */
     public void uproot(int partition) {
-        home[partition] = NONE;
+        homeLeader[partition] = NONE;
     }
 
     public int partitionCount() {
-        return home.length;
+        return homeLeader.length;
     }
 
     public int leader(int partition) {
         return slots[firstSlot[partition]];
     }
 
-    /** A replica in a failed log dir does not become the preferred leader. */
+    /** Returns false if the broker's replica is in a failed log dir, unless the broker is the home leader. */
     public boolean mayLead(int partition, int broker) {
-        return before == null || broker == home[partition] || !PlacementTask.hasFailed(before, partition, broker);
+        return before == null || broker == homeLeader[partition] || !PlacementTask.hasFailed(before, partition, broker);
     }
 
-    /** What it does to the number of changes to hand a partition over: -1, 0 or 1. */
+    /** Returns how the number of leader changes differs if the leadership passes from one broker to another: -1, 0 or 1. */
     public int cost(int partition, int from, int to) {
-        return (to == home[partition] ? 0 : 1) - (from == home[partition] ? 0 : 1);
+        return (to == homeLeader[partition] ? 0 : 1) - (from == homeLeader[partition] ? 0 : 1);
     }
 
-    /** Makes a broker the preferred leader by a swap, so that the other replicas keep their places; false if it has none. */
+    /**
+     * Makes a broker the preferred leader by a swap, so that the other replicas keep their positions. Returns false if it has no replica.
+     */
     public boolean bringToFront(int partition, int broker) {
         int first = firstSlot[partition];
         for (int slot = first; slot < firstSlot[partition + 1]; slot++) {

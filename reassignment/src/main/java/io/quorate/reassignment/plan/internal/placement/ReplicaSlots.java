@@ -6,39 +6,57 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.Arrays;
 
 /**
- * The placement while it is worked on: what each slot held at first and holds now, and what each broker bears.
+ * The placement that an algorithm is changing: the original and the current broker of each slot, and the resulting load of each broker.
+ * Every algorithm that chooses brokers for replicas works on an instance, which starts as a copy of the cluster.
  *
- * <p>A partition has as many slots as the larger of the replicas it has and should have. An empty slot is a hole to be
- * filled, or, once the partition has its replicas, one that stays empty. A broker that had a replica is always in the
- * slot that it had it in, so that what does not move keeps its position in the list, and what moves takes the position of
- * what it replaces.
+ * <p>A partition has as many slots as the larger of its current and its target replication factor. If the factor grows, the extra slots
+ * start empty; if it falls, some slots end empty. A broker that originally had a replica is always in its original slot or in none. So a
+ * replica that stays keeps its position in the list, a new replica takes the position of the one that it replaces, and a slot holds a move
+ * exactly if its current broker is neither missing nor the original one.
+ *
+ * <p>This class also has the rules that the algorithms share: {@link #mayTake} for the receiving broker, {@link #keepsRacks} for racks,
+ * {@link #isLocked} for the slot, and {@link #mayMove}, which combines them. {@link #put} checks none of them. Bands and the broker cap are
+ * left to the callers.
  */
 public final class ReplicaSlots {
-    /** No broker. */
+    /** Stands for no broker, and for no slot. */
     public static final int NONE = -1;
 
     public final PlacementTask task;
-    private final int[] first;
-    private final int[] origin;
-    private final int[] now;
-    private final int[] count;
-    private final long[] bytes;
+
+    /** Indexed by partition: its first slot. One more element holds the end of the last partition. */
+    private final int[] firstSlot;
+
+    /** Indexed by slot: the broker that held it at the start, or {@link #NONE} for a slot that a higher factor adds. */
+    private final int[] originalBroker;
+
+    /** Indexed by slot: the broker that holds it now, or {@link #NONE} if it is empty. */
+    private final int[] currentBroker;
+
+    /** Indexed by broker: how many replicas it holds now, including frozen ones. */
+    private final int[] replicaCount;
+
+    /** Indexed by broker: the bytes of the replicas that it holds now, including frozen ones. */
+    private final long[] storedBytes;
+
+    /** The bytes that the current moves copy to each broker. */
     public final IncomingBytes disks;
+
     private final TopicLoad topicLoad;
-    private boolean limited;
+    private boolean hitLimit;
 
     public ReplicaSlots(PlacementTask task) {
         this.task = task;
         ReplicaMap cluster = task.cluster;
         int partitions = cluster.partitionCount();
-        this.first = new int[partitions + 1];
+        this.firstSlot = new int[partitions + 1];
         for (int partition = 0; partition < partitions; partition++) {
             int width = Math.max(cluster.replicationFactor(partition), task.factor[partition]);
-            first[partition + 1] = first[partition] + width;
+            firstSlot[partition + 1] = firstSlot[partition] + width;
         }
-        this.origin = new int[first[partitions]];
-        this.count = new int[task.brokerCount()];
-        this.bytes = new long[task.brokerCount()];
+        this.originalBroker = new int[firstSlot[partitions]];
+        this.replicaCount = new int[task.brokerCount()];
+        this.storedBytes = new long[task.brokerCount()];
         this.disks = new IncomingBytes(cluster, task.request.goal());
         this.topicLoad = TopicLoad.of(task.topicCap, cluster);
         for (int partition = 0; partition < partitions; partition++) {
@@ -46,73 +64,73 @@ public final class ReplicaSlots {
             int replicas = cluster.replicationFactor(partition);
             for (int i = 0; i < replicas; i++) {
                 int broker = cluster.brokerAt(from + i);
-                origin[first[partition] + i] = broker;
-                count[broker]++;
-                bytes[broker] += size(partition);
+                originalBroker[firstSlot[partition] + i] = broker;
+                replicaCount[broker]++;
+                storedBytes[broker] += size(partition);
                 topicLoad.add(cluster.topicOf(partition), broker, 1);
             }
-            Arrays.fill(origin, first[partition] + replicas, first[partition + 1], NONE);
+            Arrays.fill(originalBroker, firstSlot[partition] + replicas, firstSlot[partition + 1], NONE);
         }
-        this.now = origin.clone();
+        this.currentBroker = originalBroker.clone();
     }
 
     public int first(int partition) {
-        return first[partition];
+        return firstSlot[partition];
     }
 
+    /** Returns the slot after the partition's last one. */
     public int end(int partition) {
-        return first[partition + 1];
+        return firstSlot[partition + 1];
     }
 
     public int slotCount() {
-        return now.length;
+        return currentBroker.length;
     }
 
     public int now(int slot) {
-        return now[slot];
+        return currentBroker[slot];
     }
 
     public int origin(int slot) {
-        return origin[slot];
+        return originalBroker[slot];
     }
 
-    /** How many replicas a broker holds now. */
     public int count(int broker) {
-        return count[broker];
+        return replicaCount[broker];
     }
 
-    /** How many bytes a broker holds now, as far as sizes are known. */
+    /** Returns the bytes that a broker holds now. Partitions of unknown size count as 0. */
     public long bytes(int broker) {
-        return bytes[broker];
+        return storedBytes[broker];
     }
 
-    /** The bytes of a replica, 0 where they are not known. */
+    /** Returns the bytes of one replica of a partition, or 0 if its size is unknown. */
     public long size(int partition) {
         return Math.max(0, task.cluster.size(partition));
     }
 
-    /** How many replicas a partition has now. */
+    /** Returns how many replicas a partition has now. */
     public int filled(int partition) {
         int filled = 0;
-        for (int slot = first[partition]; slot < first[partition + 1]; slot++) {
-            filled += now[slot] == NONE ? 0 : 1;
+        for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
+            filled += currentBroker[slot] == NONE ? 0 : 1;
         }
         return filled;
     }
 
     public boolean holds(int partition, int broker) {
-        for (int slot = first[partition]; slot < first[partition + 1]; slot++) {
-            if (now[slot] == broker) {
+        for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
+            if (currentBroker[slot] == broker) {
                 return true;
             }
         }
         return false;
     }
 
-    /** The slot in which a broker had a replica at first, or {@link #NONE}. */
+    /** Returns the slot in which a broker originally had a replica of the partition, or {@link #NONE}. */
     public int originSlot(int partition, int broker) {
-        for (int slot = first[partition]; slot < first[partition + 1]; slot++) {
-            if (origin[slot] == broker) {
+        for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
+            if (originalBroker[slot] == broker) {
                 return slot;
             }
         }
@@ -121,20 +139,20 @@ public final class ReplicaSlots {
 
     public int inRack(int partition, int rack) {
         int found = 0;
-        for (int slot = first[partition]; slot < first[partition + 1]; slot++) {
-            found += now[slot] != NONE && task.rackOf[now[slot]] == rack ? 1 : 0;
+        for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
+            found += currentBroker[slot] != NONE && task.rackOf[currentBroker[slot]] == rack ? 1 : 0;
         }
         return found;
     }
 
     /**
-     * Whether two replicas of a partition are in one rack. If none are, none is too many, whatever the even spread: most
-     * partitions need no closer look.
+     * Returns whether two replicas of a partition are in one rack. If not, no rack can be crowded, so callers skip the more expensive
+     * {@link RackSpread} for most partitions.
      */
     boolean sharesRack(int partition) {
-        for (int slot = first[partition] + 1; slot < first[partition + 1]; slot++) {
-            for (int other = first[partition]; other < slot; other++) {
-                if (now[slot] != NONE && now[other] != NONE && task.rackOf[now[slot]] == task.rackOf[now[other]]) {
+        for (int slot = firstSlot[partition] + 1; slot < firstSlot[partition + 1]; slot++) {
+            for (int other = firstSlot[partition]; other < slot; other++) {
+                if (currentBroker[slot] != NONE && currentBroker[other] != NONE && task.rackOf[currentBroker[slot]] == task.rackOf[currentBroker[other]]) {
                     return true;
                 }
             }
@@ -142,10 +160,10 @@ public final class ReplicaSlots {
         return false;
     }
 
-    /** Whether all partitions that may be changed are spread over racks as evenly as can be. */
+    /** Returns whether no partition has a crowded rack, apart from frozen partitions. */
     public boolean racksAreEven() {
         RackSpread spread = new RackSpread(task);
-        for (int partition = 0; partition + 1 < first.length; partition++) {
+        for (int partition = 0; partition + 1 < firstSlot.length; partition++) {
             if (!task.frozen.get(partition) && task.rackCount > 1) {
                 if (sharesRack(partition)) {
                     spread.of(this, partition);
@@ -158,139 +176,153 @@ public final class ReplicaSlots {
         return true;
     }
 
-    /** Whether the topic cap forbids what a broker holds of the topic of a partition already. */
+    /** Returns whether a broker already holds more replicas of the partition's topic than the topic cap allows. */
     boolean aboveTopicCap(int partition, int broker) {
         return topicLoad.of(task.cluster.topicOf(partition), broker) > task.topicCap;
     }
 
-    /** Whether a broker may get a replica of a partition, racks and shares aside. */
+    /**
+     * Returns whether a broker may get a replica of a partition. Racks, bands and the broker cap are not checked.
+     *
+     * <p>This query has a side effect: if the topic cap or disk space refuses a receiving broker, it records that for {@link #limited}.
+     */
     public boolean mayTake(int partition, int broker) {
+        // A broker holds a partition at most once, and does not get back a replica that it has lost.
         if (holds(partition, broker) || (task.replacesFailedReplicas() && isLost(originSlot(partition, broker)))) {
             return false;
         }
-        boolean full = topicLoad.of(task.cluster.topicOf(partition), broker) >= task.topicCap;
-        int home = full || !task.keeps[broker] ? NONE : originSlot(partition, broker);
-        if (home != NONE && mayComeBack(partition, home)) {
+        boolean atTopicCap = topicLoad.of(task.cluster.topicOf(partition), broker) >= task.topicCap;
+        int ownSlot = atTopicCap || !task.keeps[broker] ? NONE : originSlot(partition, broker);
+        // The original broker still has the data, so it needs no disk space and need not be a receiver.
+        if (ownSlot != NONE && isHealthyEnoughToReturn(partition, ownSlot)) {
             return true;
         }
-        boolean fits = !full && disks.fits(broker, size(partition));
-        limited |= task.receives[broker] && !fits;
+        boolean fits = !atTopicCap && disks.fits(broker, size(partition));
+        hitLimit |= task.receives[broker] && !fits;
         return task.receives[broker] && fits;
     }
 
-    /** Whether the goal replaces what a slot held at first, because its log dir has failed. */
+    /** Returns whether the slot's original replica is replaced because its log dir has failed. Accepts {@link #NONE}. */
     boolean isLost(int slot) {
-        // The slots of a cluster whose factors stay are its own.
+        // Replicas are lost only if no factor changes, and then these slots are numbered as the cluster's are.
         return slot != NONE && task.lost.get(slot);
     }
 
-    /** Whether a broker that had a replica of the partition may keep it after all. */
+    /** Returns whether a broker may get back the replica that it originally had. The broker must have had one. */
     public boolean mayReturn(int partition, int broker) {
         return task.keeps[broker]
                 && !isLost(originSlot(partition, broker))
-                && mayComeBack(partition, originSlot(partition, broker));
-    }
-
-    /** Where the factor falls, replicas that are offline or out of sync are dropped first, and stay dropped. */
-    private boolean mayComeBack(int partition, int home) {
-        return !task.changesFactor
-                || (task.isOnline(origin[home])
-                        && task.cluster.isInSync(task.cluster.firstSlot(partition) + home - first[partition]));
-    }
-
-    /** Notes that a cap has stood in the way. */
-    void limit() {
-        limited = true;
-    }
-
-    /** Whether a cap or a disk has stood in the way of anything: then sums and flows, which know neither, prove less. */
-    public boolean limited() {
-        return limited;
+                && isHealthyEnoughToReturn(partition, originSlot(partition, broker));
     }
 
     /**
-     * Whether the replica of a slot may go to another broker, shares aside. A move between racks must lead to a rack that
-     * has fewer replicas of the partition than the one it leaves: then no rack gets further from its even share. From an
-     * even spread (all racks between floor and ceiling) exactly the even spreads are reached this way.
+     * If the goal changes factors, only a replica that is online and in sync may return, because the others are dropped first on purpose.
      */
-    public boolean mayMove(int partition, int slot, int to) {
-        if (isLocked(partition, slot) || survives(slot) || !mayTake(partition, to)) {
-            return false;
-        }
-        return keepsRacks(partition, now[slot], to);
+    private boolean isHealthyEnoughToReturn(int partition, int ownSlot) {
+        return !task.changesFactor
+                || (task.isOnline(originalBroker[ownSlot])
+                        && task.cluster.isInSync(task.cluster.firstSlot(partition) + ownSlot - firstSlot[partition]));
     }
 
-    /** Whether a move leaves the partition at least as spread over racks as it is. */
+    /** Records that the topic cap has forced a choice. */
+    void limit() {
+        hitLimit = true;
+    }
+
+    /**
+     * Returns whether the topic cap or disk space has refused a broker or forced a drop. The lower bounds and the flow search model
+     * neither, so they then prove less.
+     */
+    public boolean limited() {
+        return hitLimit;
+    }
+
+    /**
+     * Returns whether the replica in a slot may move to a broker. Bands and the broker cap are not checked. It has the side effect of
+     * {@link #mayTake}.
+     */
+    public boolean mayMove(int partition, int slot, int to) {
+        if (isLocked(partition, slot) || staysUnderForcedOnly(slot) || !mayTake(partition, to)) {
+            return false;
+        }
+        return keepsRacks(partition, currentBroker[slot], to);
+    }
+
+    /**
+     * Returns whether a move leaves the partition spread over racks at least as evenly as it is: it stays within a rack, or goes to a rack
+     * with fewer replicas of the partition. From an even spread, such moves reach exactly the even spreads.
+     */
     public boolean keepsRacks(int partition, int from, int to) {
         int fromRack = task.rackOf[from];
         int toRack = task.rackOf[to];
         return fromRack == toRack || inRack(partition, toRack) < inRack(partition, fromRack);
     }
 
-    /** What has stayed where it was so far need not move, and where only what must does that is that. */
-    private boolean survives(int slot) {
-        return task.request.movement() == MovementPolicy.FORCED_ONLY && now[slot] == origin[slot];
+    /** With {@code FORCED_ONLY}, a replica that is still on its original broker was not forced to move, and therefore may not. */
+    private boolean staysUnderForcedOnly(int slot) {
+        return task.request.movement() == MovementPolicy.FORCED_ONLY && currentBroker[slot] == originalBroker[slot];
     }
 
+    /** Returns whether the slot belongs to a frozen partition, or is the preferred leader's while the factor changes. */
     public boolean isLocked(int partition, int slot) {
-        return task.frozen.get(partition) || (slot == first[partition] && task.locksLeader(partition));
+        return task.frozen.get(partition) || (slot == firstSlot[partition] && task.locksLeader(partition));
     }
 
-    /** Empties a slot. */
+    /** Drops the replica in a slot, which must not be empty. */
     void clear(int partition, int slot) {
-        leave(partition, now[slot]);
-        now[slot] = NONE;
+        subtractFromLoads(partition, currentBroker[slot]);
+        currentBroker[slot] = NONE;
     }
 
     /**
-     * Puts a broker into a slot, in place of whom it holds, if anyone. A broker that comes back takes its own slot, and
-     * who was there takes the other.
+     * Puts a broker into a slot, replacing its current broker if it has one, and updates the loads. A broker that returns to the partition
+     * takes its original slot instead, and the content of that slot passes to the given one.
      *
      * @return the slot that holds the broker now
      */
     public int put(int partition, int slot, int broker) {
-        if (now[slot] != NONE) {
-            leave(partition, now[slot]);
-            now[slot] = NONE;
+        if (currentBroker[slot] != NONE) {
+            subtractFromLoads(partition, currentBroker[slot]);
+            currentBroker[slot] = NONE;
         }
-        int home = originSlot(partition, broker);
-        if (home == NONE) {
+        int ownSlot = originSlot(partition, broker);
+        if (ownSlot == NONE) {
             disks.receive(broker, size(partition));
-            home = slot;
-        } else if (home != slot) {
-            now[slot] = now[home];
+            ownSlot = slot;
+        } else if (ownSlot != slot) {
+            currentBroker[slot] = currentBroker[ownSlot];
         }
-        now[home] = broker;
-        count[broker]++;
-        bytes[broker] += size(partition);
+        currentBroker[ownSlot] = broker;
+        replicaCount[broker]++;
+        storedBytes[broker] += size(partition);
         topicLoad.add(task.cluster.topicOf(partition), broker, 1);
-        return home;
+        return ownSlot;
     }
 
-    private void leave(int partition, int broker) {
-        count[broker]--;
-        bytes[broker] -= size(partition);
+    private void subtractFromLoads(int partition, int broker) {
+        replicaCount[broker]--;
+        storedBytes[broker] -= size(partition);
         topicLoad.add(task.cluster.topicOf(partition), broker, -1);
         if (originSlot(partition, broker) == NONE) {
             disks.receive(broker, -size(partition));
         }
     }
 
-    /** Replicas on brokers that had none of their partition. */
+    /** Counts the replicas that must be copied, in a pass over all slots. */
     public long moves() {
         long moves = 0;
-        for (int slot = 0; slot < now.length; slot++) {
-            moves += now[slot] != NONE && now[slot] != origin[slot] ? 1 : 0;
+        for (int slot = 0; slot < currentBroker.length; slot++) {
+            moves += currentBroker[slot] != NONE && currentBroker[slot] != originalBroker[slot] ? 1 : 0;
         }
         return moves;
     }
 
-    /** The bytes of {@link #moves()}. */
+    /** Sums the bytes of the replicas that {@link #moves()} counts, in a pass over all slots. */
     public long bytes() {
         long bytes = 0;
-        for (int partition = 0; partition + 1 < first.length; partition++) {
-            for (int slot = first[partition]; slot < first[partition + 1]; slot++) {
-                if (now[slot] != NONE && now[slot] != origin[slot]) {
+        for (int partition = 0; partition + 1 < firstSlot.length; partition++) {
+            for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
+                if (currentBroker[slot] != NONE && currentBroker[slot] != originalBroker[slot]) {
                     bytes += Math.max(0, task.cluster.size(partition));
                 }
             }
@@ -298,19 +330,19 @@ public final class ReplicaSlots {
         return bytes;
     }
 
-    /** The cluster with the replicas that the slots hold now. */
+    /** Returns the cluster with the current replicas. Empty slots are left out. */
     public ReplicaMap result() {
-        int[] newFirst = new int[first.length];
-        int[] slots = new int[now.length];
+        int[] newFirstSlot = new int[firstSlot.length];
+        int[] brokers = new int[currentBroker.length];
         int filled = 0;
-        for (int partition = 0; partition + 1 < first.length; partition++) {
-            for (int slot = first[partition]; slot < first[partition + 1]; slot++) {
-                if (now[slot] != NONE) {
-                    slots[filled++] = now[slot];
+        for (int partition = 0; partition + 1 < firstSlot.length; partition++) {
+            for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
+                if (currentBroker[slot] != NONE) {
+                    brokers[filled++] = currentBroker[slot];
                 }
             }
-            newFirst[partition + 1] = filled;
+            newFirstSlot[partition + 1] = filled;
         }
-        return task.with(newFirst, filled == slots.length ? slots : Arrays.copyOf(slots, filled));
+        return task.with(newFirstSlot, filled == brokers.length ? brokers : Arrays.copyOf(brokers, filled));
     }
 }

@@ -7,76 +7,98 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The ways in which a set of brokers can meet the limits of {@link RackRank}: for which replication factors more racks hold
- * brokers above the factor's level than partitions use there, so that the brokers of all these racks hold no more than that.
+ * Lists the cases that {@link RackRank} must try in its search for an overfull set of brokers. It runs once, when that class is created.
  *
- * <p>How many racks that are depends on the level alone, and falls with it. So factors of the same level are limited one after
- * the other, and what a level leaves open bounds the next: with R racks and L levels there are at most (R + L choose L) ways,
- * however many factors there are.
+ * <p>For a replication factor with level L and E extra replicas, a set holds min(E, R) extra replicas of each partition. R is the number of
+ * racks in which the set has more than L brokers. A <em>case</em> says for each factor whether it is <em>limited by its extras</em>, which
+ * means that R is at least E.
+ *
+ * <p>To try all combinations would double the work with each factor, but most of them cannot occur. R depends only on the level, so the
+ * factors of one level become limited in the order of their E. Also, R cannot grow with the level, so the choice for one level bounds the
+ * next. With r racks and n levels there are at most (r + n choose n) cases, however many factors there are.
+ *
+ * <p>For example, on three racks of two brokers, factors 4 and 5 both have level 1, with E = 1 and E = 2. There are three cases: both are
+ * limited (R is 2 or 3), only factor 4 is (R is 1), or neither is (R is 0). {@code PlacementExamplesTest} checks this.
  */
 final class SpareRacks {
     /**
-     * More ways than any cluster has whose partitions have a handful of replicas. Of those beyond, sets that are full are not
-     * found, so that the most even loads are too even to be reached; the set of all brokers is in the first way.
+     * The most cases that are listed, which is more than any cluster needs whose partitions have a handful of replicas. Beyond it, some
+     * overfull sets are missed, so the shares can be too even to be reached. The set of all brokers is always covered, by the first case.
      */
-    private static final int MOST_WAYS = 4096;
+    private static final int MAX_CASES = 4096;
 
+    /** Indexed by the factor index of {@link RackRank}: the factor's level, L. */
     private final int[] level;
-    private final int[] above;
-    private final int[] levels;
-    private final int[][] spare;
-    private final boolean[] limited;
-    private final List<boolean[]> ways = new ArrayList<>();
 
-    private SpareRacks(int[] level, int[] above, int[] holders) {
+    /** Indexed by factor index: the factor's extra replicas, E. */
+    private final int[] extraReplicas;
+
+    /** Indexed by the depth of the recursion: a level, in ascending order. */
+    private final int[] distinctLevels;
+
+    /**
+     * Indexed by depth: the distinct values of E at that level, ascending. Values that need no case of their own are left out: 0, and those
+     * that R cannot exceed.
+     */
+    private final int[][] thresholds;
+
+    /** Indexed by factor index: the case that is being built. */
+    private final boolean[] limitedByExtras;
+
+    private final List<boolean[]> cases = new ArrayList<>();
+
+    private SpareRacks(int[] level, int[] extraReplicas, int[] holdersInRack) {
         this.level = level;
-        this.above = above;
-        this.levels = Arrays.stream(level).distinct().sorted().toArray();
-        this.spare = new int[levels.length][];
-        for (int depth = 0; depth < levels.length; depth++) {
-            int wanted = levels[depth];
-            long racks = Arrays.stream(holders).filter(any -> any > wanted).count();
-            spare[depth] = IntStream.range(0, level.length)
-                    .filter(i -> level[i] == wanted && above[i] > 0 && above[i] < racks)
-                    .map(i -> above[i])
+        this.extraReplicas = extraReplicas;
+        this.distinctLevels = Arrays.stream(level).distinct().sorted().toArray();
+        this.thresholds = new int[distinctLevels.length][];
+        for (int depth = 0; depth < distinctLevels.length; depth++) {
+            int thisLevel = distinctLevels[depth];
+            long racksAboveLevel = Arrays.stream(holdersInRack).filter(holders -> holders > thisLevel).count();
+            thresholds[depth] = IntStream.range(0, level.length)
+                    .filter(i -> level[i] == thisLevel && extraReplicas[i] > 0 && extraReplicas[i] < racksAboveLevel)
+                    .map(i -> extraReplicas[i])
                     .distinct()
                     .sorted()
                     .toArray();
         }
-        this.limited = new boolean[level.length];
-        choose(0, Integer.MAX_VALUE);
+        this.limitedByExtras = new boolean[level.length];
+        addCases(0, Integer.MAX_VALUE);
     }
 
     /**
-     * Lists the ways: which factors are limited in each.
+     * Returns the cases. Each is indexed by factor index, and says whether that factor is limited by its extras.
      *
-     * @param level by factor, up to where all racks are filled
-     * @param above by factor, in how many racks there is one more
-     * @param holders how many brokers of each rack can hold replicas
+     * @param level indexed by factor index: the replicas that an even spread gives each rack
+     * @param extraReplicas indexed by factor index: the number of racks that hold one more
+     * @param holdersInRack indexed by rack: how many of its brokers can hold replicas
      */
-    static List<boolean[]> of(int[] level, int[] above, int[] holders) {
-        return new SpareRacks(level, above, holders).ways;
+    static List<boolean[]> of(int[] level, int[] extraReplicas, int[] holdersInRack) {
+        return new SpareRacks(level, extraReplicas, holdersInRack).cases;
     }
 
-    /** At most {@code most} racks hold brokers above this level. */
-    private void choose(int depth, int most) {
-        if (depth == levels.length) {
-            ways.add(limited.clone());
+    /**
+     * Adds the cases for the levels from {@code depth} on, given that R is at most {@code maxRacks}. Each round of the loop takes one range
+     * of R between two thresholds, from the highest range to the lowest.
+     */
+    private void addCases(int depth, int maxRacks) {
+        if (depth == distinctLevels.length) {
+            cases.add(limitedByExtras.clone());
             return;
         }
-        for (int i = spare[depth].length; i >= 0 && ways.size() < MOST_WAYS; i--) {
-            int racks = i == 0 ? 0 : spare[depth][i - 1];
-            if (racks <= most) {
-                limit(levels[depth], racks);
-                choose(depth + 1, i == spare[depth].length ? most : Math.min(most, spare[depth][i] - 1));
+        for (int i = thresholds[depth].length; i >= 0 && cases.size() < MAX_CASES; i--) {
+            int minRacks = i == 0 ? 0 : thresholds[depth][i - 1];
+            if (minRacks <= maxRacks) {
+                markLimitedFactors(distinctLevels[depth], minRacks);
+                addCases(depth + 1, i == thresholds[depth].length ? maxRacks : Math.min(maxRacks, thresholds[depth][i] - 1));
             }
         }
     }
 
-    private void limit(int wanted, int racks) {
+    private void markLimitedFactors(int thisLevel, int minRacks) {
         for (int i = 0; i < level.length; i++) {
-            if (level[i] == wanted) {
-                limited[i] = above[i] <= racks;
+            if (level[i] == thisLevel) {
+                limitedByExtras[i] = extraReplicas[i] <= minRacks;
             }
         }
     }

@@ -3,16 +3,21 @@ package io.quorate.reassignment.plan.internal.placement;
 
 import io.quorate.reassignment.plan.ReplicaMap;
 
-/** How many replicas of each topic each broker holds; counted only where a cap asks for it. */
+/**
+ * Counts the replicas of each topic on each broker, so that {@link ReplicaSlots} can enforce the topic cap. If the request has no such cap,
+ * nothing is counted and all counts are 0.
+ */
 final class TopicLoad {
     private static final TopicLoad NOT_COUNTED = new TopicLoad(0, 1);
 
-    private final int brokers;
-    private final int[][] byTopic;
+    private final int brokerCount;
 
-    private TopicLoad(int topics, int brokers) {
-        this.brokers = brokers;
-        this.byTopic = new int[topics][];
+    /** Indexed by topic and then by broker: the number of replicas. A topic's row is created when it is first needed. */
+    private final int[][] replicaCounts;
+
+    private TopicLoad(int topicCount, int brokerCount) {
+        this.brokerCount = brokerCount;
+        this.replicaCounts = new int[topicCount][];
     }
 
     static TopicLoad of(int cap, ReplicaMap cluster) {
@@ -22,15 +27,15 @@ final class TopicLoad {
     }
 
     void add(int topic, int broker, int change) {
-        if (byTopic.length > 0) {
-            if (byTopic[topic] == null) {
-                byTopic[topic] = new int[brokers];
+        if (replicaCounts.length > 0) {
+            if (replicaCounts[topic] == null) {
+                replicaCounts[topic] = new int[brokerCount];
             }
-            byTopic[topic][broker] += change;
+            replicaCounts[topic][broker] += change;
         }
     }
 
     int of(int topic, int broker) {
-        return byTopic.length == 0 || byTopic[topic] == null ? 0 : byTopic[topic][broker];
+        return replicaCounts.length == 0 || replicaCounts[topic] == null ? 0 : replicaCounts[topic][broker];
     }
 }

@@ -1,5 +1,124 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What every algorithm shares: the request in arrays, the placement while it changes, forced moves, and fair shares. */
+/**
+ * The planner's data model, and the steps that its algorithms share. This page is also the map of the whole planner.
+ *
+ * <h2>Which goal uses which algorithm</h2>
+ *
+ * <p>{@code ReassignmentPlanner} checks the request, and then takes the first of these cases that applies. Each returns a
+ * {@link Placement}.
+ *
+ * <ol>
+ *   <li>{@code ExplicitTarget} uses {@code TargetPlacement} in the package {@code targeted}, which checks the replicas that the caller
+ *       named.
+ *   <li>{@code EvenLogDirs} and {@code EmptyLogDir} use {@code LogDirBalance} in {@code targeted}, which moves replicas within a broker.
+ *   <li>{@code RelieveBrokers} and {@code RelieveDisks} use {@code Relief} in {@code targeted}, which takes replicas off what is too full.
+ *       Unless the strategy is {@code TOTALS_ONLY}, the package {@code spread} then improves the receivers and leaders of those replicas.
+ *   <li>{@code RepairLogDirs} uses {@code SpreadPlacement} in {@code spread} with any strategy. So does a {@code Rebalance} that replaces
+ *       replicas in failed log dirs.
+ *   <li>With the strategy {@code TOTALS_ONLY}, the other goals use the package {@code totals}: {@code CountPlacement} balances replica
+ *       counts, and {@code BytePlacement} bytes. {@code LeaderGoals} in the package {@code leaders} then chooses the preferred leaders.
+ *       {@code BalanceLeaders} and {@code EvacuateLeadership} copy nothing, and use only {@code LeaderGoals}. A cluster without partitions
+ *       always takes this case instead of 4 or 6.
+ *   <li>With any other strategy, including the default, the other goals use {@code SpreadPlacement}, a local search that places both
+ *       replicas and leaders. If it reports {@code NoRoom}, the planner tries case 5, and returns that result with a warning if it has no
+ *       problems.
+ * </ol>
+ *
+ * <p>{@code PlacementSummary} turns the placement into a plan. If the plan was made from an observed cluster, the packages
+ * {@code retention} and {@code bugs} add their findings. The package {@code verify} takes no part in planning:
+ * {@code ReassignmentPlan.verify} uses it to check a finished plan without the algorithms' code.
+ *
+ * <h2>The shared steps</h2>
+ *
+ * <p>When cases 4 to 6 copy replicas, they use this package in this order:
+ *
+ * <ol>
+ *   <li>{@link PlacementTask} translates the request into arrays that do not change, and {@link ReplicaSlots} holds the placement that
+ *       does.
+ *   <li>{@link Drops} removes the replicas that cannot stay.
+ *   <li>{@link FairShares} computes how much each broker should hold. ({@code spread} does this after step 4, and {@code CountPlacement}
+ *       skips it if only forced moves are allowed.)
+ *   <li>{@link HoleFilling} places the missing replicas.
+ *   <li>The algorithm improves the balance with moves that {@link ReplicaSlots} allows.
+ *   <li>{@link PlacementFindings} checks the result, and collects problems and warnings.
+ * </ol>
+ *
+ * <h2>The data model</h2>
+ *
+ * <p>There is no object per partition or replica. Everything is an index from 0 into arrays, and -1 means "none".
+ *
+ * <ul>
+ *   <li>A <em>broker</em> is an index into {@code ReplicaMap.brokers()}, which is sorted by node id. It is not the node id. Requests,
+ *       messages and plans use node ids.
+ *   <li>A <em>rack</em> is an index in the order of the rack names, and a <em>topic</em> an index into {@code ReplicaMap.topics()}.
+ *   <li>A <em>partition</em> is a cluster-wide index that runs through all topics. It is not the partition's number within its topic.
+ *   <li>A <em>slot</em> is the position of one replica in an array of all replicas. The slots of a partition are consecutive, and the first
+ *       is that of the preferred leader. {@link ReplicaSlots} records the <em>original</em> and the <em>current</em> broker of each slot.
+ *       It numbers the slots as the {@code ReplicaMap} does, unless a replication factor grows: that partition then gets extra slots.
+ *   <li>A <em>hole</em> is an empty slot of a partition that has fewer replicas than its target replication <em>factor</em>.
+ *   <li>A <em>move</em> is a replica on a broker that originally had none of its partition, so it costs one copy. A <em>forced</em> move
+ *       fills a hole. To return a replica to its original broker, or to reorder a partition's replicas, is not a move.
+ * </ul>
+ *
+ * <p>The request decides what may change:
+ *
+ * <ul>
+ *   <li>A broker <em>keeps</em> if its replicas may stay, and <em>receives</em> if it may also get new ones ({@link BrokerRoles}). The
+ *       <em>substitute</em> of a broker is its replacement in {@code ReplaceBroker}.
+ *   <li>A <em>frozen</em> partition does not change, for example because it is pinned or out of scope. Its replicas still count as load.
+ *   <li>A <em>locked</em> slot may not move: each slot of a frozen partition, and the preferred leader's slot while a partition's factor
+ *       changes.
+ *   <li>A <em>lost</em> replica is in a failed log dir, and is replaced on another broker.
+ *   <li>The request's <em>topic cap</em> limits the replicas of one topic on a broker, and its <em>broker cap</em> all replicas on a
+ *       broker.
+ * </ul>
+ *
+ * <p>The balance is described for each broker:
+ *
+ * <ul>
+ *   <li>Its <em>load</em> is how much it holds of the balanced quantity, such as replicas or bytes. Its <em>capacity</em> is its relative
+ *       size, which is 1 for a standard broker.
+ *   <li>Its <em>share</em> is the load that it would have in the most even placement if replicas could be split.
+ *   <li>Its <em>band</em> is the range of loads around the share that counts as balanced. For replica counts, it is the share rounded down
+ *       and up ({@link Bands}).
+ *   <li>Its <em>pool</em> is the group of brokers whose shares were fixed at the same <em>level</em>, which is load per unit of capacity.
+ *       There are several pools if a limit, such as the spread over racks, keeps some brokers from reaching the level of the others.
+ * </ul>
+ *
+ * <p>An array is named after its elements, and each field says what its index is. For example, {@code rackOf[broker]} is a rack,
+ * {@code targetFactor[partition]} a number of replicas, and {@code currentBroker[slot]} a broker.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>Nodes 11 to 13 are in rack a, and nodes 14 and 15 in rack b. The request decommissions node 15 with {@code FULL_BALANCE} and
+ * {@code TOTALS_ONLY}. Only the topic {@code orders} is in scope, so partition 0 is frozen. {@code PlacementExamplesTest} checks all
+ * numbers.
+ *
+ * <pre>{@code
+ * name                audit-0   orders-0  orders-1  orders-2  orders-3
+ * node ids            11  14    11  14    15  11    11  14    12  15
+ * partition           0         1         2         3         4
+ * slot                0   1     2   3     4   5     6   7     8   9
+ * original broker     0   3     0   3     4   0     0   3     1   4
+ * after Drops         0   3     0   3    -1   0     0   3     1  -1     two holes
+ * after HoleFilling   0   3     0   3     3   0     0   3     1   3     two forced moves
+ *
+ * node id             11    12    13    14    15
+ * broker              0     1     2     3     4
+ * rack                0     0     0     1     1
+ * keeps, receives     yes   yes   yes   yes   no
+ * original replicas   4     1     0     3     2
+ * share               5/3   5/3   5/3   5     0
+ * band                1-2   1-2   1-2   5-5   0-0
+ * pool                0     0     0     1     2
+ * after HoleFilling   4     1     0     5     0
+ * in the plan         2     2     1     5     0
+ * }</pre>
+ *
+ * <p>Each partition needs one replica in each rack. Broker 3 is all that remains of rack b, so its share is 5 and it fills both holes. The
+ * other three brokers share the 5 replicas of rack a. Broker 0 is then 2 above its band, so {@code totals} moves two of its replicas within
+ * the rack. The plan has 4 moves, which is also its lower bound.
+ */
 @NullMarked
 package io.quorate.reassignment.plan.internal.placement;
 
