@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The result of a placement algorithm, from which {@code PlacementSummary} makes the plan.
+ * The result of a placement algorithm, from which {@code PlanAssembly} makes the plan.
  *
  * @param after the cluster after the moves; the unchanged cluster if there are problems
  * @param bound the replicas and bytes that move, and their lower bounds

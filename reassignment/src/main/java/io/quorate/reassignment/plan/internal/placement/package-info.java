@@ -24,7 +24,7 @@
  *       problems.
  * </ol>
  *
- * <p>{@code PlacementSummary} turns the placement into a plan. If the plan was made from an observed cluster, the packages
+ * <p>{@code PlanAssembly} turns the placement into a plan. If the plan was made from an observed cluster, the packages
  * {@code retention} and {@code bugs} add their findings. The package {@code verify} takes no part in planning:
  * {@code ReassignmentPlan.verify} uses it to check a finished plan without the algorithms' code.
  *
