@@ -5,19 +5,46 @@ import io.quorate.reassignment.plan.MovementPolicy;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
 
-/** Runs {@link Sweep}s with a falling price of copies, and then with a rising cost of uneven counts. */
+/**
+ * The search for clusters of up to {@link Search#MOST_FOR_ANNEALING} partitions. It makes many passes of {@link Sweep}, and
+ * changes the costs between them. It is deterministic: unlike simulated annealing, it never accepts a change that raises the cost.
+ *
+ * <p>{@link #balanceReplicas} has three steps:
+ *
+ * <ol>
+ *   <li>Uneven counts cost little, and the price of copies falls geometrically from pass to pass. Leader changes therefore come first, and
+ *       then the copies that gain most per byte.
+ *   <li>The cost of uneven counts rises until spreading each topic comes first, and exact totals second.
+ *   <li>If exact counts have left the disks noticeably uneven, and any replica may move, counts are relaxed for a few passes, and step 2 is
+ *       repeated once. A second plan would otherwise have to repair the disks.
+ * </ol>
+ *
+ * <p>{@link #spreadLeaders} is step 2 for leaders, without copies. Each step ends after a limited number of passes, even if counts are
+ * still uneven; {@link Chains} continues from there.
+ */
 final class AnnealingSearch implements Search {
+    /** The {@link Sweep#price} towards which the geometric series falls. */
     private static final double LOW_PRICE = 0.02;
+
+    /** The price of the last pass of step 1, which takes the place of {@link #LOW_PRICE}. It stays in force for steps 2 and 3. */
     private static final double LAST_PRICE = 0.002;
+
+    /** The price from which the series starts without rates. The first pass is already one step below it. */
     private static final double FIRST_PRICE = 20;
-    /** A small and busy partition is worth a far higher price per byte. */
+
+    /** The same with rates. Copying a small and busy partition is worth a far higher price per byte. */
     private static final double FIRST_PRICE_WITH_RATES = 100;
 
+    /** The indexes of the changeable partitions, in the order of {@link Search#order}. */
     private final int[] order;
     private final Layout layout;
     private final Objective objective;
     private final Sweep sweep;
-    /** How many passes each phase may take: fewer in a large cluster, where single partitions matter less. */
+
+    /**
+     * The number of passes of step 1, from which the limits of the other steps are derived. It is 10 to 30: enough for about 200,000 visits
+     * of a partition, or three times as many with rates. A large cluster gets fewer passes, because single partitions matter less there.
+     */
     private final int passes;
 
     AnnealingSearch(Layout layout, Objective objective, Sweep sweep, int[] order) {
@@ -29,87 +56,93 @@ final class AnnealingSearch implements Search {
         this.passes = Math.max(10, Math.min(30, 200_000 * effort / Math.max(1, order.length)));
     }
 
-    /** Moves replicas and leaders, those first that gain most for each byte copied. */
     @Override
     public void balanceReplicas() {
-        double first = objective.traffic.isEmpty() ? FIRST_PRICE : FIRST_PRICE_WITH_RATES;
-        relax();
+        double firstPrice = objective.traffic.isEmpty() ? FIRST_PRICE : FIRST_PRICE_WITH_RATES;
+        relaxCounts();
         for (int pass = 0; pass < passes; pass++) {
-            sweep.price = pass + 1 == passes ? LAST_PRICE : first * Math.pow(LOW_PRICE / first, (pass + 1.0) / passes);
+            sweep.price = pass + 1 == passes ? LAST_PRICE : firstPrice * Math.pow(LOW_PRICE / firstPrice, (pass + 1.0) / passes);
             sweep.run(order, 0, order.length);
         }
         spreadReplicas();
         if (objective.evenReplicas
                 && layout.task.request.movement() == MovementPolicy.FULL_BALANCE
                 && Imbalance.isNoticeable(objective.disk)) {
-            // Exact counts may have unbalanced the disks, which a second plan would otherwise repair.
-            relax();
-            repeat(passes / 5);
+            relaxCounts();
+            sweepUntilStable(passes / 5);
             spreadReplicas();
         }
     }
 
+    /** Step 2: makes the spread of each topic's replicas strict, and also the replica totals if they must be exact. */
     private void spreadReplicas() {
         Load count = objective.replicaCount;
         objective.capNewBrokers();
         sweep.surplusSpread = 2;
-        tighten(
+        tightenCounts(
                 () -> (objective.spreadsTopics && layout.replicaPenalty() > 0)
                         || (objective.evenReplicas && count.penalty() > 0),
-                hardness -> {
-                    sweep.replicaSpread = Math.pow(SPREAD_FIRST, hardness);
-                    count.boost = objective.evenReplicas ? Search.boost(count, hardness) : 1;
+                strictness -> {
+                    sweep.replicaSpread = Math.pow(SPREAD_FIRST, strictness);
+                    count.boost = objective.evenReplicas ? Search.boost(count, strictness) : 1;
                 });
     }
 
     @Override
     public void balanceLeaders() {
-        relax();
+        relaxCounts();
         sweep.price = Sweep.NEVER;
-        repeat(Math.min(passes, 6));
+        sweepUntilStable(Math.min(passes, 6));
     }
 
     @Override
     public void spreadLeaders() {
         Load count = objective.leaderCount;
         sweep.price = Sweep.NEVER;
-        tighten(
+        tightenCounts(
                 () -> (objective.spreadsTopics && layout.leaderPenalty() > 0)
                         || (objective.evenLeaders && count.penalty() > 0),
-                hardness -> {
-                    sweep.leaderSpread = Math.pow(SPREAD_FIRST, hardness);
-                    count.boost = objective.evenLeaders ? Search.boost(count, hardness) : 1;
+                strictness -> {
+                    sweep.leaderSpread = Math.pow(SPREAD_FIRST, strictness);
+                    count.boost = objective.evenLeaders ? Search.boost(count, strictness) : 1;
                 });
     }
 
     @Override
     public void evenTotals(Load count) {
-        repeat(count.penalty() > 0 ? 2 : 0);
+        sweepUntilStable(count.penalty() > 0 ? 2 : 0);
     }
 
-    private void relax() {
+    /** Gives uneven counts their lowest cost, so that they may give way to disk usage and traffic. */
+    private void relaxCounts() {
         sweep.replicaSpread = 1;
         sweep.surplusSpread = 0.2;
         sweep.leaderSpread = 1;
-        // Or small partitions would fill a broker before the large ones are affordable.
+        // At the full weight of exact counts, small partitions would fill a broker before large ones are affordable.
         objective.replicaCount.boost = objective.evenReplicas ? 0.1 : 1;
         objective.leaderCount.boost = 1;
     }
 
-    /** Raises the cost of uneven counts step by step, so that the changes that harm the other loads least are made first. */
-    private void tighten(BooleanSupplier isUneven, DoubleConsumer setHardness) {
+    /**
+     * Raises the cost of uneven counts step by step, so that the changes that harm the other loads least are made first. Strictness rises
+     * to 0.4 while counts are uneven, and then jumps to 1.
+     *
+     * @param setStrictness sets the multipliers for a strictness from 0 (relaxed) to 1 (counts come first)
+     */
+    private void tightenCounts(BooleanSupplier isUneven, DoubleConsumer setStrictness) {
         int steps = passes / 3;
         for (int step = 1; step <= steps && isUneven.getAsBoolean(); step++) {
-            setHardness.accept(0.4 * step / steps);
+            setStrictness.accept(0.4 * step / steps);
             sweep.run(order, 0, order.length);
         }
-        setHardness.accept(1);
-        repeat(passes / 3);
+        setStrictness.accept(1);
+        sweepUntilStable(passes / 3);
     }
 
-    private void repeat(int most) {
+    /** Sweeps until a pass changes nothing, but at most {@code maxPasses} times. */
+    private void sweepUntilStable(int maxPasses) {
         int changes = 1;
-        for (int pass = 0; pass < most && changes > 0; pass++) {
+        for (int pass = 0; pass < maxPasses && changes > 0; pass++) {
             changes = sweep.run(order, 0, order.length);
         }
     }

@@ -7,74 +7,102 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The brokers that are offered a replica. In a small cluster that is every receiver. In a large one it is a few at a time, in rotation:
- * those that lack the topic, those that are lowest in each load, and any. So a partition takes the same time in a cluster of any size.
+ * Chooses the brokers that {@link Sweep} tries as receivers of a replica. With few receivers, it offers all of them. With many, it offers a
+ * few from each of several shortlists, in rotation, so that visiting a partition takes the same time in a cluster of any size.
+ *
+ * <p>There is a shortlist of the brokers that are low in each replica load, one of the brokers that lack the current topic, and one of all
+ * receivers. A <em>survey</em> rebuilds shortlists, and the lower bounds with which the sweep skips hopeless moves. Surveys are repeated
+ * only after several moves, so both may be slightly stale. Whether a candidate may take the replica is decided by {@link MoveRules}.
  */
 final class Candidates {
-    private static final int ALL_UP_TO = 16;
-    private static final int PER_POOL = 2;
+    /** Up to this many receivers, all are offered for every partition. */
+    private static final int MAX_RECEIVERS_TO_OFFER_ALL = 16;
 
+    /** With more receivers, this many are offered from each shortlist. */
+    private static final int OFFERS_PER_SHORTLIST = 2;
+
+    /** The indexes of the brokers that may receive replicas. */
     final int[] receivers;
     private final Layout layout;
-    private final Load[] loads;
-    private final Load[] surveyed;
-    /** One pool for each load, then the topic's, then all receivers. */
-    private final int[][] pools;
+    private final Load[] replicaLoads;
 
-    private final int[] sizes;
+    /** The replica loads and the leader loads, whose lower bounds a survey refreshes. */
+    private final Load[] allLoads;
+
+    /**
+     * By shortlist: its broker indexes. There is one shortlist for each of {@link #replicaLoads}, then the topic's, and then that of all
+     * receivers.
+     */
+    private final int[][] shortlists;
+
+    /** By shortlist: the number of valid entries. */
+    private final int[] shortlistSizes;
+
+    /** By shortlist: the position of the broker that was offered last. */
     private final int[] cursors;
+
+    /** The broker indexes that {@link #next} has selected. With few receivers, it always starts with all of them. */
     private final int[] offered;
-    private int movesUntilSurvey;
+    private int movesUntilLoadSurvey;
     private int movesUntilTopicSurvey;
-    /** The least that one more replica, and one more leader, of the topic costs on any receiver. */
+
+    /** The least that one more replica adds to the current topic's penalty on any receiver; taken as 0 if the topic is not wide. */
     int leastReplicaCost;
 
+    /** The same for one more leader. */
     int leastLeaderCost;
 
     Candidates(Layout layout, Objective objective) {
         this.layout = layout;
-        this.loads = objective.ofReplicas;
-        this.surveyed =
-                Stream.of(loads, objective.ofLeaders).flatMap(Arrays::stream).toArray(Load[]::new);
+        this.replicaLoads = objective.ofReplicas;
+        this.allLoads =
+                Stream.of(replicaLoads, objective.ofLeaders).flatMap(Arrays::stream).toArray(Load[]::new);
         this.receivers = IntStream.range(0, layout.task.brokerCount())
                 .filter(broker -> layout.task.receives[broker])
                 .toArray();
-        this.pools = new int[loads.length + 2][];
-        Arrays.setAll(pools, pool -> receivers.clone());
-        this.sizes = new int[pools.length];
-        sizes[pools.length - 1] = receivers.length;
-        this.cursors = new int[pools.length];
-        this.offered = Arrays.copyOf(receivers, Math.max(ALL_UP_TO, pools.length * PER_POOL));
+        this.shortlists = new int[replicaLoads.length + 2][];
+        Arrays.setAll(shortlists, shortlist -> receivers.clone());
+        this.shortlistSizes = new int[shortlists.length];
+        shortlistSizes[shortlists.length - 1] = receivers.length;
+        this.cursors = new int[shortlists.length];
+        this.offered = Arrays.copyOf(receivers, Math.max(MAX_RECEIVERS_TO_OFFER_ALL, shortlists.length * OFFERS_PER_SHORTLIST));
     }
 
-    /** Finds the brokers that are low now. */
+    /**
+     * Refreshes the loads' lower bounds, and lists for each replica load the receivers below their band, or if there are none, below their
+     * share.
+     */
     void survey() {
-        for (Load load : surveyed) {
+        for (Load load : allLoads) {
             load.survey(receivers);
         }
-        for (int pool = 0; pool < loads.length; pool++) {
-            Load load = loads[pool];
-            if (!fill(pool, broker -> load.total[broker] < load.low[broker])) {
-                fill(pool, broker -> load.total[broker] < load.share[broker]);
+        for (int shortlist = 0; shortlist < replicaLoads.length; shortlist++) {
+            Load load = replicaLoads[shortlist];
+            if (!fillShortlist(shortlist, broker -> load.total[broker] < load.low[broker])) {
+                fillShortlist(shortlist, broker -> load.total[broker] < load.share[broker]);
             }
         }
-        movesUntilSurvey = 1 + receivers.length / 4;
+        movesUntilLoadSurvey = 1 + receivers.length / 4;
     }
 
-    /** Finds the brokers that lack the topic that was counted last. */
+    /**
+     * Refreshes the lower bounds for the topic that the layout has counted last, and lists the receivers below their band for it, or if
+     * there are none, those where one more replica costs least. The list stays empty for a topic that is not wide, where most brokers have
+     * room.
+     */
     void surveyTopic() {
         TopicCounts replicas = layout.replicas;
-        sizes[loads.length] = 0;
-        leastReplicaCost = leastCost(replicas);
-        leastLeaderCost = leastCost(layout.leaders);
+        shortlistSizes[replicaLoads.length] = 0;
+        leastReplicaCost = minCostToReceive(replicas);
+        leastLeaderCost = minCostToReceive(layout.leaders);
         if (replicas.isWide()) {
             int limit = leastReplicaCost < 0 ? -1 : leastReplicaCost;
-            fill(loads.length, broker -> replicas.cost(broker, false) <= limit);
+            fillShortlist(replicaLoads.length, broker -> replicas.cost(broker, false) <= limit);
         }
-        movesUntilTopicSurvey = 1 + sizes[loads.length] / 2;
+        movesUntilTopicSurvey = 1 + shortlistSizes[replicaLoads.length] / 2;
     }
 
-    private int leastCost(TopicCounts counts) {
+    private int minCostToReceive(TopicCounts counts) {
         if (!counts.isWide()) {
             return 0;
         }
@@ -85,20 +113,21 @@ final class Candidates {
         return least;
     }
 
-    private boolean fill(int pool, IntPredicate belongs) {
+    /** Replaces a shortlist with the receivers that match, and returns whether there are any. */
+    private boolean fillShortlist(int shortlist, IntPredicate belongs) {
         int size = 0;
         for (int broker : receivers) {
             if (belongs.test(broker)) {
-                pools[pool][size++] = broker;
+                shortlists[shortlist][size++] = broker;
             }
         }
-        sizes[pool] = size;
+        shortlistSizes[shortlist] = size;
         return size > 0;
     }
 
-    /** Notes a move, and surveys again after enough of them. */
+    /** Counts a move, and repeats each survey after enough moves. */
     void moved() {
-        if (--movesUntilSurvey <= 0) {
+        if (--movesUntilLoadSurvey <= 0) {
             survey();
         }
         if (--movesUntilTopicSurvey <= 0) {
@@ -106,16 +135,19 @@ final class Candidates {
         }
     }
 
-    /** Picks the next brokers, and returns how many {@link #get} has. */
+    /**
+     * Selects the candidates for one partition, and returns their number. Read them with {@link #get}. A broker may occur more
+     * than once.
+     */
     int next() {
-        if (receivers.length <= ALL_UP_TO) {
+        if (receivers.length <= MAX_RECEIVERS_TO_OFFER_ALL) {
             return receivers.length;
         }
         int count = 0;
-        for (int pool = 0; pool < pools.length; pool++) {
-            for (int i = 0; i < Math.min(PER_POOL, sizes[pool]); i++) {
-                cursors[pool] = cursors[pool] + 1 < sizes[pool] ? cursors[pool] + 1 : 0;
-                offered[count++] = pools[pool][cursors[pool]];
+        for (int shortlist = 0; shortlist < shortlists.length; shortlist++) {
+            for (int i = 0; i < Math.min(OFFERS_PER_SHORTLIST, shortlistSizes[shortlist]); i++) {
+                cursors[shortlist] = cursors[shortlist] + 1 < shortlistSizes[shortlist] ? cursors[shortlist] + 1 : 0;
+                offered[count++] = shortlists[shortlist][cursors[shortlist]];
             }
         }
         return count;

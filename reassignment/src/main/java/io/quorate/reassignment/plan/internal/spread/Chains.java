@@ -7,97 +7,165 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evens out counts where no single change helps. If broker 1 leads too many partitions and broker 3 too few, and they share none, then 1
- * hands one to 2, and 2 another to 3. Racks and topics separate brokers in the same way for replicas. The shortest chain is found by
- * breadth-first search, trying small partitions first. The steps are bounded, because some counts cannot be made even.
+ * Evens out replica counts or leader counts where no single change helps, by passing one replica or leadership along a chain of brokers.
+ * Every broker inside the chain gives one and gets one, so only the counts of the two ends change. This is an augmenting path, as in a flow
+ * algorithm. A chain is needed when the broker with too many cannot give directly to the broker with too few: they share no partition
+ * (leaders), or racks and topics separate them (replicas).
+ *
+ * <p>{@link SpreadRun} uses this class after the {@link Search}, once for replicas and once for leaders; {@link Counted} hides the
+ * difference. It calls {@link #spreadTopics} and then {@link #evenTotals}, if the request asks for them. Both work in the same way:
+ *
+ * <ol>
+ *   <li>List the slots of each broker, small partitions first.
+ *   <li>Take each broker in turn as the source, and compute what it saves by giving one away.
+ *   <li>Search breadth first from the source for a broker that can take one more for less than that saving. There is an edge from broker A
+ *       to broker B if one of A's replicas or leaderships may pass to B.
+ *   <li>Apply the chain, which is a shortest one, and repeat until no source finds a chain.
+ * </ol>
+ *
+ * <p>Each chain keeps the placement valid, and lowers the penalty of the count. Its effect on the balance of disk usage and traffic is not
+ * considered. Some counts cannot be made even, so each call has a budget of steps, and leaves the rest uneven when the budget is used up.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>Each of three brokers should lead one of three partitions. Broker 1 leads two, and broker 3 leads none:
+ *
+ * <pre>
+ *   partition   size     before    after
+ *   orders-0    10 GiB   [1, 2]    [1, 2]
+ *   orders-1     1 GiB   [1, 2]    [2, 1]
+ *   orders-2    10 GiB   [2, 3]    [3, 2]
+ *   leaders of 1, 2, 3   2, 1, 0   1, 1, 1
+ * </pre>
+ *
+ * <p>The penalty is 1 + 0 + 1 = 2. One leader change gives the counts 1, 2, 0 or 2, 0, 1 at best, whose penalty is also 2. It does not even
+ * out the sizes that the brokers lead either, so {@link Sweep} changes nothing.
+ *
+ * <p>Broker 1 saves 1 by giving a leadership away, so for a gain of 2 the end of the chain must have a marginal cost of at most -1. The
+ * search reaches broker 2 through {@code orders-1}, the smaller partition, but there the cost is +1. It goes on through {@code orders-2} to
+ * broker 3, where the cost is -1. Both leaderships pass on, and the penalty is 0. {@code SpreadExamplesTest} runs this example.
  */
 final class Chains {
+    /** Ends a list of slots. */
     private static final int NONE = -1;
 
     private final Layout layout;
     private final ReplicaSlots slots;
     private final ReplicaMap cluster;
-    private final Counted counted;
-    /** The slots of each broker, as linked lists. */
-    private final int[] head;
+    private final Counted balancedCount;
 
-    private final int[] next;
+    /** By broker index: the first slot in the linked list of the broker's slots, or {@link #NONE}. */
+    private final int[] firstSlotOfBroker;
+
+    /** By slot: the next slot of the same broker, or {@link #NONE}. */
+    private final int[] nextSlotOfBroker;
+
+    /** By slot: the index of its partition. Valid only for the slots in the lists. */
     private final int[] partitionOf;
-    /** The slot through which a broker was reached, in the search whose number is in {@link #reachedIn}. */
-    private final int[] via;
 
-    private final int[] reachedIn;
+    /**
+     * By broker index: the slot whose replica or leadership would pass to this broker. The broker in that slot is the previous one in the
+     * chain. Valid only for brokers that the current search has reached.
+     */
+    private final int[] reachedThroughSlot;
+
+    /**
+     * By broker index: the number of the last search that reached the broker. A new {@link #searchNumber} thus clears all marks at once.
+     */
+    private final int[] reachedInSearch;
+
+    /** The broker indexes that the breadth-first search has reached, in that order. */
     private final int[] queue;
-    private int search;
-    private double failedLimit;
-    private long steps;
-    /** The topic that is being spread; null while the totals are made even. */
-    private @Nullable TopicCounts topic;
+    private int searchNumber;
 
-    Chains(Layout layout, Counted counted) {
+    /** The cost limit of the last search, if it failed and nothing has changed since; otherwise negative infinity. */
+    private double failedCostLimit;
+
+    /** What is left of the {@link #stepBudget}. */
+    private long stepsLeft;
+
+    /** The counts of the topic that is being spread; null while the totals are evened out. */
+    private @Nullable TopicCounts topicCounts;
+
+    Chains(Layout layout, Counted balancedCount) {
         this.layout = layout;
         this.slots = layout.slots;
         this.cluster = layout.task.cluster;
-        this.counted = counted;
-        this.head = new int[layout.task.brokerCount()];
-        this.next = new int[slots.slotCount()];
-        this.partitionOf = new int[next.length];
-        this.via = new int[head.length];
-        this.reachedIn = new int[head.length];
-        this.queue = new int[head.length];
+        this.balancedCount = balancedCount;
+        this.firstSlotOfBroker = new int[layout.task.brokerCount()];
+        this.nextSlotOfBroker = new int[slots.slotCount()];
+        this.partitionOf = new int[nextSlotOfBroker.length];
+        this.reachedThroughSlot = new int[firstSlotOfBroker.length];
+        this.reachedInSearch = new int[firstSlotOfBroker.length];
+        this.queue = new int[firstSlotOfBroker.length];
     }
 
-    /** Spreads each topic. The order has the partitions of a topic together, the largest first. */
+    /**
+     * Spreads each uneven topic by chains of its own partitions. Skips hot topics, whose traffic matters more than their counts.
+     *
+     * @param order the changeable partitions, grouped by topic, the largest of each topic first
+     */
     void spreadTopics(int[] order) {
-        steps = budget();
-        for (int from = 0, to = 0; from < order.length && steps > 0; from = to) {
-            int index = cluster.topicOf(order[from]);
-            while (to < order.length && cluster.topicOf(order[to]) == index) {
+        stepsLeft = stepBudget();
+        for (int from = 0, to = 0; from < order.length && stepsLeft > 0; from = to) {
+            int topicIndex = cluster.topicOf(order[from]);
+            while (to < order.length && cluster.topicOf(order[to]) == topicIndex) {
                 to++;
             }
-            topic = counted.count(cluster.topics().get(index));
-            if (topic.penalty(counted::mustShed) > 0 && !layout.hotTopics.get(index)) {
-                even(Arrays.copyOfRange(order, from, to));
+            topicCounts = balancedCount.count(cluster.topics().get(topicIndex));
+            if (topicCounts.penalty(balancedCount::mustShed) > 0 && !layout.hotTopics.get(topicIndex)) {
+                evenOut(Arrays.copyOfRange(order, from, to));
             }
         }
     }
 
-    /** Evens out the brokers' totals, and makes no topic less spread. */
+    /** Evens out the brokers' totals by chains of any of these partitions. No link of a chain, taken alone, makes its topic less spread. */
     void evenTotals(int[] order) {
-        steps = budget();
-        topic = null;
-        if (counted.totals().penalty() > 0) {
-            even(order);
+        stepsLeft = stepBudget();
+        topicCounts = null;
+        if (balancedCount.totals().penalty() > 0) {
+            evenOut(order);
         }
     }
 
-    private long budget() {
-        return 500_000L + next.length / 2;
+    /** The work that one call may do: a fixed amount, plus half a step for each slot. A step is roughly the work of examining one slot. */
+    private long stepBudget() {
+        return 500_000L + nextSlotOfBroker.length / 2;
     }
 
-    /** What it costs that a broker has one more, or has the last one that it has; a whole number. */
-    private double cost(int broker, boolean hasIt) {
-        if (topic != null) {
-            int cost = topic.cost(broker, hasIt);
-            return cost > 0 && hasIt && !counted.mustShed(broker) ? 0 : cost;
+    /**
+     * Returns by how much one replica or leader on a broker raises the penalty of the current topic, or of the totals. It is a whole
+     * number: 1 for the first above the band, 0 inside the band, and -1 for the one that brings the broker up to its band.
+     *
+     * @param alreadyCounted true for the last one that the broker has, false for one more
+     */
+    private double marginalCost(int broker, boolean alreadyCounted) {
+        if (topicCounts != null) {
+            int cost = topicCounts.cost(broker, alreadyCounted);
+            // Giving away a surplus that may stay saves nothing.
+            return cost > 0 && alreadyCounted && !balancedCount.mustShed(broker) ? 0 : cost;
         }
-        Load totals = counted.totals();
-        return Math.rint(totals.cost(broker, 1, hasIt) / totals.boost / totals.below[broker]);
+        Load totals = balancedCount.totals();
+        // Divide the weights out, to get the same scale as for a topic. A new broker's surplus keeps its extra weight.
+        return Math.rint(totals.cost(broker, 1, alreadyCounted) / totals.boost / totals.below[broker]);
     }
 
-    private void even(int[] partitions) {
-        index(partitions);
-        // First the chains that help both ends.
-        for (int gain = 2; gain > 0; gain--) {
-            for (boolean found = true; found && steps > 0; ) {
-                found = false;
-                double least = leastCost();
-                for (int broker = 0; broker < head.length && steps > 0; broker++) {
-                    double limit = head[broker] == NONE ? Double.NEGATIVE_INFINITY : cost(broker, true) - gain;
-                    if (least <= limit && handOver(broker, limit)) {
-                        found = true;
-                        if (counted instanceof Counted.Replicas) {
-                            index(partitions);
+    /** Applies chains made of these partitions until none lowers the penalty, or the budget is used up. */
+    private void evenOut(int[] partitions) {
+        listSlotsByBroker(partitions);
+        // First the chains that gain at least 2, such as those that help both ends. Then those that gain 1.
+        for (int minGain = 2; minGain > 0; minGain--) {
+            for (boolean foundChain = true; foundChain && stepsLeft > 0; ) {
+                foundChain = false;
+                double cheapestEnd = minCostToReceive();
+                for (int broker = 0; broker < firstSlotOfBroker.length && stepsLeft > 0; broker++) {
+                    // The most that the end of the chain may cost. A broker without slots has nothing to give.
+                    double costLimit = firstSlotOfBroker[broker] == NONE ? Double.NEGATIVE_INFINITY : marginalCost(broker, true) - minGain;
+                    if (cheapestEnd <= costLimit && findAndApplyChain(broker, costLimit)) {
+                        foundChain = true;
+                        // Moved replicas make the lists stale. A leader change leaves every slot on its broker.
+                        if (balancedCount instanceof Counted.Replicas) {
+                            listSlotsByBroker(partitions);
                         }
                     }
                 }
@@ -105,91 +173,102 @@ final class Chains {
         }
     }
 
-    private void index(int[] partitions) {
-        Arrays.fill(head, NONE);
-        failedLimit = Double.NEGATIVE_INFINITY;
-        steps -= (head.length + partitions.length) / 8;
+    /**
+     * Rebuilds each broker's list of slots. Slots are prepended, so a list is in the reverse order of {@code partitions}: small ones first.
+     */
+    private void listSlotsByBroker(int[] partitions) {
+        Arrays.fill(firstSlotOfBroker, NONE);
+        failedCostLimit = Double.NEGATIVE_INFINITY;
+        stepsLeft -= (firstSlotOfBroker.length + partitions.length) / 8;
         for (int partition : partitions) {
             for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                 if (slots.now(slot) != ReplicaSlots.NONE) {
                     partitionOf[slot] = partition;
-                    next[slot] = head[slots.now(slot)];
-                    head[slots.now(slot)] = slot;
+                    nextSlotOfBroker[slot] = firstSlotOfBroker[slots.now(slot)];
+                    firstSlotOfBroker[slots.now(slot)] = slot;
                 }
             }
         }
     }
 
-    private double leastCost() {
+    /** The lowest marginal cost of one more on any eligible broker. A search with a lower limit than this is not started. */
+    private double minCostToReceive() {
         double least = Double.MAX_VALUE;
-        for (int broker = 0; broker < head.length; broker++) {
-            least = counted.isOpen(broker) ? Math.min(least, cost(broker, false)) : least;
+        for (int broker = 0; broker < firstSlotOfBroker.length; broker++) {
+            least = balancedCount.isOpen(broker) ? Math.min(least, marginalCost(broker, false)) : least;
         }
-        steps -= head.length / 4;
+        stepsLeft -= firstSlotOfBroker.length / 4;
         return least;
     }
 
-    /** Passes one from a broker to the nearest broker where it costs at most {@code limit}. */
-    private boolean handOver(int source, double limit) {
-        // What a search reached in vain is of no use to the next one that asks for as much.
-        search += limit <= failedLimit ? 0 : 1;
-        if (reachedIn[source] == search) {
+    /**
+     * Searches breadth first for the nearest broker whose marginal cost is at most {@code costLimit}, and applies the chain from
+     * {@code source} to it. Returns false if it finds none, or if the budget runs out.
+     */
+    private boolean findAndApplyChain(int source, double costLimit) {
+        // After a failed search, keep its brokers marked as reached: they cannot satisfy the same or a stricter limit
+        // either.
+        searchNumber += costLimit <= failedCostLimit ? 0 : 1;
+        if (reachedInSearch[source] == searchNumber) {
             return false;
         }
-        reachedIn[source] = search;
+        reachedInSearch[source] = searchNumber;
         queue[0] = source;
-        for (int at = 0, size = 1; at < size && steps > 0; at++) {
-            for (int slot = head[queue[at]]; slot != NONE && steps > 0; slot = next[slot]) {
+        for (int queueHead = 0, queueEnd = 1; queueHead < queueEnd && stepsLeft > 0; queueHead++) {
+            for (int slot = firstSlotOfBroker[queue[queueHead]]; slot != NONE && stepsLeft > 0; slot = nextSlotOfBroker[slot]) {
                 int partition = partitionOf[slot];
-                int targets = counted.targets(partition, slot);
-                steps -= 1 + targets / 4;
-                for (int i = 0; i < targets; i++) {
-                    int to = counted.target(partition, i);
-                    if (reachedIn[to] != search && counted.isOpen(to) && allows(source, slot, to)) {
-                        reachedIn[to] = search;
-                        via[to] = slot;
-                        queue[size++] = to;
-                        if (cost(to, false) <= limit) {
-                            apply(source, to);
+                int candidateCount = balancedCount.targets(partition, slot);
+                stepsLeft -= 1 + candidateCount / 4;
+                for (int i = 0; i < candidateCount; i++) {
+                    int to = balancedCount.target(partition, i);
+                    if (reachedInSearch[to] != searchNumber && balancedCount.isOpen(to) && mayExtendChain(source, slot, to)) {
+                        reachedInSearch[to] = searchNumber;
+                        reachedThroughSlot[to] = slot;
+                        queue[queueEnd++] = to;
+                        if (marginalCost(to, false) <= costLimit) {
+                            applyChain(source, to);
                             return true;
                         }
                     }
                 }
             }
         }
-        failedLimit = limit;
+        failedCostLimit = costLimit;
         return false;
     }
 
-    private boolean allows(int source, int slot, int to) {
+    /** Whether the chain from {@code source} to the broker in {@code slot} may go on to broker {@code to} through that slot. */
+    private boolean mayExtendChain(int source, int slot, int to) {
         int partition = partitionOf[slot];
-        if (!counted.allows(partition, slot, to)) {
+        if (!balancedCount.allows(partition, slot, to)) {
             return false;
         }
-        // Two moves of one partition may each keep the rules, and break them together.
-        for (int broker = slots.now(slot); broker != source; broker = slots.now(via[broker])) {
-            if (partitionOf[via[broker]] == partition) {
+        // Use a partition only once in a chain: two moves may each keep the rules, and break them together.
+        for (int broker = slots.now(slot); broker != source; broker = slots.now(reachedThroughSlot[broker])) {
+            if (partitionOf[reachedThroughSlot[broker]] == partition) {
                 return false;
             }
         }
-        if (topic != null) {
+        if (topicCounts != null) {
             return true;
         }
-        ReplicaMap.Topic own = cluster.topics().get(cluster.topicOf(partition));
-        steps -= 1 + own.partitionCount() / 2;
-        TopicCounts counts = counted.count(own);
+        // Spreading topics ranks above even totals, so this link must not raise its topic's penalty.
+        ReplicaMap.Topic topic = cluster.topics().get(cluster.topicOf(partition));
+        stepsLeft -= 1 + topic.partitionCount() / 2;
+        TopicCounts counts = balancedCount.count(topic);
         return counts.cost(to, false) <= counts.cost(slots.now(slot), true);
     }
 
-    private void apply(int source, int end) {
+    /** Makes the changes of the chain that the search has found, from its end back to its source. */
+    private void applyChain(int source, int end) {
         for (int to = end, from; to != source; to = from) {
-            from = slots.now(via[to]);
-            counted.move(partitionOf[via[to]], via[to], to);
+            from = slots.now(reachedThroughSlot[to]);
+            balancedCount.move(partitionOf[reachedThroughSlot[to]], reachedThroughSlot[to], to);
         }
-        if (topic != null) {
-            topic.add(source, -1);
-            topic.add(end, 1);
+        if (topicCounts != null) {
+            topicCounts.add(source, -1);
+            topicCounts.add(end, 1);
         }
-        failedLimit = Double.NEGATIVE_INFINITY;
+        failedCostLimit = Double.NEGATIVE_INFINITY;
     }
 }

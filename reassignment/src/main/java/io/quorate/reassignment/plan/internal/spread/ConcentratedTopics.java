@@ -7,17 +7,30 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds the topics that have a replica for every broker, but are so uneven that a single one justifies a plan or a warning. */
+/**
+ * Finds the topics whose replicas are so uneven that a single such topic justifies a plan or a warning. {@link Imbalance} counts them
+ * before and after the search, and {@link SpreadWarnings} names those that remain.
+ *
+ * <p>A topic is concentrated if it has at least as many replicas as there are brokers, one broker has far too many of them, a receiver in
+ * the same rack has too few, and spreading it would move a noticeable part of it. Hot topics and topics out of scope are left out.
+ */
 final class ConcentratedTopics {
-    /** The part of the topic's replicas that must be misplaced. */
-    private static final double MISPLACED = 0.05;
+    /** The fraction of the topic's replicas that must have to move to spread it. */
+    private static final double MIN_MISPLACED_FRACTION = 0.05;
 
-    private static final double OVER_SHARE = 1.25;
-    /** In replicas between two brokers, beyond the difference of their shares. One misplaced replica makes a gap of 2. */
-    private static final double GAP = 2.5;
+    /** The broker with too many must be above its band, and have at least this multiple of its share. */
+    private static final double MIN_SHARE_MULTIPLE = 1.25;
+
+    /**
+     * One broker's surplus over its share plus the other's deficit must exceed this, in replicas. One misplaced replica makes a gap of 2.
+     */
+    private static final double MAX_TOLERATED_DIFFERENCE = 2.5;
 
     private ConcentratedTopics() {}
 
+    /**
+     * Returns the names of the concentrated topics; none if the strategy does not spread topics. Overwrites the layout's replica counts.
+     */
     static List<String> of(Layout layout, Objective objective) {
         PlacementTask task = layout.task;
         List<String> names = new ArrayList<>();
@@ -25,35 +38,36 @@ final class ConcentratedTopics {
                 objective.spreadsTopics && index < task.cluster.topics().size();
                 index++) {
             ReplicaMap.Topic topic = task.cluster.topics().get(index);
-            int size = layout.slots.first(topic.firstPartition() + topic.partitionCount())
+            int replicaCount = layout.slots.first(topic.firstPartition() + topic.partitionCount())
                     - layout.slots.first(topic.firstPartition());
-            if (size >= task.brokerCount()
+            if (replicaCount >= task.brokerCount()
                     && !layout.hotTopics.get(index)
                     && task.request.inScope(topic.name())
-                    && isConcentrated(layout, topic, size)) {
+                    && isConcentrated(layout, topic, replicaCount)) {
                 names.add(topic.name());
             }
         }
         return names;
     }
 
-    /** Compares brokers of the same rack, because rack awareness may force a difference between racks. */
-    private static boolean isConcentrated(Layout layout, ReplicaMap.Topic topic, int size) {
+    /** Compares only brokers of the same rack, because rack awareness may force a difference between racks. */
+    private static boolean isConcentrated(Layout layout, ReplicaMap.Topic topic, int replicaCount) {
         layout.countReplicas(topic);
         TopicCounts counts = layout.replicas;
-        double[] above = new double[layout.task.rackCount];
-        Arrays.fill(above, Double.NEGATIVE_INFINITY);
-        double[] below = above.clone();
+        // By rack: the largest surplus and the largest deficit so far, in replicas.
+        double[] largestSurplus = new double[layout.task.rackCount];
+        Arrays.fill(largestSurplus, Double.NEGATIVE_INFINITY);
+        double[] largestDeficit = largestSurplus.clone();
         for (int broker = 0; broker < layout.task.brokerCount(); broker++) {
             int rack = layout.task.rackOf[broker];
             int count = counts.count(broker);
-            if (count > counts.ceiling(broker) && count >= OVER_SHARE * counts.share(broker)) {
-                above[rack] = Math.max(above[rack], count - counts.share(broker));
+            if (count > counts.ceiling(broker) && count >= MIN_SHARE_MULTIPLE * counts.share(broker)) {
+                largestSurplus[rack] = Math.max(largestSurplus[rack], count - counts.share(broker));
             } else if (count < counts.floor(broker) && layout.task.receives[broker]) {
-                below[rack] = Math.max(below[rack], counts.share(broker) - count);
+                largestDeficit[rack] = Math.max(largestDeficit[rack], counts.share(broker) - count);
             }
-            if (above[rack] + below[rack] > GAP) {
-                return counts.movesToSpread() >= MISPLACED * size;
+            if (largestSurplus[rack] + largestDeficit[rack] > MAX_TOLERATED_DIFFERENCE) {
+                return counts.movesToSpread() >= MIN_MISPLACED_FRACTION * replicaCount;
             }
         }
         return false;

@@ -10,20 +10,45 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Saves copies that cancel each other out. If one partition of a topic leaves broker 1 for broker 2, and another arrives on broker 1, then
- * the first can stay and the second go to broker 2. No count changes, and it is done only where the other loads do not suffer.
+ * Saves copies that cancel each other out. If one partition of a topic leaves a broker and another partition of that topic arrives on it,
+ * the first can stay, and the second can go where the first went. Every broker ends with the same number of the topic's replicas, and one
+ * copy is saved. The search can leave such detours, because it changes one partition at a time.
+ *
+ * <p>{@link SpreadRun} calls {@link #remove} at the end of the replica phase. For each topic, it lists the replicas that arrive on
+ * each broker. For each replica that left a broker, it then tries up to {@link #MAX_ARRIVALS_TRIED} of the arrivals on that broker. It
+ * takes the first exchange in which {@link MoveRules} allows both moves, and the cost of disk usage and traffic rises by less than the
+ * saved copy is worth. This is one greedy pass over the slots, so detours may remain.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>Both partitions have one replica of 10 GiB:
+ *
+ * <pre>{@code
+ *   partition   with the detour   without it
+ *   orders-0    broker 1 -> 2     stays on broker 1
+ *   orders-1    broker 3 -> 1     broker 3 -> 2
+ *   copied      20 GiB            10 GiB
+ * }</pre>
+ *
+ * <p>Suppose instead that {@code orders-1} has only 1 GiB, and that with the detour every broker stores 10 GiB in total. The exchange would
+ * leave 19 GiB on broker 1 and 1 GiB on broker 2, so the detour stays. {@code SpreadExamplesTest} runs both cases.
  */
 final class Detours {
     private static final int NONE = ReplicaSlots.NONE;
-    private static final int TRIES = 16;
-    private static final double PRICE = 0.02;
+
+    /** The most arrivals that are tried for one replica that left. */
+    private static final int MAX_ARRIVALS_TRIED = 16;
+
+    /** The price at which a saved copy is valued, in the unit of {@link Sweep#price}. */
+    private static final double COPY_PRICE = 0.02;
 
     private final Layout layout;
     private final ReplicaSlots slots;
     private final Objective objective;
     private final Counted replicas;
-    /** The partitions of the topic at hand that arrive on each broker. */
-    private final Map<Integer, Deque<Integer>> arrivals = new HashMap<>();
+
+    /** By broker index: the partitions of the current topic that are copied to that broker. An entry may be stale after an exchange. */
+    private final Map<Integer, Deque<Integer>> arrivalsByBroker = new HashMap<>();
 
     Detours(Layout layout, Objective objective, Counted replicas) {
         this.layout = layout;
@@ -32,54 +57,58 @@ final class Detours {
         this.replicas = replicas;
     }
 
+    /** Removes the detours of all topics. Does nothing unless the movement policy is {@code FULL_BALANCE}. */
     void remove() {
         if (layout.task.request.movement() != MovementPolicy.FULL_BALANCE) {
             return;
         }
         for (ReplicaMap.Topic topic : layout.task.cluster.topics()) {
             int end = topic.firstPartition() + topic.partitionCount();
-            arrivals.clear();
+            arrivalsByBroker.clear();
             for (int partition = topic.firstPartition(); partition < end; partition++) {
                 for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                     if (slots.now(slot) != slots.origin(slot) && slots.now(slot) != NONE) {
-                        arrivals.computeIfAbsent(slots.now(slot), broker -> new ArrayDeque<>())
+                        arrivalsByBroker.computeIfAbsent(slots.now(slot), broker -> new ArrayDeque<>())
                                 .add(partition);
                     }
                 }
             }
-            for (int partition = topic.firstPartition(); partition < end && !arrivals.isEmpty(); partition++) {
+            for (int partition = topic.firstPartition(); partition < end && !arrivalsByBroker.isEmpty(); partition++) {
                 for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                     if (slots.now(slot) != slots.origin(slot) && slots.now(slot) != NONE) {
-                        tryToStay(partition, slot);
+                        tryToUndoMove(partition, slot);
                     }
                 }
             }
         }
     }
 
-    private void tryToStay(int partition, int slot) {
-        int home = slots.origin(slot);
-        int away = slots.now(slot);
-        Deque<Integer> others = arrivals.get(home);
-        if (others == null || !replicas.allows(partition, slot, home)) {
+    /** Tries to return a moved replica to its original broker, in exchange for a replica that arrives on that broker. */
+    private void tryToUndoMove(int partition, int slot) {
+        int originalBroker = slots.origin(slot);
+        int receiver = slots.now(slot);
+        Deque<Integer> arrivals = arrivalsByBroker.get(originalBroker);
+        if (arrivals == null || !replicas.allows(partition, slot, originalBroker)) {
             return;
         }
-        for (int tries = Math.min(TRIES, others.size()); tries > 0; tries--) {
-            int other = others.remove();
-            int otherSlot = slotOn(other, home);
-            if (otherSlot == NONE) {
+        for (int triesLeft = Math.min(MAX_ARRIVALS_TRIED, arrivals.size()); triesLeft > 0; triesLeft--) {
+            int arrival = arrivals.remove();
+            int arrivalSlot = findSlotOnBroker(arrival, originalBroker);
+            // An earlier exchange has taken this arrival off the broker, so it is dropped from the queue.
+            if (arrivalSlot == NONE) {
                 continue;
             }
-            if (replicas.allows(other, otherSlot, away) && isHarmless(partition, other, home, away)) {
-                replicas.move(partition, slot, home);
-                replicas.move(other, otherSlot, away);
+            if (replicas.allows(arrival, arrivalSlot, receiver) && isExchangeWorthwhile(partition, arrival, originalBroker, receiver)) {
+                replicas.move(partition, slot, originalBroker);
+                replicas.move(arrival, arrivalSlot, receiver);
                 return;
             }
-            others.add(other);
+            // Back to the end of the queue: it may suit another replica that left this broker.
+            arrivals.add(arrival);
         }
     }
 
-    private int slotOn(int partition, int broker) {
+    private int findSlotOnBroker(int partition, int broker) {
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             if (slots.now(slot) == broker) {
                 return slot;
@@ -88,16 +117,23 @@ final class Detours {
         return NONE;
     }
 
-    private boolean isHarmless(int returning, int leaving, int home, int away) {
+    /**
+     * Whether the exchange raises the cost of the loads by less than the price of the saved copy. A leadership moves with its replica. Of
+     * the leader loads, only traffic is counted; the leader phase evens out the leader counts afterwards.
+     *
+     * @param returning the partition that goes back from {@code receiver} to {@code originalBroker}
+     * @param redirected the partition that goes to {@code receiver} instead of {@code originalBroker}
+     */
+    private boolean isExchangeWorthwhile(int returning, int redirected, int originalBroker, int receiver) {
         double cost = 0;
         for (Load load : objective.ofReplicas) {
-            cost += load.costOfShift(away, home, load.amount(returning) - load.amount(leaving));
+            cost += load.costOfShift(receiver, originalBroker, load.amount(returning) - load.amount(redirected));
         }
         for (Load load : objective.ofLeaders) {
-            double amount = (layout.leader[returning] == away ? load.amount(returning) : 0)
-                    - (layout.leader[leaving] == home ? load.amount(leaving) : 0);
-            cost += objective.traffic.contains(load) ? load.costOfShift(away, home, amount) : 0;
+            double amount = (layout.leader[returning] == receiver ? load.amount(returning) : 0)
+                    - (layout.leader[redirected] == originalBroker ? load.amount(redirected) : 0);
+            cost += objective.traffic.contains(load) ? load.costOfShift(receiver, originalBroker, amount) : 0;
         }
-        return cost < PRICE * (slots.size(returning) * objective.perByte + Sweep.EMPTY_COPY);
+        return cost < COPY_PRICE * (slots.size(returning) * objective.perByte + Sweep.EMPTY_COPY);
     }
 }

@@ -6,35 +6,52 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** How uneven a placement is, in order of priority. It keeps the planner from changing a cluster for a gain that is too small to matter. */
+/**
+ * A snapshot of how uneven a placement is. {@link SpreadPlacement} and {@link SpreadRun} take one before and one after a search, and
+ * discard the result unless it {@linkplain #isClearlyLessThan is clearly better}. This keeps the planner from changing a cluster for a gain
+ * that is too small to matter. Forced moves and evacuations are kept without this comparison.
+ */
 final class Imbalance {
-    /** A broker must get this much of its share closer to its band. */
-    private static final double NOTICEABLE = 0.02;
+    /** The smallest change in the distance from a band that matters, as a fraction of a broker's share. */
+    private static final double NOTICEABLE_DISTANCE = 0.02;
 
-    /** A broker that gets this much of its share of replicas was worth a plan, whatever else got a little worse. */
-    private static final double FILLED = 0.25;
+    /**
+     * A plan is worthwhile if it lowers {@link #largestReplicaDeficit} by more than this fraction of a share, even if something else gets a
+     * little worse.
+     */
+    private static final double DECISIVE_DEFICIT_REDUCTION = 0.25;
 
     /** The number of {@link ConcentratedTopics}. */
     final int concentrated;
 
-    private final long topics;
-    private final double counts;
-    private final List<double[]> distances;
-    /** How much of its share of replicas the emptiest broker lacks. */
-    private final double lacking;
-    /** How far the fullest broker is above its band, where the request balances bytes. */
-    private final double overfull;
+    /** The sum of the topics' penalties; 0 if the strategy does not spread topics. */
+    private final long topicPenalty;
 
-    private Imbalance(long topics, double counts, List<Load> loads, double lacking, double overfull, int concentrated) {
-        this.concentrated = concentrated;
-        this.overfull = overfull;
-        this.lacking = lacking;
-        this.topics = topics;
-        this.counts = counts;
-        this.distances = loads.stream().map(Load::distances).toList();
+    /** The penalty of the brokers' totals; 0 if they need not be exact. */
+    private final double totalsPenalty;
+
+    /**
+     * For each of the other loads, by broker index: the distance from the band as a fraction of the share. The first load is the main one:
+     * bytes out with rates, and disk usage without. For leaders without rates, the list is empty.
+     */
+    private final List<double[]> distancesByLoad;
+
+    /** How far the emptiest broker is below its band of replicas, as a fraction of its share; 0 if the strategy does not spread topics. */
+    private final double largestReplicaDeficit;
+
+    /** How far the fullest broker is above its band of disk usage, as a fraction of its share; 0 unless the request balances bytes. */
+    private final double largestDiskSurplus;
+
+    private Imbalance(long topicPenalty, double totalsPenalty, List<Load> loads, double largestReplicaDeficit, double largestDiskSurplus, int concentratedTopics) {
+        this.concentrated = concentratedTopics;
+        this.largestDiskSurplus = largestDiskSurplus;
+        this.largestReplicaDeficit = largestReplicaDeficit;
+        this.topicPenalty = topicPenalty;
+        this.totalsPenalty = totalsPenalty;
+        this.distancesByLoad = loads.stream().map(Load::distances).toList();
     }
 
-    /** What only copies can improve, once the leaders are as good as they can be without. */
+    /** Measures what copies can improve. With rates, the leaders should be balanced first, so that their gain is not credited to copies. */
     static Imbalance ofReplicas(Layout layout, Objective objective) {
         List<Load> loads = new ArrayList<>(objective.traffic);
         loads.add(objective.disk);
@@ -56,7 +73,7 @@ final class Imbalance {
                 ConcentratedTopics.of(layout, objective).size());
     }
 
-    /** Sizes do not count: they are only a hint of traffic, and they change all the time. */
+    /** Measures what leader changes can improve. Sizes do not count: they are only a hint of traffic, and they change all the time. */
     static Imbalance ofLeaders(Layout layout, Objective objective) {
         return new Imbalance(
                 objective.spreadsTopics ? layout.leaderPenalty() : 0,
@@ -67,45 +84,52 @@ final class Imbalance {
                 0);
     }
 
+    /**
+     * Whether this placement is enough of an improvement to justify a plan. The criteria are in order of priority, and the first that shows
+     * a clear difference decides.
+     *
+     * @param partitions the number of changeable partitions
+     */
     boolean isClearlyLessThan(Imbalance before, int partitions) {
-        if (before.lacking - lacking > FILLED) {
+        if (before.largestReplicaDeficit - largestReplicaDeficit > DECISIVE_DEFICIT_REDUCTION) {
             return true;
         }
-        if (overfull > before.overfull + NOTICEABLE) {
+        if (largestDiskSurplus > before.largestDiskSurplus + NOTICEABLE_DISTANCE) {
             return false;
         }
         if (concentrated < before.concentrated) {
             return true;
         }
-        // The search is not exact, and may find a few more in a large cluster each time that it runs.
+        // The search is not exact, and in a large cluster it may find a few more improvements each time that it runs.
         int noise = partitions / 500;
-        if (Math.abs(topics - before.topics) > noise) {
-            return topics < before.topics;
+        if (Math.abs(topicPenalty - before.topicPenalty) > noise) {
+            return topicPenalty < before.topicPenalty;
         }
-        if (Math.abs(counts - before.counts) > noise) {
-            return counts < before.counts;
+        if (Math.abs(totalsPenalty - before.totalsPenalty) > noise) {
+            return totalsPenalty < before.totalsPenalty;
         }
-        // The first load is the one that the request is about, and its hottest broker must not get hotter.
-        if (!distances.isEmpty() && peak() > before.peak() + NOTICEABLE) {
+        // The broker that is highest in the main load must not get noticeably higher.
+        if (!distancesByLoad.isEmpty() && peakOfMainLoad() > before.peakOfMainLoad() + NOTICEABLE_DISTANCE) {
             return false;
         }
         double gain = 0;
-        for (int load = 0; load < distances.size(); load++) {
-            gain += norm(before.distances.get(load)) - norm(distances.get(load));
+        for (int load = 0; load < distancesByLoad.size(); load++) {
+            gain += euclideanNorm(before.distancesByLoad.get(load)) - euclideanNorm(distancesByLoad.get(load));
         }
-        return gain > NOTICEABLE;
+        return gain > NOTICEABLE_DISTANCE;
     }
 
     /** Whether evening out this load alone could justify a plan. */
     static boolean isNoticeable(Load load) {
-        return norm(load.distances()) > NOTICEABLE;
+        return euclideanNorm(load.distances()) > NOTICEABLE_DISTANCE;
     }
 
-    private double peak() {
-        return Arrays.stream(distances.get(0)).max().orElse(0);
+    /** The largest relative distance above the band in the main load. */
+    private double peakOfMainLoad() {
+        return Arrays.stream(distancesByLoad.get(0)).max().orElse(0);
     }
 
-    private static double norm(double[] distances) {
+    private static double euclideanNorm(double[] distances) {
         return Math.sqrt(
                 Arrays.stream(distances).map(distance -> distance * distance).sum());
     }

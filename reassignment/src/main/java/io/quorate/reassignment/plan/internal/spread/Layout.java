@@ -13,31 +13,58 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** The placement during the search: the replicas and the leader of each partition, and their counts for one topic at a time. */
+/**
+ * The placement during the search: the replicas and the leader of each partition, and their counts for one topic at a time. It also decides
+ * which partitions may change, and which brokers may lead them.
+ *
+ * <p>Each {@link SpreadRun} has one layout, which all its algorithms share. They move replicas through {@link MoveRules#move}, and
+ * change leaders through {@link Objective#lead}. The slots do not reflect leader changes: replica lists are reordered only at the
+ * end of the run.
+ */
 final class Layout {
     final ReplicaSlots slots;
     final PlacementTask task;
+
+    /** By partition index: the broker index of its leader at this point of the search. */
     final int[] leader;
-    /** The partitions that the search may change. */
+
+    /** By partition index: whether the search may change the partition's replicas or leader. */
     final BitSet open = new BitSet();
 
-    /** The topics whose spread gives way to their traffic. */
+    /**
+     * By topic index: whether the topic has a partition so busy that balancing traffic matters more than spreading the topic. The
+     * constructor of {@link Objective} sets these bits, and only with rates.
+     */
     final BitSet hotTopics = new BitSet();
 
+    /**
+     * By broker index: whether the broker may become a leader. {@link #mayLead(int, int)} adds the exceptions for single partitions.
+     */
     final boolean[] mayLead;
-    /** Each broker's part of a topic's replicas, and of all leaders. */
+
+    /**
+     * By broker index: the fraction of any topic's replicas that the broker should hold. It is 0 for a broker that does not keep its
+     * replicas, and for one that has none and receives none.
+     */
     final double[] replicaFraction;
 
+    /** By broker index: the fraction of the leaders that the broker should have, in proportion to capacity; 0 if it may not lead. */
     final double[] leaderFraction;
+
+    /** The replica counts of the topic that was last passed to {@link #countReplicas}. */
     final TopicCounts replicas;
+
+    /** The leader counts of the topic that was last passed to {@link #countLeaders}. */
     final TopicCounts leaders;
     private final TopicTolerance tolerance;
-    /** The partitions that have a replica in a failed log dir, and those that an excluded broker leads. */
-    private final BitSet damaged = new BitSet();
 
+    /** By partition index: whether the partition has a replica in a failed log dir. */
+    private final BitSet hasFailedReplica = new BitSet();
+
+    /** By partition index: whether the original leader is online and excluded by the request, and is not being evacuated. */
     private final BitSet ledByExcluded = new BitSet();
 
-    /** Starts from slots without holes. */
+    /** Starts from slots in which every partition has all its replicas. The first of them is the initial leader. */
     Layout(ReplicaSlots slots) {
         this.slots = slots;
         this.task = slots.task;
@@ -46,39 +73,41 @@ final class Layout {
         ReassignmentGoal goal = task.request.goal();
         Set<Integer> evacuated =
                 goal instanceof ReassignmentGoal.EvacuateLeadership evacuate ? evacuate.brokers() : Set.of();
-        IntPredicate hosts = broker -> task.keeps[broker] && (task.receives[broker] || slots.count(broker) > 0);
+        IntPredicate hostsReplicas = broker -> task.keeps[broker] && (task.receives[broker] || slots.count(broker) > 0);
         for (int broker = 0; broker < mayLead.length; broker++) {
-            mayLead[broker] = hosts.test(broker)
+            mayLead[broker] = hostsReplicas.test(broker)
                     && (task.copies() || slots.count(broker) > 0)
                     && task.mayLead(broker)
                     && !evacuated.contains(task.cluster.brokers().get(broker).id());
         }
         for (int partition = 0; partition < leader.length; partition++) {
-            leader[partition] = firstLeader(partition);
-            int former = formerLeader(partition);
-            if (!mayLead[former] && task.isOnline(former)) {
-                int node = task.cluster.brokers().get(former).id();
-                ledByExcluded.set(partition, task.request.excluded().contains(node) && !evacuated.contains(node));
+            leader[partition] = firstReplica(partition);
+            int originalLeader = formerLeader(partition);
+            if (!mayLead[originalLeader] && task.isOnline(originalLeader)) {
+                int nodeId = task.cluster.brokers().get(originalLeader).id();
+                ledByExcluded.set(partition, task.request.excluded().contains(nodeId) && !evacuated.contains(nodeId));
             }
-            boolean isAsked = evacuated.isEmpty()
+            // An evacuation changes only the partitions that the evacuated brokers lead.
+            boolean goalAllowsChange = evacuated.isEmpty()
                     ? mayChange(partition)
                     : evacuated.contains(
                             task.cluster.brokers().get(leader[partition]).id());
-            open.set(partition, isAsked && !task.frozen.get(partition));
+            open.set(partition, goalAllowsChange && !task.frozen.get(partition));
         }
         IntStream.range(0, task.cluster.slotCount())
                 .filter(task.cluster::isInFailedLogDir)
-                .forEach(slot -> damaged.set(PlacementTask.partitionAt(task.cluster, slot)));
-        // A broker in a large rack has a smaller part of each topic. Frozen partitions would distort that.
-        boolean byRacks = task.rackCount > 1 && task.copies() && task.frozen.isEmpty() && !task.changesFactor;
-        this.replicaFraction = fractions(hosts, byRacks ? FairShares.of(slots).share : task.capacity);
-        this.leaderFraction = fractions(broker -> mayLead[broker], task.capacity);
+                .forEach(slot -> hasFailedReplica.set(PlacementTask.partitionAt(task.cluster, slot)));
+        // The fair shares reflect that a broker in a large rack gets a smaller part of each topic. Frozen partitions
+        // would distort them, so the capacities are used in that case.
+        boolean usesFairShares = task.rackCount > 1 && task.copies() && task.frozen.isEmpty() && !task.changesFactor;
+        this.replicaFraction = normalizeWeights(hostsReplicas, usesFairShares ? FairShares.of(slots).share : task.capacity);
+        this.leaderFraction = normalizeWeights(broker -> mayLead[broker], task.capacity);
         this.replicas = new TopicCounts(replicaFraction);
         this.leaders = new TopicCounts(leaderFraction);
         this.tolerance = new TopicTolerance(slots, replicaFraction);
     }
 
-    private int firstLeader(int partition) {
+    private int firstReplica(int partition) {
         int slot = slots.first(partition);
         while (slots.now(slot) == ReplicaSlots.NONE) {
             slot++;
@@ -86,16 +115,19 @@ final class Layout {
         return slots.now(slot);
     }
 
+    /**
+     * A partition with a forced move may always change. Any other may change only if the goal balances leaders or allows optional moves.
+     */
     private boolean mayChange(int partition) {
         if (isChanged(partition)) {
             return true;
         }
-        boolean balances = !task.copies() || task.request.movement() != MovementPolicy.FORCED_ONLY;
-        // A preferred leader that is offline may come back.
-        return balances && task.isOnline(leader[partition]);
+        boolean allowsOptionalChanges = !task.copies() || task.request.movement() != MovementPolicy.FORCED_ONLY;
+        // A preferred leader that is offline may come back, so its partition is left alone.
+        return allowsOptionalChanges && task.isOnline(leader[partition]);
     }
 
-    /** Whether the partition has other replicas than before. */
+    /** Whether the partition has other replicas than before the plan. A leader change does not count. */
     boolean isChanged(int partition) {
         for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
             if (slots.now(slot) != slots.origin(slot)) {
@@ -106,61 +138,70 @@ final class Layout {
     }
 
     /**
-     * Whether a broker's surplus of a topic comes before the totals. It does not where only new brokers receive: they would have to take
-     * all that was uneven among the old ones, and end far above their share.
+     * Whether a broker's surplus of a topic must go even if that makes the totals uneven. This is false only for the old brokers when only
+     * new brokers receive. The new ones would otherwise take every surplus of the old ones, and end far above their share.
      */
     boolean mustShed(int broker) {
         return task.receives[broker] || task.request.movement() != MovementPolicy.NEW_BROKERS_ONLY;
     }
 
-    /** An excluded broker leads what it led for as long as it has the replica. That is outside of all shares. */
+    /**
+     * Whether the partition stays with an excluded leader. An excluded broker leads what it led for as long as it holds the replica, and
+     * these leaderships are left out of all shares.
+     */
     boolean keepsLeader(int partition) {
         return ledByExcluded.get(partition) && slots.holds(partition, formerLeader(partition));
     }
 
-    /** Neither an excluded broker nor a replica in a failed log dir becomes the preferred leader. */
+    /**
+     * Whether a broker may lead a partition, provided that it holds a replica. Neither an excluded broker nor a replica in a failed log dir
+     * becomes the leader, but either may remain the leader.
+     */
     boolean mayLead(int partition, int broker) {
         if (!mayLead[broker]) {
             return ledByExcluded.get(partition) && broker == formerLeader(partition);
         }
-        return !damaged.get(partition)
+        return !hasFailedReplica.get(partition)
                 || broker == formerLeader(partition)
                 || !PlacementTask.hasFailed(task.cluster, partition, broker);
     }
 
+    /** The broker index of the partition's leader before the plan. */
     int formerLeader(int partition) {
         return slots.origin(slots.first(partition));
     }
 
-    private double[] fractions(IntPredicate counts, double[] weight) {
+    /** Returns each included broker's weight as a fraction of the sum of their weights, and 0 for the others; by broker index. */
+    private double[] normalizeWeights(IntPredicate isIncluded, double[] weight) {
         double sum = IntStream.range(0, mayLead.length)
-                .filter(counts)
+                .filter(isIncluded)
                 .mapToDouble(broker -> weight[broker])
                 .sum();
         double[] fractions = new double[mayLead.length];
-        Arrays.setAll(fractions, broker -> counts.test(broker) && sum > 0 ? weight[broker] / sum : 0);
+        Arrays.setAll(fractions, broker -> isIncluded.test(broker) && sum > 0 ? weight[broker] / sum : 0);
         return fractions;
     }
 
-    /** Makes {@link #replicas} count a topic. */
+    /** Fills {@link #replicas} with the counts of a topic, and widens its bands as far as {@link TopicTolerance} allows. */
     void countReplicas(ReplicaMap.Topic topic) {
-        int size = replicas.openReplicas(slots, topic);
-        tolerance.widen(replicas, topic, size);
+        int replicaCount = replicas.openReplicas(slots, topic);
+        tolerance.widen(replicas, topic, replicaCount);
     }
 
-    /** Makes {@link #leaders} count a topic. */
+    /** Fills {@link #leaders} with the counts of a topic, without the partitions that stay with an excluded leader. */
     void countLeaders(ReplicaMap.Topic topic) {
         int end = topic.firstPartition() + topic.partitionCount();
-        int size = 0;
+        int leaderCount = 0;
         for (int partition = topic.firstPartition(); partition < end; partition++) {
-            size += keepsLeader(partition) ? 0 : 1;
+            leaderCount += keepsLeader(partition) ? 0 : 1;
         }
-        leaders.open(size);
+        leaders.open(leaderCount);
         for (int partition = topic.firstPartition(); partition < end; partition++) {
             leaders.add(leader[partition], keepsLeader(partition) ? 0 : 1);
         }
     }
 
+    /** The sum of the replica penalties of all topics that are not hot; 0 if they are all spread. Overwrites {@link #replicas}. */
     long replicaPenalty() {
         long sum = 0;
         for (int topic = hotTopics.nextClearBit(0);
@@ -172,6 +213,7 @@ final class Layout {
         return sum;
     }
 
+    /** The sum of the leader penalties of all topics that are not hot; 0 if they are all spread. Overwrites {@link #leaders}. */
     long leaderPenalty() {
         long sum = 0;
         for (int topic = hotTopics.nextClearBit(0);

@@ -5,138 +5,173 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One quantity that is balanced, such as disk usage or bytes out: what each partition contributes, what each broker has, and what it
- * costs that a broker is outside the band around its share. The cost is the square of the distance, so the worst broker counts most.
+ * One quantity that is balanced, such as replica count, disk usage or bytes out. It knows what each partition contributes, what each broker
+ * has, and what it costs that a broker is outside the band around its share. The cost is a weight times the square of the distance, so the
+ * worst broker counts most.
+ *
+ * <p>{@link Objective} and {@link SizeClasses} create the loads, and keep their totals up to date. Amounts, totals, shares and bands are in
+ * the load's own unit: replicas, leaders, bytes, or bytes per second.
  */
 final class Load {
-    /** Null where every partition counts as one. */
-    private final double @Nullable [] amount;
+    /** By partition index: what one replica, or the leader, of the partition adds to its broker. Null for a count, where each adds 1. */
+    private final double @Nullable [] amounts;
 
+    /** By broker index: what the broker has at this point of the search. */
     final double[] total;
+
+    /** By broker index: what the broker should have. */
     final double[] share;
+
+    /** By broker index: the lower end of the band. */
     final double[] low;
+
+    /** By broker index: the upper end of the band. */
     final double[] high;
-    /** The cost of one unit below the band, and of one above it. */
+
+    /** By broker index: the cost per squared unit of distance below the band. */
     final double[] below;
 
+    /** By broker index: the cost per squared unit of distance above the band. */
     final double[] above;
-    /** Multiplies the cost. */
+
+    /** Multiplies every cost of this load. The {@link Search} changes it for the counts, to rank them below or above the other loads. */
     double boost = 1;
 
+    /** The lowest cost per added unit among the brokers of the last {@link #survey}. */
     private double lowestSlope;
-    /** {@link #below} of a broker of average capacity. */
-    private final double usual;
 
-    /** A load with empty brokers, whose bands are their shares. {@code weight} is the cost of being off by a whole average share. */
-    Load(double @Nullable [] amount, double[] share, double[] capacity, double weight) {
-        this.amount = amount;
+    /** The value of {@link #below} for a broker of average capacity. */
+    private final double averageWeight;
+
+    /**
+     * Creates a load in which all totals are 0, and each band is exactly the share.
+     *
+     * @param weight the cost of a broker of average capacity that is outside its band by a whole average share
+     */
+    Load(double @Nullable [] amounts, double[] share, double[] capacity, double weight) {
+        this.amounts = amounts;
         this.share = share;
         this.total = new double[share.length];
         this.low = share.clone();
         this.high = share.clone();
         this.below = new double[share.length];
-        double shares = 0;
-        double capacities = 0;
+        double shareSum = 0;
+        double capacitySum = 0;
         for (int broker = 0; broker < share.length; broker++) {
-            shares += share[broker];
-            capacities += share[broker] > 0 ? capacity[broker] : 0;
+            shareSum += share[broker];
+            capacitySum += share[broker] > 0 ? capacity[broker] : 0;
         }
-        double mean =
-                shares / Math.max(1, Arrays.stream(share).filter(own -> own > 0).count());
-        this.usual = shares > 0 ? weight / (mean * mean) : 0;
-        for (int broker = 0; broker < share.length && shares > 0; broker++) {
-            double unit = shares * capacity[broker] / capacities;
-            // A partition then costs the same on large and small brokers that are equally far off, in percent.
-            below[broker] = weight / (unit * mean);
+        double meanShare =
+                shareSum / Math.max(1, Arrays.stream(share).filter(brokerShare -> brokerShare > 0).count());
+        this.averageWeight = shareSum > 0 ? weight / (meanShare * meanShare) : 0;
+        for (int broker = 0; broker < share.length && shareSum > 0; broker++) {
+            double shareByCapacity = shareSum * capacity[broker] / capacitySum;
+            // A partition then costs the same on large and small brokers that are off by the same percentage.
+            below[broker] = weight / (shareByCapacity * meanShare);
         }
         this.above = below.clone();
     }
 
-    /** Widens each band to a fraction of the share on both sides, and to at least {@code slack}. */
-    Load within(double fraction, double slack) {
+    /** Sets each band to the share plus and minus a fraction of the share, but at least {@code minWidth}. Returns this load. */
+    Load within(double fraction, double minWidth) {
         for (int broker = 0; broker < share.length; broker++) {
-            double width = Math.max(slack, fraction * share[broker]);
+            double width = Math.max(minWidth, fraction * share[broker]);
             low[broker] = share[broker] - width;
             high[broker] = share[broker] + width;
         }
         return this;
     }
 
-    /** Makes each band the whole numbers next to the share, and with a fraction those within that of it, or within one. */
+    /**
+     * Sets the bands of a count, and returns this load. With a fraction of 0, a band is the share rounded down and up. Otherwise it also
+     * includes the whole numbers that differ from the share by at most that fraction of it, or by at most one.
+     */
     Load rounded(double fraction) {
         for (int broker = 0; broker < share.length; broker++) {
             double slack = fraction > 0 ? Math.max(1, fraction * share[broker]) : 0;
             // No broker with a share of one or more may stay empty.
             low[broker] = Math.min(floor(share[broker]), Math.max(1, ceiling(share[broker] - slack)));
             high[broker] = Math.max(ceiling(share[broker]), floor(share[broker] + slack));
-            // The same cost for every broker, so that a surplus is never just handed on.
-            below[broker] = usual;
-            above[broker] = usual;
+            // All brokers get the same weight, so that merely handing a surplus to another broker gains nothing.
+            below[broker] = averageWeight;
+            above[broker] = averageWeight;
         }
         return this;
     }
 
-    /** Shares come from a bisection, so a whole number may be off by a little. */
+    /** Rounds a share down. Shares come from a bisection, so a value just below a whole number is taken to be that number. */
     static double floor(double share) {
         return Math.floor(share + 1e-5);
     }
 
+    /** Rounds a share up. A value just above a whole number is taken to be that number. */
     static double ceiling(double share) {
         return Math.ceil(share - 1e-5);
     }
 
     double amount(int partition) {
-        return amount == null ? 1 : amount[partition];
+        return amounts == null ? 1 : amounts[partition];
     }
 
+    /** Transfers the amount of a partition from one broker's total to another's. */
     void move(int partition, int from, int to) {
         total[from] -= amount(partition);
         total[to] += amount(partition);
     }
 
-    /** What it costs that a broker has an amount, compared with not having it. */
-    double cost(int broker, double carried, boolean hasIt) {
-        double without = hasIt ? total[broker] - carried : total[broker];
-        double with = without + carried;
+    /**
+     * Returns the broker's cost with an amount, minus its cost without it.
+     *
+     * @param alreadyCounted whether the broker's total includes the amount already
+     */
+    double cost(int broker, double amount, boolean alreadyCounted) {
+        double without = alreadyCounted ? total[broker] - amount : total[broker];
+        double with = without + amount;
         if (without >= low[broker] && with <= high[broker]) {
             return 0;
         }
-        return boost * (penalty(broker, with) - penalty(broker, without));
+        return boost * (costAtTotal(broker, with) - costAtTotal(broker, without));
     }
 
-    /** What it costs to shift an amount, which may be negative, between two brokers. */
+    /** The change in cost if an amount, which may be negative, went from one broker to another. */
     double costOfShift(int from, int to, double shifted) {
         return shifted < 0 ? costOfShift(to, from, -shifted) : cost(to, shifted, false) - cost(from, shifted, true);
     }
 
-    private double penalty(int broker, double value) {
-        double over = value - high[broker];
-        double under = low[broker] - value;
+    private double costAtTotal(int broker, double brokerTotal) {
+        double over = brokerTotal - high[broker];
+        double under = low[broker] - brokerTotal;
         return over > 0 ? above[broker] * over * over : under > 0 ? below[broker] * under * under : 0;
     }
 
-    /** Notes how cheap the cheapest of these brokers is, for {@link #leastCost}. */
+    /**
+     * Records the lowest cost per added unit among these brokers, for {@link #leastCost}. For a count, this is the exact cost of one
+     * more. For another load, it is the derivative of the cost at the broker's total.
+     */
     void survey(int[] brokers) {
         lowestSlope = Double.MAX_VALUE;
         for (int broker : brokers) {
-            double slope = amount == null
+            double slope = amounts == null
                     ? cost(broker, 1, false)
                     : 2 * boost * excess(broker) * (excess(broker) > 0 ? above[broker] : below[broker]);
             lowestSlope = Math.min(lowestSlope, slope);
         }
     }
 
-    /** No broker of the last {@link #survey} took the partition for less, because the cost is convex. */
+    /**
+     * A lower bound on the marginal cost of the partition on any broker of the last {@link #survey}, at the time of that survey.
+     * It is a bound because the cost is convex.
+     */
     double leastCost(int partition) {
         return lowestSlope * amount(partition);
     }
 
-    /** How far a broker is above its band; negative below it, and 0 inside. */
+    /** How far a broker is above its band; negative below the band, and 0 inside it. */
     double excess(int broker) {
         return Math.max(0, total[broker] - high[broker]) - Math.max(0, low[broker] - total[broker]);
     }
 
-    /** The sum of the squared distances from the bands. */
+    /** The sum of the brokers' squared distances from their bands, without weights. */
     double penalty() {
         double sum = 0;
         for (int broker = 0; broker < total.length; broker++) {
@@ -145,7 +180,7 @@ final class Load {
         return sum;
     }
 
-    /** The {@link #excess} of each broker, as a fraction of its share. */
+    /** By broker index: the {@link #excess} as a fraction of the broker's share; 0 for a broker without a share. */
     double[] distances() {
         double[] distances = new double[total.length];
         Arrays.setAll(distances, broker -> share[broker] > 0 ? excess(broker) / share[broker] : 0);

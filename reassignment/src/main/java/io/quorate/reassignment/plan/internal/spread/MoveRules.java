@@ -6,46 +6,60 @@ import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import org.jspecify.annotations.Nullable;
 
-/** Which moves the search may make. Each of them leads from a valid placement to a valid one. */
+/**
+ * The hard rules for moving one replica during the search. Each move that they allow leads from a valid placement to a valid one.
+ * {@link Sweep}, {@link Chains} and {@link Detours} all ask {@link #allow} before they call {@link #move}; the last two
+ * do so through {@link Counted.Replicas}. The forced moves before the search do not pass through this class.
+ */
 final class MoveRules {
     private final ReplicaSlots slots;
     private final PlacementTask task;
-    /** The bytes that each broker may still get where brokers are relieved; null for other goals. */
-    private final long @Nullable [] room;
 
-    MoveRules(ReplicaSlots slots, long @Nullable [] room) {
+    /** By broker index: the bytes that the broker may still receive, for goals that relieve brokers or disks; otherwise null. */
+    private final long @Nullable [] roomBytes;
+
+    MoveRules(ReplicaSlots slots, long @Nullable [] roomBytes) {
         this.slots = slots;
         this.task = slots.task;
-        this.room = room;
+        this.roomBytes = roomBytes;
     }
 
+    /** Whether the replica in a filled slot may move to broker {@code to}. Balance is not considered. */
     boolean allow(int partition, int slot, int to) {
         int from = slots.now(slot);
         int origin = slots.origin(slot);
-        boolean returns = slots.originSlot(partition, to) != ReplicaSlots.NONE;
-        if (room != null && (returns || from == origin || room[to] < slots.size(partition))) {
+        boolean isReturn = slots.originSlot(partition, to) != ReplicaSlots.NONE;
+        // A relief has chosen the replicas that move. The search may only give them other receivers that have room.
+        if (roomBytes != null && (isReturn || from == origin || roomBytes[to] < slots.size(partition))) {
             return false;
         }
-        if (returns ? !slots.mayReturn(partition, to) : !slots.disks.staysLow(to, slots.size(partition))) {
+        // A return copies nothing, so it needs no disk space. A new copy must not take a disk to high usage.
+        if (isReturn ? !slots.mayReturn(partition, to) : !slots.disks.staysLow(to, slots.size(partition))) {
             return false;
         }
         if (task.request.movement() == MovementPolicy.FORCED_ONLY) {
-            // A replica that stayed may change places with one that was dropped: that copies no more.
+            // The replacement of a broker keeps what it took over. A replica that has not moved may only change places
+            // with one that was dropped, because that adds no copy.
             boolean isSubstitute = origin != ReplicaSlots.NONE && task.substitute[origin] == from;
-            if (isSubstitute || (from == origin && !returns)) {
+            if (isSubstitute || (from == origin && !isReturn)) {
                 return false;
             }
         }
+        // The rules for every goal. The last call checks that the broker receives or had the replica, does not hold the
+        // partition already, is below the topic cap, and has the disk space.
         return slots.keepsRacks(partition, from, to)
                 && !slots.isLocked(partition, slot)
                 && slots.count(to) < task.brokerCap
                 && slots.mayTake(partition, to);
     }
 
+    /**
+     * Moves a replica, without checking the rules. The caller must update the loads ({@link Objective#moved}) and the leader.
+     */
     void move(int partition, int slot, int to) {
-        if (room != null) {
-            room[slots.now(slot)] += slots.size(partition);
-            room[to] -= slots.size(partition);
+        if (roomBytes != null) {
+            roomBytes[slots.now(slot)] += slots.size(partition);
+            roomBytes[to] -= slots.size(partition);
         }
         slots.put(partition, slot, to);
     }

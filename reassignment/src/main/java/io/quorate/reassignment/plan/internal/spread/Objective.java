@@ -16,142 +16,201 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request balances, as {@link Load}s on the replicas and on the leaders.
+ * The cost function of the search: what a request balances, as {@link Load}s on the replicas and on the leaders. {@link SpreadRun} builds
+ * it once from the initial placement. The algorithms then keep it up to date through {@link #moved} and {@link #lead}.
  *
- * <p>Costs are scaled so that taking an average partition from a broker that is 50 % above its band gains about 1, whatever the size of
- * the cluster. The bands and weights were chosen with the load benchmark (docs/benchmarks.md).
+ * <pre>
+ *   load            carried by   band around the share              present
+ *   replica count   replicas     rounded down and up, or 4 %        always
+ *   disk usage      replicas     80 % of the byte tolerance         always
+ *   leader count    leaders      rounded down and up, or 4 %        always
+ *   bytes out       leaders      3 %                                always; without rates, size stands in for it
+ *   bytes in        leaders      3 %                                with rates
+ *   bytes in        replicas     3 %                                with rates
+ * </pre>
  *
- * <p>With rates, a topic with a hot partition is spread by traffic instead of by count. Without them, size stands in for traffic when
- * leaders are chosen.
+ * <p>The cost of an uneven topic is not a load: {@link Sweep} adds it from {@link TopicCounts}. With rates, a topic with a hot partition is
+ * spread by traffic instead of by count.
+ *
+ * <p>Costs are scaled to be independent of the size of the cluster. For a load of weight 1, taking an average partition, with all its
+ * replicas, from brokers that are 50 % above their bands gains about 1. The bands and weights were chosen with the load benchmark
+ * (docs/benchmarks.md).
  */
 final class Objective {
+    /** How far a broker's traffic may be from its share at no cost, as a fraction of the share. */
     private static final double TRAFFIC_BAND = 0.03;
 
-    /** Counts give way by this much to traffic, and replica counts to {@link BalanceWeight#BYTES}. */
+    /**
+     * How far a count that need not be exact may be from its share at no cost, as a fraction of the share. Both counts give way to rates,
+     * and the replica count also gives way to {@link BalanceWeight#BYTES}.
+     */
     private static final double COUNT_BAND = 0.04;
 
-    /** Where one partition is this much of a broker's traffic, it matters more which partitions a broker has than how many. */
-    private static final double HOT = 0.04;
+    /**
+     * A partition is hot if its bytes out exceed this fraction of an average broker's. It then matters more which partitions of the topic a
+     * broker has than how many.
+     */
+    private static final double HOT_PARTITION_FRACTION = 0.04;
 
+    /** The weight of the replica count and of the leader count, where traffic has the weight 1. */
     private static final double COUNT_WEIGHT = 10;
-    /** A new broker with this part of its share needs no second plan. */
-    private static final double FULL = 0.85;
-    /** Where only new brokers receive, they would otherwise take all that the old ones have too much. */
-    private static final double NEW_BROKER_OVERFILL = 100;
-    /** With exact counts, small replicas would otherwise take the places on a new broker before large ones are affordable. */
-    private static final double NEW_BROKER_UNDERFILL = 30;
-    /** The weight of disk usage where the request names it. */
-    private static final double ASKED_FOR = 10;
-    /** The search stops a little outside a band, so the band of disk usage is this part of the tolerance. */
-    private static final double DISK_BAND = 0.8;
-    /** A difference in bytes that is not worth a change, unless bytes are what the request balances. */
-    private static final double SLACK_BYTES = 1 << 20;
 
-    /** The same in bytes per second. */
+    /** A new broker that has this fraction of its share of each replica load needs no second plan. */
+    private static final double FULL_SHARE_FRACTION = 0.85;
+
+    /**
+     * Multiplies a new broker's cost above its bands of disk usage and replica count, if only new brokers receive. They would otherwise
+     * take every surplus of the old brokers.
+     */
+    private static final double NEW_BROKER_OVERFILL_MULTIPLIER = 100;
+
+    /**
+     * Multiplies a new broker's cost below its band of disk usage, if replica counts are exact. Small replicas would otherwise take the
+     * places on the new broker before large ones are affordable.
+     */
+    private static final double NEW_BROKER_UNDERFILL_MULTIPLIER = 30;
+
+    /** The weight of disk usage if the request balances {@link BalanceWeight#BYTES}; otherwise it is 1. */
+    private static final double REQUESTED_DISK_WEIGHT = 10;
+
+    /**
+     * The band of disk usage, as a fraction of the request's byte tolerance. It is narrower because the search stops a little outside a
+     * band.
+     */
+    private static final double DISK_BAND = 0.8;
+
+    /** A difference in bytes (1 MiB) that is not worth a change. It does not apply to disk usage if the request balances bytes. */
+    private static final double NEGLIGIBLE_BYTES = 1 << 20;
+
+    /** A difference in bytes per second (1 KiB/s) that is not worth a change. */
     static final double SLACK_RATE = 1 << 10;
 
+    /** Whether the strategy is {@code SPREAD_TOPICS}. Otherwise an uneven topic costs nothing in a {@link Sweep}. */
     final boolean spreadsTopics;
-    /** Whether the counts must end at their shares rounded down or up. */
+
+    /** Whether each broker's replica count should end at its share rounded down or up: without rates, if the request balances counts. */
     final boolean evenReplicas;
 
+    /** Whether each broker's leader count should end at its share rounded down or up: without rates. */
     final boolean evenLeaders;
     final Load replicaCount;
     final Load leaderCount;
     final Load disk;
-    /** Bytes out with rates, and the size of the partitions that a broker leads without. */
+
+    /**
+     * With rates, the bytes per second that a leader sends to consumers and followers. Without them, the size of the partitions that it
+     * leads.
+     */
     final Load outbound;
-    /** The loads that come from rates. */
+
+    /**
+     * The loads that come from rates: {@link #outbound}, bytes in on leaders, and bytes in on replicas. Empty if the request has no rates.
+     */
     final List<Load> traffic = new ArrayList<>();
 
+    /** The loads that change when a replica moves. */
     final Load[] ofReplicas;
+
+    /** The loads that change with the leader. Empty if the goal keeps the order of replicas. */
     final Load[] ofLeaders;
-    /** Converts bytes to the scale of costs. */
+
+    /** Converts bytes to the scale of costs, on which an average partition, with all its replicas, has the size 1. */
     final double perByte;
 
     final SizeClasses sizeClasses;
 
     private final Layout layout;
     private final PlacementTask task;
-    private final double scale;
 
+    /** The number of partitions per broker that has a share of the replicas. It multiplies every weight, to scale the costs. */
+    private final double partitionsPerBroker;
+
+    /** Builds the loads from the layout's current placement, and marks the hot topics in the layout. */
     Objective(Layout layout) {
         this.layout = layout;
         this.task = layout.task;
         ReassignmentRequest request = task.request;
         int partitions = task.cluster.partitionCount();
-        long hosts =
+        long hostingBrokers =
                 Arrays.stream(layout.replicaFraction).filter(part -> part > 0).count();
-        this.scale = (double) partitions / Math.max(1, hosts);
+        this.partitionsPerBroker = (double) partitions / Math.max(1, hostingBrokers);
         this.spreadsTopics = request.strategy() == PlacementStrategy.SPREAD_TOPICS;
         this.evenLeaders = request.traffic().isEmpty();
         this.evenReplicas = evenLeaders && request.weight() == BalanceWeight.COUNT;
         double[] sizes = new double[partitions];
         Arrays.setAll(sizes, layout.slots::size);
-        this.replicaCount = onReplicas(null, countWeight(evenReplicas)).rounded(evenReplicas ? 0 : COUNT_BAND);
-        this.leaderCount = onLeaders(null, countWeight(evenLeaders)).rounded(evenLeaders ? 0 : COUNT_BAND);
-        this.disk = onReplicas(sizes, request.weight() == BalanceWeight.BYTES ? ASKED_FOR : 1)
+        this.replicaCount = newReplicaLoad(null, countWeight(evenReplicas)).rounded(evenReplicas ? 0 : COUNT_BAND);
+        this.leaderCount = newLeaderLoad(null, countWeight(evenLeaders)).rounded(evenLeaders ? 0 : COUNT_BAND);
+        this.disk = newReplicaLoad(sizes, request.weight() == BalanceWeight.BYTES ? REQUESTED_DISK_WEIGHT : 1)
                 .within(
                         DISK_BAND * request.limits().byteTolerance(),
-                        request.weight() == BalanceWeight.BYTES ? 0 : SLACK_BYTES);
+                        request.weight() == BalanceWeight.BYTES ? 0 : NEGLIGIBLE_BYTES);
         this.perByte = partitions / Math.max(1, Arrays.stream(disk.total).sum());
-        List<Load> onReplicas = new ArrayList<>(List.of(replicaCount, disk));
-        List<Load> onLeaders = new ArrayList<>(List.of(leaderCount));
+        List<Load> replicaLoadList = new ArrayList<>(List.of(replicaCount, disk));
+        List<Load> leaderLoadList = new ArrayList<>(List.of(leaderCount));
         if (request.traffic().isPresent()) {
-            double[] in = new double[partitions];
-            double[] out = new double[partitions];
-            read(request.traffic().get(), in, out);
-            this.outbound = onLeaders(out, 1).within(TRAFFIC_BAND, SLACK_RATE);
-            markHotTopics(out, hosts);
+            double[] bytesIn = new double[partitions];
+            double[] bytesOut = new double[partitions];
+            copyRatesInto(request.traffic().get(), bytesIn, bytesOut);
+            this.outbound = newLeaderLoad(bytesOut, 1).within(TRAFFIC_BAND, SLACK_RATE);
+            markHotTopics(bytesOut, hostingBrokers);
             traffic.add(outbound);
-            traffic.add(onLeaders(in, 1).within(TRAFFIC_BAND, SLACK_RATE));
-            traffic.add(onReplicas(in, 1).within(TRAFFIC_BAND, SLACK_RATE));
-            onLeaders.add(traffic.get(1));
-            onReplicas.add(traffic.get(2));
+            traffic.add(newLeaderLoad(bytesIn, 1).within(TRAFFIC_BAND, SLACK_RATE));
+            traffic.add(newReplicaLoad(bytesIn, 1).within(TRAFFIC_BAND, SLACK_RATE));
+            leaderLoadList.add(traffic.get(1));
+            replicaLoadList.add(traffic.get(2));
         } else {
-            this.outbound = onLeaders(sizes, 1).within(TRAFFIC_BAND, SLACK_BYTES);
+            this.outbound = newLeaderLoad(sizes, 1).within(TRAFFIC_BAND, NEGLIGIBLE_BYTES);
         }
-        onLeaders.add(outbound);
+        leaderLoadList.add(outbound);
         this.sizeClasses = new SizeClasses(layout, replicaCount, perByte);
-        this.ofReplicas = onReplicas.toArray(Load[]::new);
-        this.ofLeaders = task.keepsOrder() ? new Load[0] : onLeaders.toArray(Load[]::new);
+        this.ofReplicas = replicaLoadList.toArray(Load[]::new);
+        this.ofLeaders = task.keepsOrder() ? new Load[0] : leaderLoadList.toArray(Load[]::new);
         if (!spreadsTopics) {
-            onlyCapDisks();
+            relaxDiskBandsToFullestBroker();
         }
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             if (spreadsTopics && task.receives[broker] && request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
-                disk.above[broker] *= NEW_BROKER_OVERFILL;
-                disk.below[broker] *= evenReplicas ? NEW_BROKER_UNDERFILL : 1;
-                replicaCount.above[broker] *= NEW_BROKER_OVERFILL;
+                disk.above[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;
+                disk.below[broker] *= evenReplicas ? NEW_BROKER_UNDERFILL_MULTIPLIER : 1;
+                replicaCount.above[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;
             }
         }
     }
 
-    /** Where a broker has few partitions, one more or less must not outweigh bytes or traffic. */
+    /**
+     * A count that need not be exact weighs less where a broker has few partitions, so that one more or less does not outweigh bytes or
+     * traffic.
+     */
     private double countWeight(boolean isExact) {
-        return isExact ? COUNT_WEIGHT : Math.min(COUNT_WEIGHT, scale / 10);
+        return isExact ? COUNT_WEIGHT : Math.min(COUNT_WEIGHT, partitionsPerBroker / 10);
     }
 
-    private void read(TrafficRates rates, double[] in, double[] out) {
-        for (int partition = 0; partition < in.length; partition++) {
+    /** Fills both arrays by partition index, in bytes per second. Bytes out include what the leader sends to its followers. */
+    private void copyRatesInto(TrafficRates rates, double[] bytesIn, double[] bytesOut) {
+        for (int partition = 0; partition < bytesIn.length; partition++) {
             TrafficRates.Rate rate = rates.rates().get(task.cluster.name(partition));
             if (rate != null) {
-                in[partition] = rate.bytesIn();
-                out[partition] = rate.bytesOut() + (task.factor[partition] - 1) * rate.bytesIn();
+                bytesIn[partition] = rate.bytesIn();
+                bytesOut[partition] = rate.bytesOut() + (task.factor[partition] - 1) * rate.bytesIn();
             }
         }
     }
 
-    private void markHotTopics(double[] out, long brokers) {
-        double limit = Math.max(SLACK_RATE, HOT * Arrays.stream(out).sum() / Math.max(1, brokers));
-        for (int partition = 0; partition < out.length; partition++) {
-            if (out[partition] > limit) {
+    private void markHotTopics(double[] bytesOut, long brokers) {
+        double limit = Math.max(SLACK_RATE, HOT_PARTITION_FRACTION * Arrays.stream(bytesOut).sum() / Math.max(1, brokers));
+        for (int partition = 0; partition < bytesOut.length; partition++) {
+            if (bytesOut[partition] > limit) {
                 layout.hotTopics.set(task.cluster.topicOf(partition));
             }
         }
     }
 
-    /** Disks may stay uneven, but none should get fuller than the fullest is today. */
-    private void onlyCapDisks() {
+    /**
+     * Changes the bands of disk usage so that disks may stay uneven. It costs only to get fuller, relative to the share, than the fullest
+     * broker is at the start of the search.
+     */
+    private void relaxDiskBandsToFullestBroker() {
         double fullest = 0;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             fullest = Math.max(fullest, disk.share[broker] > 0 ? disk.total[broker] / disk.share[broker] : 0);
@@ -162,13 +221,17 @@ final class Objective {
         }
     }
 
-    private Load onReplicas(double @Nullable [] amount, double weight) {
+    /**
+     * Creates a load to which every replica adds its partition's amount, or 1 if there are no amounts. If the goal copies no replicas, all
+     * shares and costs are 0.
+     */
+    private Load newReplicaLoad(double @Nullable [] amounts, double weight) {
         ReplicaSlots slots = layout.slots;
         double[] shares = new double[task.brokerCount()];
         if (task.copies()) {
-            shares = amount == null ? FairShares.of(slots).share : FairShares.of(slots, partition -> amount[partition]);
+            shares = amounts == null ? FairShares.of(slots).share : FairShares.of(slots, partition -> amounts[partition]);
         }
-        Load load = new Load(amount, shares, task.capacity, weight * scale);
+        Load load = new Load(amounts, shares, task.capacity, weight * partitionsPerBroker);
         for (int partition = 0; partition < layout.leader.length; partition++) {
             for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
                 if (slots.now(slot) != ReplicaSlots.NONE) {
@@ -179,25 +242,30 @@ final class Objective {
         return load;
     }
 
-    private Load onLeaders(double @Nullable [] amount, double weight) {
+    /** Creates a load to which every leader adds its partition's amount, or 1 if there are no amounts. */
+    private Load newLeaderLoad(double @Nullable [] amounts, double weight) {
         double[] total = new double[task.brokerCount()];
         double sum = 0;
         for (int partition = 0; partition < layout.leader.length; partition++) {
-            double carried = amount == null ? 1 : amount[partition];
-            total[layout.leader[partition]] += carried;
-            boolean mayPass = layout.open.get(partition) && !layout.keepsLeader(partition);
-            sum += layout.mayLead[layout.leader[partition]] || mayPass ? carried : 0;
+            double amount = amounts == null ? 1 : amounts[partition];
+            total[layout.leader[partition]] += amount;
+            // What must stay on a broker that may not lead is left out of the sum that the other brokers share.
+            boolean leaderMayChange = layout.open.get(partition) && !layout.keepsLeader(partition);
+            sum += layout.mayLead[layout.leader[partition]] || leaderMayChange ? amount : 0;
         }
         double[] shares = layout.leaderFraction.clone();
         for (int broker = 0; broker < shares.length; broker++) {
             shares[broker] *= sum;
         }
-        Load load = new Load(amount, shares, task.capacity, weight * scale);
+        Load load = new Load(amounts, shares, task.capacity, weight * partitionsPerBroker);
         System.arraycopy(total, 0, load.total, 0, total.length);
         return load;
     }
 
-    /** Where only new brokers receive, they take their share of replicas, and not all that the old ones have too much. */
+    /**
+     * If only new brokers receive, makes their surplus of replicas cost 100 times as much as a deficit. They then take their share, and not
+     * every surplus of the old brokers. If topics are spread, the constructor has already set this weight.
+     */
     void capNewBrokers() {
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             if (task.receives[broker] && task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
@@ -206,17 +274,20 @@ final class Objective {
         }
     }
 
-    /** Whether only new brokers receive, and they have about their share of everything. */
+    /**
+     * Whether only new brokers receive, and each already has about its share: its replica count is at most {@link #COUNT_BAND} below its
+     * band, and it has {@link #FULL_SHARE_FRACTION} of its share of every replica load.
+     */
     boolean newBrokersAreFull() {
         return task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY
                 && IntStream.range(0, task.brokerCount())
                         .filter(broker -> task.receives[broker])
                         .allMatch(broker -> replicaCount.excess(broker) >= -COUNT_BAND * replicaCount.share[broker]
                                 && Arrays.stream(ofReplicas)
-                                        .allMatch(load -> load.total[broker] >= FULL * load.share[broker]));
+                                        .allMatch(load -> load.total[broker] >= FULL_SHARE_FRACTION * load.share[broker]));
     }
 
-    /** Notes that a replica has moved. */
+    /** Updates the replica loads and the size classes after a replica has moved. */
     void moved(int partition, int from, int to) {
         sizeClasses.moved(partition, from, to);
         for (Load load : ofReplicas) {
@@ -224,7 +295,7 @@ final class Objective {
         }
     }
 
-    /** Makes a broker the leader of a partition. */
+    /** Makes a broker the leader of a partition in the layout, and updates the leader loads. */
     void lead(int partition, int broker) {
         for (Load load : ofLeaders) {
             load.move(partition, layout.leader[partition], broker);

@@ -7,53 +7,72 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The search for a cluster that is too large for many passes. In one pass, the first topics would have to make up for the whole
- * imbalance. So each band starts around what its broker has, and travels to its place as the pass advances: every part of the cluster
- * does its part. Replicas and leaders are balanced one after the other, which loses little where a broker has thousands of partitions.
+ * The search for a cluster that is too large for many passes: one with more than {@link Search#MOST_FOR_ANNEALING} partitions.
+ * It makes one pass for the replicas and one for the leaders, with strict spreading of topics from the start. Balancing them one after the
+ * other loses little where a broker has thousands of partitions. With rates, further leader passes before and after the replica pass show
+ * what the copies gain.
+ *
+ * <p>With fixed bands, the first topics of a single pass would have to make up for the whole imbalance. So each band starts around what its
+ * broker has, and moves to its final place as the pass advances ({@link Pace}). Every part of the pass then corrects its own part of
+ * the imbalance.
  */
 final class PacedSearch implements Search {
-    private static final double PRICE = 0.04;
-    private static final int STEPS = 200;
-    /** Replica counts may stray this far early in the pass, because the moves that spread topics may make up for it later. */
+    /** The fixed {@link Sweep#price} of the replica pass. It is also the multiplier for a surplus that may stay. */
+    private static final double COPY_PRICE = 0.04;
+
+    /** The number of batches into which a pass is divided, at most. The bands move before each batch. */
+    private static final int BATCHES_PER_PASS = 200;
+
+    /**
+     * The extra width of the replica count's bands at the start of the pass, as a fraction of the share. Counts may stray this far early
+     * on, because the moves that spread later topics may make up for it.
+     */
     private static final double COUNT_SLACK = 0.1;
 
     private final Layout layout;
     private final Objective objective;
     private final Sweep sweep;
+
+    /** The indexes of the changeable partitions: topics in the order of {@link Search#order}, and each topic's partitions shuffled. */
     private final int[] order;
+
+    /** Whether a leader pass has run since the last replica pass, so that {@link #spreadLeaders} need not repeat it. */
     private boolean leadersAreBalanced;
 
     PacedSearch(Layout layout, Objective objective, Sweep sweep, int[] order) {
         this.layout = layout;
         this.objective = objective;
         this.sweep = sweep;
-        this.order = shuffled(order);
+        this.order = shuffleWithinTopics(order);
     }
 
-    /** The first partitions of a topic that are visited are those that move, so they must not be its largest. */
-    private int[] shuffled(int[] largeFirst) {
+    /**
+     * Shuffles the partitions within each topic (inside-out Fisher-Yates). The partitions that are visited first are those that move, so
+     * they must not always be the topic's largest. The seed is fixed, so that plans are reproducible.
+     */
+    private int[] shuffleWithinTopics(int[] largeFirst) {
         ReplicaMap cluster = layout.task.cluster;
-        int[] mixed = largeFirst.clone();
+        int[] shuffled = largeFirst.clone();
         SplittableRandom random = new SplittableRandom(0);
-        for (int i = 0, first = 0; i < mixed.length; i++) {
-            first = cluster.topicOf(mixed[i]) == cluster.topicOf(mixed[first]) ? first : i;
-            int other = random.nextInt(first, i + 1);
-            mixed[i] = mixed[other];
-            mixed[other] = largeFirst[i];
+        for (int i = 0, topicStart = 0; i < shuffled.length; i++) {
+            topicStart = cluster.topicOf(shuffled[i]) == cluster.topicOf(shuffled[topicStart]) ? topicStart : i;
+            int other = random.nextInt(topicStart, i + 1);
+            shuffled[i] = shuffled[other];
+            shuffled[other] = largeFirst[i];
         }
-        return mixed;
+        return shuffled;
     }
 
     @Override
     public void balanceReplicas() {
-        sweep.price = PRICE;
+        sweep.price = COPY_PRICE;
         sweep.balancesLeaders = false;
         sweep.replicaSpread = SPREAD_FIRST;
-        sweep.surplusSpread = PRICE;
-        pace(objective.ofReplicas);
+        sweep.surplusSpread = COPY_PRICE;
+        sweepWithMovingBands(objective.ofReplicas);
         objective.capNewBrokers();
+        // The copies are judged by the traffic that they lead to, which depends on the leaders.
         if (!objective.traffic.isEmpty()) {
-            // The copies are judged by the traffic that they lead to, which depends on the leaders.
             balanceLeaders();
         }
         leadersAreBalanced = false;
@@ -64,7 +83,7 @@ final class PacedSearch implements Search {
         sweep.price = Sweep.NEVER;
         sweep.balancesLeaders = true;
         sweep.leaderSpread = SPREAD_FIRST;
-        pace(objective.ofLeaders);
+        sweepWithMovingBands(objective.ofLeaders);
         leadersAreBalanced = true;
     }
 
@@ -75,73 +94,89 @@ final class PacedSearch implements Search {
         }
     }
 
-    private void pace(Load[] loads) {
-        List<Pace> paces = Arrays.stream(loads)
+    /** Makes one pass in batches while the bands of these loads move, and then puts the final bands back. */
+    private void sweepWithMovingBands(Load[] loads) {
+        List<Pace> movingBands = Arrays.stream(loads)
                 .map(load -> new Pace(load, order, load == objective.replicaCount ? COUNT_SLACK : 0))
                 .toList();
         for (int from = 0, to; from < order.length; from = to) {
-            to = Math.min(order.length, from + order.length / STEPS + 1);
-            for (Pace pace : paces) {
-                pace.advance(from, to);
+            to = Math.min(order.length, from + order.length / BATCHES_PER_PASS + 1);
+            for (Pace bands : movingBands) {
+                bands.advance(from, to);
             }
             sweep.run(order, from, to);
         }
-        paces.forEach(Pace::restore);
+        movingBands.forEach(Pace::restoreFinalBands);
     }
 
-    /** From the smallest topics up, which disturbs the other loads least, until the counts are even. */
+    /**
+     * Sweeps batches from the end of the order until the totals are even. The smallest topics are there, and disturb the other loads least.
+     */
     @Override
     public void evenTotals(Load count) {
         count.boost = Search.boost(count, 1);
         for (int to = order.length, from; to > 0 && count.penalty() > 0; to = from) {
-            from = Math.max(0, to - order.length / STEPS - 1);
+            from = Math.max(0, to - order.length / BATCHES_PER_PASS - 1);
             sweep.run(order, from, to);
         }
     }
 
-    /** Moves the bands of one load. */
+    /**
+     * Moves the bands of one load during a pass, from each broker's initial total to its share. Progress is measured in the load's own
+     * unit: it is the amount of the visited partitions over the amount of all partitions of the pass.
+     */
     private static final class Pace {
         private final Load load;
         private final int[] order;
+
+        /** The extra width on each side of a band at the start, as a fraction of the share. It shrinks to 0 as the band moves. */
         private final double slack;
-        private final double[] start;
-        private final double[] low;
-        private final double[] high;
-        private double all;
-        private double done;
+
+        /** By broker index: the total at the start of the pass. */
+        private final double[] initialTotal;
+
+        /** By broker index: the lower end of the final band. */
+        private final double[] finalLow;
+
+        /** By broker index: the upper end of the final band. */
+        private final double[] finalHigh;
+        private double amountOfPass;
+        private double amountVisited;
 
         Pace(Load load, int[] order, double slack) {
             this.load = load;
             this.order = order;
             this.slack = slack;
-            this.start = load.total.clone();
-            this.low = load.low.clone();
-            this.high = load.high.clone();
+            this.initialTotal = load.total.clone();
+            this.finalLow = load.low.clone();
+            this.finalHigh = load.high.clone();
             for (int partition : order) {
-                all += load.amount(partition);
+                amountOfPass += load.amount(partition);
             }
         }
 
+        /** Moves the bands to where the brokers should be after the batch between these positions of the order. */
         void advance(int from, int to) {
             for (int i = from; i < to; i++) {
-                done += load.amount(order[i]);
+                amountVisited += load.amount(order[i]);
             }
-            double left = all > 0 ? Math.max(0, 1 - done / all) : 0;
-            // A little ahead, so that the last partitions can make up for the lag.
-            double ahead = all > 0 ? Math.max(0, 1 - 1.1 * done / all) : 0;
-            for (int broker = 0; broker < start.length; broker++) {
-                double offset = ahead * (start[broker] - load.share[broker]);
-                double width = ahead * slack * load.share[broker];
-                load.low[broker] = low[broker] + offset - width;
-                // A broker that fills must not be ahead, or the last topics would take it beyond its share.
-                double upper = Math.min(offset, left * (start[broker] - load.share[broker]));
-                load.high[broker] = Math.max(load.low[broker], high[broker] + upper + width);
+            double fractionLeft = amountOfPass > 0 ? Math.max(0, 1 - amountVisited / amountOfPass) : 0;
+            // The bands move 10 % faster than the pass, so that the last partitions can make up for any lag.
+            double fractionLeftAhead = amountOfPass > 0 ? Math.max(0, 1 - 1.1 * amountVisited / amountOfPass) : 0;
+            for (int broker = 0; broker < initialTotal.length; broker++) {
+                double offset = fractionLeftAhead * (initialTotal[broker] - load.share[broker]);
+                double extraWidth = fractionLeftAhead * slack * load.share[broker];
+                load.low[broker] = finalLow[broker] + offset - extraWidth;
+                // For a broker that is being filled, the upper end does not run ahead. Otherwise the last topics would
+                // take the broker beyond its share.
+                double upperOffset = Math.min(offset, fractionLeft * (initialTotal[broker] - load.share[broker]));
+                load.high[broker] = Math.max(load.low[broker], finalHigh[broker] + upperOffset + extraWidth);
             }
         }
 
-        void restore() {
-            System.arraycopy(low, 0, load.low, 0, low.length);
-            System.arraycopy(high, 0, load.high, 0, high.length);
+        void restoreFinalBands() {
+            System.arraycopy(finalLow, 0, load.low, 0, finalLow.length);
+            System.arraycopy(finalHigh, 0, load.high, 0, finalHigh.length);
         }
     }
 }

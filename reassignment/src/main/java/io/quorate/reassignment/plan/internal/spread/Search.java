@@ -5,25 +5,33 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.SizeOrder;
 import java.util.Arrays;
 
-/** Decides how many {@link Sweep}s run, and at which prices. */
+/**
+ * The schedule of the local search: how many passes of {@link Sweep} run, at which price of copies, and with which weight on uneven counts.
+ * {@link SpreadRun} creates one for the size of the cluster. Its methods change the {@link Layout} and the loads in place.
+ */
 public interface Search {
-    /** The cost at which a topic's spread outweighs the totals. */
+    /** The multiplier on the cost of an uneven topic at which spreading topics outweighs everything else, including the totals. */
     double SPREAD_FIRST = 1e10;
-    /** The cost at which even totals outweigh bytes and traffic. */
+
+    /** The cost of a total that is one replica or leader outside its band, at which even totals outweigh bytes and traffic. */
     double COUNTS_NEXT = 1e4;
-    /** Up to this many partitions, {@link AnnealingSearch} takes about a second. */
+
+    /** The largest cluster, in partitions, that gets an {@link AnnealingSearch}. At this size it takes about a second. */
     int MOST_FOR_ANNEALING = 50_000;
 
-    /** Moves replicas until topics are spread and the loads are balanced. */
+    /** Moves replicas to spread the topics and to balance the loads. */
     void balanceReplicas();
 
-    /** Changes leaders only, and leaves counts a little uneven where that balances the other loads. */
+    /** Changes leaders only, to balance the leader loads. Counts may stay a little uneven where that balances the other loads. */
     void balanceLeaders();
 
-    /** Spreads each topic's leaders, as far as single changes can. */
+    /** Spreads each topic's leaders, as far as single leader changes can. */
     void spreadLeaders();
 
-    /** Evens out the totals that the last phase was about, as far as single changes can. */
+    /**
+     * Evens out the replica totals or the leader totals, as far as single changes can. It reuses the settings of the sweep, so it must
+     * follow {@link #balanceReplicas} for the replica count, and {@link #spreadLeaders} for the leader count.
+     */
     void evenTotals(Load count);
 
     static Search of(Layout layout, Objective objective, MoveRules rules, int[] order) {
@@ -33,29 +41,36 @@ public interface Search {
                 : new PacedSearch(layout, objective, sweep, order);
     }
 
-    /** The boost that takes a count from its own cost, at hardness 0, to {@link #COUNTS_NEXT}, at 1. */
-    static double boost(Load count, double hardness) {
-        return count.below[0] > 0 ? Math.pow(COUNTS_NEXT / count.below[0], hardness) : 1;
+    /**
+     * Returns the {@link Load#boost} for a count. It goes geometrically from 1 at strictness 0 to the value at strictness 1 that
+     * makes one replica or leader outside the band cost {@link #COUNTS_NEXT}. All brokers of a count have the same weight below their
+     * bands, so the first broker stands for all.
+     */
+    static double boost(Load count, double strictness) {
+        return count.below[0] > 0 ? Math.pow(COUNTS_NEXT / count.below[0], strictness) : 1;
     }
 
-    /** The partitions that may change: topic by topic, and both from large to small. */
+    /**
+     * Returns the changeable partitions, grouped by topic. A topic's partitions go from large to small, and topics are ordered by their
+     * largest changeable partition, largest first. With rates, "large" means bytes out per second; without them it means size.
+     */
     static int[] order(Layout layout, Objective objective) {
         ReplicaMap cluster = layout.task.cluster;
         int[] smallFirst = SizeOrder.of(cluster.partitionCount(), objective.outbound::amount);
-        int[] size = new int[cluster.topics().size()];
-        layout.open.stream().forEach(partition -> size[cluster.topicOf(partition)]++);
-        int[] at = new int[size.length];
-        Arrays.fill(at, -1);
+        int[] partitionsOfTopic = new int[cluster.topics().size()];
+        layout.open.stream().forEach(partition -> partitionsOfTopic[cluster.topicOf(partition)]++);
+        int[] nextPositionOfTopic = new int[partitionsOfTopic.length];
+        Arrays.fill(nextPositionOfTopic, -1);
         int[] sorted = new int[layout.open.cardinality()];
-        int used = 0;
+        int reservedPositions = 0;
         for (int i = smallFirst.length - 1; i >= 0; i--) {
             int topic = cluster.topicOf(smallFirst[i]);
             if (layout.open.get(smallFirst[i])) {
-                if (at[topic] < 0) {
-                    at[topic] = used;
-                    used += size[topic];
+                if (nextPositionOfTopic[topic] < 0) {
+                    nextPositionOfTopic[topic] = reservedPositions;
+                    reservedPositions += partitionsOfTopic[topic];
                 }
-                sorted[at[topic]++] = smallFirst[i];
+                sorted[nextPositionOfTopic[topic]++] = smallFirst[i];
             }
         }
         return sorted;

@@ -6,33 +6,48 @@ import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.Arrays;
 
 /**
- * Keeps a broker from collecting the replicas that are cheap to copy. A topic with a short retention or tiered storage is small
- * and may be busy, which only rates would show. So without rates, topics are classed by the size of their partitions, and it costs
- * to give a broker more than its share of a class. What it had before is free.
+ * Discourages a broker from collecting the replicas that are cheap to copy. A topic with a short retention or tiered storage is small and
+ * may still be busy, which only rates would show. So without rates, topics are put into classes by the average size of their partitions,
+ * and it costs to give a broker more than its share of a class. What the broker had before the plan is free, and having too few costs
+ * nothing.
+ *
+ * <p>{@link Objective} creates the classes and reports every move to them. {@link Sweep} adds their cost to that of each replica.
  */
 final class SizeClasses {
-    private static final int CLASSES = 12;
-    /** The class of partitions of average size. */
-    private static final int AVERAGE = 8;
+    /**
+     * The number of classes. Each holds partitions twice as large as the one before, and the first and the last also take all sizes beyond
+     * them.
+     */
+    private static final int CLASS_COUNT = 12;
 
+    /** The class of the topics whose replicas have a size from 1 to 2 on the scale of {@link Objective#perByte}. */
+    private static final int UNIT_SIZE_CLASS = 8;
+
+    /** How far a broker may exceed its share of a class at no cost, as a fraction of that share. */
     private static final double BAND = 0.05;
+
+    /** The weight of each class's load, before it is scaled by the class's replicas per broker. */
     private static final double WEIGHT = 10;
 
     private final ReplicaMap cluster;
+
+    /** By topic index: the topic's size class. */
     private final int[] classOf;
-    /** The replicas of each class; empty where rates are known. */
+
+    /** By size class: the brokers' replica counts in that class. Empty with rates, and for a goal that copies no replicas. */
     private final Load[] loads;
 
-    SizeClasses(Layout layout, Load replicaCount, double perByte) {
+    SizeClasses(Layout layout, Load replicaCount, double scalePerByte) {
         this.cluster = layout.task.cluster;
         this.classOf = new int[cluster.topics().size()];
-        this.loads = new Load[layout.task.request.traffic().isEmpty() && layout.task.copies() ? CLASSES : 0];
+        this.loads = new Load[layout.task.request.traffic().isEmpty() && layout.task.copies() ? CLASS_COUNT : 0];
         if (loads.length == 0) {
             return;
         }
         ReplicaSlots slots = layout.slots;
-        double[][] held = new double[CLASSES][layout.task.brokerCount()];
-        double[][] had = new double[CLASSES][layout.task.brokerCount()];
+        // By size class and broker index: the replicas after the forced moves, and those before the plan.
+        double[][] currentCounts = new double[CLASS_COUNT][layout.task.brokerCount()];
+        double[][] originalCounts = new double[CLASS_COUNT][layout.task.brokerCount()];
         for (int index = 0; index < classOf.length; index++) {
             ReplicaMap.Topic topic = cluster.topics().get(index);
             int end = topic.firstPartition() + topic.partitionCount();
@@ -40,41 +55,46 @@ final class SizeClasses {
             for (int partition = topic.firstPartition(); partition < end; partition++) {
                 bytes += slots.size(partition);
             }
-            // Each class has partitions twice as large as the one before.
-            int exponent = Math.getExponent(bytes * perByte / topic.partitionCount());
-            classOf[index] = Math.max(0, Math.min(CLASSES - 1, AVERAGE + exponent));
+            int exponent = Math.getExponent(bytes * scalePerByte / topic.partitionCount());
+            classOf[index] = Math.max(0, Math.min(CLASS_COUNT - 1, UNIT_SIZE_CLASS + exponent));
             for (int slot = slots.first(topic.firstPartition()); slot < slots.first(end); slot++) {
-                count(held[classOf[index]], slots.now(slot));
-                count(had[classOf[index]], slots.origin(slot));
+                countReplica(currentCounts[classOf[index]], slots.now(slot));
+                countReplica(originalCounts[classOf[index]], slots.origin(slot));
             }
         }
-        Arrays.setAll(loads, i -> load(held[i], had[i], replicaCount, layout.task.capacity));
+        Arrays.setAll(loads, i -> newClassLoad(currentCounts[i], originalCounts[i], replicaCount, layout.task.capacity));
     }
 
-    private static void count(double[] counts, int broker) {
+    private static void countReplica(double[] counts, int broker) {
         if (broker != ReplicaSlots.NONE) {
             counts[broker]++;
         }
     }
 
-    private static Load load(double[] held, double[] had, Load all, double[] capacity) {
-        double size = Arrays.stream(held).sum();
-        double part = size / Math.max(1, Arrays.stream(all.total).sum());
-        double[] shares = Arrays.stream(all.share).map(share -> share * part).toArray();
-        Load load = new Load(null, shares, capacity, WEIGHT * size / held.length);
-        System.arraycopy(held, 0, load.total, 0, held.length);
+    /** Creates the load of one class. A broker's share of the class is in proportion to its share of all replicas. */
+    private static Load newClassLoad(double[] currentCounts, double[] originalCounts, Load allReplicas, double[] capacity) {
+        double replicasInClass = Arrays.stream(currentCounts).sum();
+        double classFraction = replicasInClass / Math.max(1, Arrays.stream(allReplicas.total).sum());
+        double[] shares = Arrays.stream(allReplicas.share).map(share -> share * classFraction).toArray();
+        Load load = new Load(null, shares, capacity, WEIGHT * replicasInClass / currentCounts.length);
+        System.arraycopy(currentCounts, 0, load.total, 0, currentCounts.length);
         Arrays.fill(load.low, 0);
-        for (int broker = 0; broker < had.length; broker++) {
-            double most = Math.max(had[broker], Load.ceiling((1 + BAND) * shares[broker]));
-            // A broker that has most of its replicas evens its disk by exchanging large ones for small ones.
-            load.high[broker] = all.total[broker] > 0.8 * all.share[broker] ? Math.ceil(1.1 * most) : most;
+        for (int broker = 0; broker < originalCounts.length; broker++) {
+            double freeLimit = Math.max(originalCounts[broker], Load.ceiling((1 + BAND) * shares[broker]));
+            // A broker with over 80 % of its share of replicas gets 10 % more room, because it evens out its disk usage
+            // by exchanging large replicas for small ones.
+            load.high[broker] = allReplicas.total[broker] > 0.8 * allReplicas.share[broker] ? Math.ceil(1.1 * freeLimit) : freeLimit;
         }
         return load;
     }
 
-    /** What it costs that a broker has a replica of a partition, compared with not having it. */
-    double cost(int partition, int broker, boolean hasIt) {
-        return loads.length == 0 ? 0 : loads[classOf[cluster.topicOf(partition)]].cost(broker, 1, hasIt);
+    /**
+     * The marginal cost of a replica of a partition on a broker, in the partition's size class.
+     *
+     * @param alreadyCounted whether the broker holds the replica already
+     */
+    double cost(int partition, int broker, boolean alreadyCounted) {
+        return loads.length == 0 ? 0 : loads[classOf[cluster.topicOf(partition)]].cost(broker, 1, alreadyCounted);
     }
 
     void moved(int partition, int from, int to) {

@@ -16,67 +16,82 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** Says where a plan misses the balance that its request asks for. */
+/**
+ * Warns where a plan misses the balance that its request asks for. {@link SpreadPlacement} calls it once, with the loads of the final
+ * placement.
+ */
 final class SpreadWarnings {
-    private static final double TOO_BUSY = 1.2;
-    private static final double OFF_SHARE = 0.15;
+    /** A broker is too busy if its bytes out exceed this multiple of its share. */
+    private static final double MAX_TRAFFIC_MULTIPLE = 1.2;
+
+    /** A receiver is named if it is off its share by more than this fraction. The text of the warning repeats the figure. */
+    private static final double MAX_OFF_SHARE_FRACTION = 0.15;
 
     private SpreadWarnings() {}
 
-    private static void traffic(Layout layout, Objective objective, PlacementFindings findings) {
-        Load out = objective.outbound;
-        if (!objective.traffic.isEmpty() && Arrays.stream(out.total).allMatch(bytes -> bytes < Objective.SLACK_RATE)) {
+    /** With rates, warns that they are too low to balance, or else names the busiest broker if it is too busy. */
+    private static void addTrafficWarning(Layout layout, Objective objective, PlacementFindings findings) {
+        Load outbound = objective.outbound;
+        if (!objective.traffic.isEmpty() && Arrays.stream(outbound.total).allMatch(bytes -> bytes < Objective.SLACK_RATE)) {
             findings.warn(
                     PlanWarning.Kind.TRAFFIC,
                     "Every broker sends less than 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
             return;
         }
-        // A goal that makes only the required moves is not expected to balance traffic.
+        // A goal that makes only the forced moves is not expected to balance traffic.
         if (layout.task.request.movement() == MovementPolicy.FORCED_ONLY
                 && !(layout.task.request.goal() instanceof ReassignmentGoal.BalanceLeaders)) {
             return;
         }
-        IntStream.range(0, out.total.length)
+        IntStream.range(0, outbound.total.length)
                 .filter(broker -> !objective.traffic.isEmpty()
-                        && out.share[broker] > 0
-                        && out.total[broker] > TOO_BUSY * out.share[broker])
+                        && outbound.share[broker] > 0
+                        && outbound.total[broker] > MAX_TRAFFIC_MULTIPLE * outbound.share[broker])
                 .boxed()
-                .max(Comparator.comparingDouble(broker -> out.total[broker] / out.share[broker]))
+                .max(Comparator.comparingDouble(broker -> outbound.total[broker] / outbound.share[broker]))
                 .ifPresent(broker -> findings.warn(
                         PlanWarning.Kind.BALANCE,
                         String.format(
                                 Locale.ROOT,
                                 "Broker %d still sends %.1f times its share of bytes: single partitions are too busy, or the request does not let enough of them move.",
                                 layout.task.cluster.brokers().get(broker).id(),
-                                out.total[broker] / out.share[broker])));
+                                outbound.total[broker] / outbound.share[broker])));
     }
 
-    /** Names the brokers that end far from their share of what the request balances. */
-    private static void shares(Layout layout, Objective objective, int[] receivers, PlacementFindings findings) {
+    /**
+     * Names the receivers that end far from their share of what the request balances. If topics are spread, that is disk usage, and also
+     * the replica count if the request balances counts. Otherwise it is bytes out. Differences of up to 1 GiB, one replica or 1 KiB/s are
+     * ignored.
+     */
+    private static void addOffShareWarning(Layout layout, Objective objective, int[] receivers, PlacementFindings findings) {
         Load load = objective.spreadsTopics ? objective.disk : objective.outbound;
         double negligible = objective.spreadsTopics ? 1 << 30 : Objective.SLACK_RATE;
-        boolean counts = objective.spreadsTopics && layout.task.request.weight() == BalanceWeight.COUNT;
-        List<Integer> off = Arrays.stream(receivers)
+        boolean balancesCounts = objective.spreadsTopics && layout.task.request.weight() == BalanceWeight.COUNT;
+        List<Integer> offShareNodeIds = Arrays.stream(receivers)
                 .filter(broker ->
-                        isOff(load, broker, negligible) || (counts && isOff(objective.replicaCount, broker, 1)))
+                        isOffShare(load, broker, negligible) || (balancesCounts && isOffShare(objective.replicaCount, broker, 1)))
                 .mapToObj(broker -> layout.task.cluster.brokers().get(broker).id())
                 .toList();
-        if (!off.isEmpty()) {
+        if (!offShareNodeIds.isEmpty()) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "More than 15 % off their share of the load after this plan: " + Text.named("broker", off)
+                    "More than 15 % off their share of the load after this plan: " + Text.named("broker", offShareNodeIds)
                             + ". Partitions are too large or too few, or racks, disk space or the request keep them in place.");
         }
     }
 
-    private static boolean isOff(Load load, int broker, double negligible) {
-        return Math.abs(load.total[broker] - load.share[broker]) > Math.max(negligible, OFF_SHARE * load.share[broker]);
+    private static boolean isOffShare(Load load, int broker, double negligible) {
+        return Math.abs(load.total[broker] - load.share[broker]) > Math.max(negligible, MAX_OFF_SHARE_FRACTION * load.share[broker]);
     }
 
+    /**
+     * Adds the warnings about traffic, and for a goal that balances replicas also those about counts, disk usage and concentrated topics.
+     */
     static void add(Layout layout, Objective objective, PlacementFindings findings) {
         PlacementTask task = layout.task;
-        traffic(layout, objective, findings);
-        // Named topics are not expected to even out what other topics leave.
+        addTrafficWarning(layout, objective, findings);
+        // These goals do not promise even totals. Named topics are not expected to even out what the other topics
+        // leave.
         if (!task.copies()
                 || task.request.goal() instanceof ReassignmentGoal.MoveTopics
                 || task.request.movement() == MovementPolicy.FORCED_ONLY) {
@@ -85,7 +100,7 @@ final class SpreadWarnings {
         int[] receivers = IntStream.range(0, task.brokerCount())
                 .filter(broker -> task.receives[broker])
                 .toArray();
-        int warned = findings.warnings().size();
+        int earlierWarnings = findings.warnings().size();
         Load count = objective.replicaCount;
         if (objective.evenReplicas && Arrays.stream(receivers).anyMatch(broker -> count.excess(broker) != 0)) {
             IntSummaryStatistics counts =
@@ -115,8 +130,9 @@ final class SpreadWarnings {
                                 100 * usage.getMax()));
             }
         }
-        if (findings.warnings().size() == warned) {
-            shares(layout, objective, receivers, findings);
+        // The general warning is added only if neither of the two specific ones was.
+        if (findings.warnings().size() == earlierWarnings) {
+            addOffShareWarning(layout, objective, receivers, findings);
         }
         List<String> concentrated = ConcentratedTopics.of(layout, objective);
         if (!concentrated.isEmpty()) {

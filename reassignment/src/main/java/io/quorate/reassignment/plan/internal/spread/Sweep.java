@@ -5,30 +5,62 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 
 /**
- * One pass over the partitions, topic by topic. For each partition it makes the one change that lowers the cost most, if any does:
- * another leader, or one replica on another broker together with the best leader. A copy has a price, which is refunded when the replica
- * returns to a broker that had it, so a move that is no longer needed is undone.
+ * One pass of the local search over the partitions, topic by topic. The {@link Search} sets the price and the multipliers, and then calls
+ * {@link #run} for each pass.
+ *
+ * <p>For each partition, the sweep makes the one change that lowers the cost most, if any does. A change is either another leader among the
+ * replicas, or the move of one replica to another broker, together with the best leader after that move. The receivers that it tries are
+ * the partition's original brokers and the {@link Candidates}.
+ *
+ * <p>Changes are compared by marginal costs:
+ *
+ * <ul>
+ *   <li>A replica on a broker costs what it adds to the replica loads, to its size class and to its topic's penalty. It also costs the
+ *       price of the copy, unless the broker had the replica before the plan. The price is thus refunded when a replica returns, so a move
+ *       that is no longer needed is undone.
+ *   <li>A leader costs what it adds to the leader loads and to its topic's penalty, and a small price unless it is the original leader.
+ * </ul>
+ *
+ * <p>Changing nothing costs what the current leader costs. A move costs the new replica, minus the old replica, plus the cheapest leader.
  */
 final class Sweep {
-    /** The price of copying an empty replica, and of changing a leader, in units of an average partition's bytes. */
+    /**
+     * A size that is added to every copy, so that an empty replica has a price too. It is on the scale of {@link Objective#perByte}.
+     */
     static final double EMPTY_COPY = 0.02;
 
-    /** Up to this many partitions of a topic on a broker, each one counts in full. */
-    private static final double FEW = 4;
+    /**
+     * Up to this many replicas or leaders of a topic per broker, the topic's penalty has its full weight. See {@link #effectiveMultiplier}.
+     */
+    private static final double FULL_WEIGHT_SHARE = 4;
 
-    private static final double LEADER_CHANGE = 0.002;
+    /** The cost of a leader other than the original one. {@link #price} does not multiply it. */
+    private static final double LEADER_CHANGE_COST = 0.002;
 
+    /** The cost of a choice that is not allowed, and the {@link #price} that forbids all copies. */
     static final double NEVER = Double.POSITIVE_INFINITY;
 
-    /** What a copied byte costs; infinite for a pass that changes only leaders. */
+    /**
+     * The cost of copying as many bytes as an average partition has in all its replicas; {@link #NEVER} for a pass that changes only
+     * leaders.
+     */
     double price;
-    /** Multiply the cost of a topic whose replicas, or leaders, are not spread. */
+
+    /** Multiplies the cost of a topic whose replicas are not spread: from 1 up to {@link Search#SPREAD_FIRST}. */
     double replicaSpread;
 
+    /** Multiplies the cost of a topic whose leaders are not spread: from 1 up to {@link Search#SPREAD_FIRST}. */
     double leaderSpread;
-    /** The same for a surplus that may stay: see {@link Layout#mustShed}. */
+
+    /**
+     * Takes the place of {@link #replicaSpread} for a surplus that may stay (see {@link Layout#mustShed}), if that makes
+     * it cheaper.
+     */
     double surplusSpread;
-    /** Whether leaders are balanced in this pass, or only replaced where their replica moves. */
+
+    /**
+     * Whether this pass balances leaders. If not, it prefers the original leader. Only the replica phase of {@link PacedSearch} clears it.
+     */
     boolean balancesLeaders = true;
 
     private final Layout layout;
@@ -36,27 +68,52 @@ final class Sweep {
     private final Objective objective;
     private final MoveRules rules;
     private final Candidates candidates;
-    private final boolean reorders;
-    /** By position in the partition: the cost of the replica, of leading there, and of the best leader elsewhere. */
+
+    /** Whether the goal lets the search choose leaders. If not, all leaders cost 0. */
+    private final boolean choosesLeaders;
+
+    /**
+     * By position in the current partition: the marginal cost of that replica, which is what moving it away saves. Negative infinity for an
+     * empty slot, so that no move from it is chosen.
+     */
     private final double[] replicaCosts;
 
+    /** By position in the current partition: the marginal cost of leading there. The position after the last stands for "no leader". */
     private final double[] leaderCosts;
-    private final int[] otherLeader;
+
+    /** By position in the current partition: the position of the cheapest leader among the other replicas. */
+    private final int[] bestOtherLeader;
+
+    /** The index of the partition that is being visited. */
     private int partition;
+
+    /** The price of copying one replica of the current partition. */
     private double copyCost;
+
+    /** The average size of the current topic's partitions, in bytes. */
     private double averageSize;
-    private boolean isHot;
-    /** What uneven counts of the open topic cost. */
+    private boolean isHotTopic;
+
+    /**
+     * The cost of one unit of the current topic's replica penalty, as {@link #updateSpreadWeights} has set it for the current partition.
+     */
     private double replicaWeight;
 
-    private double surplusWeight;
-    private double leaderWeight;
-    /** The least that a move costs besides the new replica: giving up the old one, and the leader. */
-    private double bestRest;
+    /** The same for a surplus that may stay. */
+    private double allowedSurplusWeight;
 
+    /** The same for the topic's leader penalty. */
+    private double leaderWeight;
+
+    /** A lower bound on what a move costs apart from the new replica: the cheapest leader, minus the saving on the old replica. */
+    private double minRemainingCost;
+
+    /** The cost of the best choice so far for the current partition. The next three fields describe that choice. */
     private double bestCost;
+
+    /** The slot whose replica moves to {@link #bestReceiver}; {@link ReplicaSlots#NONE} if no replica moves. */
     private int bestSlot;
-    private int bestBroker;
+    private int bestReceiver;
     private int bestLeader;
 
     Sweep(Layout layout, Objective objective, MoveRules rules) {
@@ -65,37 +122,41 @@ final class Sweep {
         this.objective = objective;
         this.rules = rules;
         this.candidates = new Candidates(layout, objective);
-        this.reorders = !layout.task.keepsOrder();
+        this.choosesLeaders = !layout.task.keepsOrder();
         this.replicaCosts = new double[layout.task.brokerCount() + 1];
         this.leaderCosts = new double[replicaCosts.length];
-        this.otherLeader = new int[replicaCosts.length];
+        this.bestOtherLeader = new int[replicaCosts.length];
     }
 
-    /** Visits the partitions in an order that keeps those of a topic together, and returns how many changed. */
+    /**
+     * Visits the partitions from position {@code from} of {@code order} up to, but not including, position {@code to}. Returns how many of
+     * them changed. The order must keep the partitions of a topic together, because only one topic is counted at a time.
+     */
     int run(int[] order, int from, int to) {
         ReplicaMap cluster = layout.task.cluster;
         int changes = 0;
         int topic = -1;
         candidates.survey();
         for (int i = from; i < to; i++) {
-            int next = order[i];
-            partition = next;
-            if (cluster.topicOf(next) != topic) {
-                topic = cluster.topicOf(next);
-                open(cluster.topics().get(topic), layout.hotTopics.get(topic));
+            int nextPartition = order[i];
+            partition = nextPartition;
+            if (cluster.topicOf(nextPartition) != topic) {
+                topic = cluster.topicOf(nextPartition);
+                startTopic(cluster.topics().get(topic), layout.hotTopics.get(topic));
             }
-            weigh();
-            boolean improved = improve();
+            updateSpreadWeights();
+            boolean improved = applyBestChange();
             changes += improved ? 1 : 0;
-            // In a single pass each replica needs its turn.
-            for (int again = 1; improved && !balancesLeaders && again < layout.task.factor[next]; again++) {
-                improved = improve();
+            // The paced search makes only one such pass, so each replica needs a chance to move in it.
+            for (int attempts = 1; improved && !balancesLeaders && attempts < layout.task.factor[nextPartition]; attempts++) {
+                improved = applyBestChange();
             }
         }
         return changes;
     }
 
-    private void open(ReplicaMap.Topic topic, boolean isHot) {
+    /** Counts the topic whose partitions come next. A pass that changes only leaders needs no replica counts. */
+    private void startTopic(ReplicaMap.Topic topic, boolean isHotTopic) {
         layout.countLeaders(topic);
         if (price < NEVER) {
             layout.countReplicas(topic);
@@ -106,56 +167,62 @@ final class Sweep {
             bytes += slots.size(topic.firstPartition() + i);
         }
         averageSize = bytes / topic.partitionCount();
-        this.isHot = isHot;
+        this.isHotTopic = isHotTopic;
     }
 
     /**
-     * Spread is worth more where copies cost more, so that large and small partitions move in the same passes. Once it comes first, all
-     * partitions of a topic count alike, or two of them could undo each other's moves for ever.
+     * Sets the weights of the topic's penalties for the current partition. They grow with size, as the price of a copy does, so that large
+     * and small partitions move in the same passes. Once a spread multiplier is above 1, all partitions of a topic use its average size, or
+     * two of them could undo each other's moves forever. The average is also used with rates.
      */
-    private void weigh() {
+    private void updateSpreadWeights() {
         double size = replicaSpread > 1 || leaderSpread > 1 || !objective.traffic.isEmpty()
                 ? averageSize
                 : slots.size(partition);
         double weight = objective.spreadsTopics ? 0.3 + 0.5 * objective.perByte * size : 0;
-        replicaWeight = weight * spread(replicaSpread, layout.replicas);
-        surplusWeight = Math.min(replicaWeight, weight * surplusSpread);
-        leaderWeight = weight * spread(leaderSpread, layout.leaders);
+        replicaWeight = weight * effectiveMultiplier(replicaSpread, layout.replicas);
+        allowedSurplusWeight = Math.min(replicaWeight, weight * surplusSpread);
+        leaderWeight = weight * effectiveMultiplier(leaderSpread, layout.leaders);
     }
 
-    /** Until spread comes first, a topic with many partitions on each broker has room to exchange large ones for small ones. */
-    private double spread(double multiplier, TopicCounts counts) {
-        if (multiplier >= Search.SPREAD_FIRST && !isHot) {
+    /**
+     * Returns the multiplier that applies to the current topic. Until spreading is strict, it is reduced for a topic with many partitions
+     * on each broker, which leaves room to exchange large partitions for small ones. For a hot topic, spreading never becomes strict.
+     */
+    private double effectiveMultiplier(double multiplier, TopicCounts counts) {
+        if (multiplier >= Search.SPREAD_FIRST && !isHotTopic) {
             return multiplier;
         }
-        return (isHot ? 1 : multiplier) / Math.max(1, counts.largestShare() / FEW);
+        return (isHotTopic ? 1 : multiplier) / Math.max(1, counts.largestShare() / FULL_WEIGHT_SHARE);
     }
 
-    private boolean improve() {
-        int first = slots.first(partition);
-        int width = slots.end(partition) - first;
+    /** Finds the best change of the current partition and makes it. Returns false if no change lowers the cost. */
+    private boolean applyBestChange() {
+        int firstSlot = slots.first(partition);
+        int slotCount = slots.end(partition) - firstSlot;
         int leader = layout.leader[partition];
         bestCost = NEVER;
         bestSlot = ReplicaSlots.NONE;
         bestLeader = leader;
-        double current = 0;
-        for (int i = 0; i < width; i++) {
-            int broker = slots.now(first + i);
+        double currentLeaderCost = 0;
+        for (int i = 0; i < slotCount; i++) {
+            int broker = slots.now(firstSlot + i);
             leaderCosts[i] = broker == ReplicaSlots.NONE ? NEVER : leaderCost(broker);
-            current = broker == leader ? leaderCosts[i] : current;
+            currentLeaderCost = broker == leader ? leaderCosts[i] : currentLeaderCost;
         }
-        bestCost = lessThan(current);
-        for (int i = 0; i < width; i++) {
+        // Every change must beat keeping the current leader. Try the other leaders first, and then the moves.
+        bestCost = minusRoundingMargin(currentLeaderCost);
+        for (int i = 0; i < slotCount; i++) {
             if (leaderCosts[i] < bestCost) {
                 bestCost = leaderCosts[i];
-                bestLeader = slots.now(first + i);
+                bestLeader = slots.now(firstSlot + i);
             }
         }
         if (price < NEVER) {
-            findMove(first, width);
+            findBestMove(firstSlot, slotCount);
         }
         if (bestSlot != ReplicaSlots.NONE) {
-            move();
+            applyBestMove();
         }
         if (bestLeader != leader) {
             layout.leaders.add(leader, -1);
@@ -165,103 +232,121 @@ final class Sweep {
         return bestSlot != ReplicaSlots.NONE || bestLeader != leader;
     }
 
-    /** A margin for rounding errors, so that two equal placements do not replace each other for ever. */
-    private static double lessThan(double cost) {
+    /** Lowers a cost by a margin for rounding errors, so that two equally good placements do not replace each other forever. */
+    private static double minusRoundingMargin(double cost) {
         return cost == NEVER ? cost : cost - 1e-7 - 1e-12 * Math.abs(cost);
     }
 
-    private void findMove(int first, int width) {
+    /** Searches for a move of the current partition that beats the best choice so far, and records it without making it. */
+    private void findBestMove(int firstSlot, int slotCount) {
         copyCost = price * (slots.size(partition) * objective.perByte + EMPTY_COPY);
-        double leastReplicaCost = copyCost + replicaWeight * candidates.leastReplicaCost;
+        // Lower bounds on the cost of a replica, and of a leader, on any receiver, as of the last survey.
+        double minReplicaCost = copyCost + replicaWeight * candidates.leastReplicaCost;
         for (Load load : objective.ofReplicas) {
-            leastReplicaCost += load.leastCost(partition);
+            minReplicaCost += load.leastCost(partition);
         }
-        double leastLeaderCost = reorders && balancesLeaders ? leastLeaderCost() : 0;
-        bestRest = NEVER;
-        for (int i = 0; i < width; i++) {
-            int broker = slots.now(first + i);
+        double minLeaderCost = choosesLeaders && balancesLeaders ? minLeaderCostOnReceiver() : 0;
+        // For each replica: what moving it saves, and which of the others would then lead.
+        minRemainingCost = NEVER;
+        for (int i = 0; i < slotCount; i++) {
+            int broker = slots.now(firstSlot + i);
             replicaCosts[i] = broker == ReplicaSlots.NONE
                     ? -NEVER
-                    : lessThan(replicaCost(broker, true, broker == slots.origin(first + i)));
-            otherLeader[i] = bestLeaderExcept(i, width);
-            bestRest = Math.min(bestRest, Math.min(leastLeaderCost, leaderCosts[otherLeader[i]]) - replicaCosts[i]);
+                    : minusRoundingMargin(replicaCost(broker, true, broker == slots.origin(firstSlot + i)));
+            bestOtherLeader[i] = bestLeaderExcept(i, slotCount);
+            minRemainingCost = Math.min(minRemainingCost, Math.min(minLeaderCost, leaderCosts[bestOtherLeader[i]]) - replicaCosts[i]);
         }
-        for (int i = 0; i < width; i++) {
-            int origin = slots.origin(first + i);
-            if (origin != ReplicaSlots.NONE && origin != slots.now(first + i) && layout.task.keeps[origin]) {
-                offer(origin, true, first, width);
+        for (int i = 0; i < slotCount; i++) {
+            // Try to undo a move or a drop: a broker that had the replica takes it without a copy.
+            int origin = slots.origin(firstSlot + i);
+            if (origin != ReplicaSlots.NONE && origin != slots.now(firstSlot + i) && layout.task.keeps[origin]) {
+                considerReceiver(origin, true, firstSlot, slotCount);
             }
         }
-        for (int i = leastReplicaCost + bestRest < bestCost ? candidates.next() : 0; i > 0; i--) {
+        // Try new receivers, unless the lower bounds show that none can beat the best choice.
+        for (int i = minReplicaCost + minRemainingCost < bestCost ? candidates.next() : 0; i > 0; i--) {
             int broker = candidates.get(i - 1);
-            offer(broker, false, first, width);
+            considerReceiver(broker, false, firstSlot, slotCount);
         }
     }
 
-    private double leastLeaderCost() {
-        double least = LEADER_CHANGE + leaderWeight * candidates.leastLeaderCost;
+    private double minLeaderCostOnReceiver() {
+        double least = LEADER_CHANGE_COST + leaderWeight * candidates.leastLeaderCost;
         for (Load load : objective.ofLeaders) {
             least += load.leastCost(partition);
         }
         return least;
     }
 
-    /** The position after the last stands for "none". */
-    private int bestLeaderExcept(int position, int width) {
-        int best = width;
-        leaderCosts[width] = NEVER;
-        for (int i = 0; i < width; i++) {
+    /** Returns the position of the cheapest leader other than {@code position}, or {@code slotCount} if no other replica may lead. */
+    private int bestLeaderExcept(int position, int slotCount) {
+        int best = slotCount;
+        leaderCosts[slotCount] = NEVER;
+        for (int i = 0; i < slotCount; i++) {
             best = i != position && leaderCosts[i] < leaderCosts[best] ? i : best;
         }
         return best;
     }
 
-    private void offer(int broker, boolean hadIt, int first, int width) {
-        double asReplica = replicaCost(broker, false, hadIt);
-        // Most offers lose even if the broker were the best leader there can be.
-        if (!hadIt
-                && (asReplica + bestRest >= bestCost
+    /**
+     * Tries a broker in place of each replica of the current partition, and records the move if it is allowed and the best so far.
+     *
+     * @param heldOriginally whether the broker had a replica of the partition before the plan
+     */
+    private void considerReceiver(int broker, boolean heldOriginally, int firstSlot, int slotCount) {
+        double costAsReplica = replicaCost(broker, false, heldOriginally);
+        // Most candidates lose even with the cheapest possible leader. Also skip one that holds the partition, and one
+        // that held it, which the caller has tried without the price of a copy.
+        if (!heldOriginally
+                && (costAsReplica + minRemainingCost >= bestCost
                         || slots.holds(partition, broker)
                         || slots.originSlot(partition, broker) != ReplicaSlots.NONE)) {
             return;
         }
-        double asLeader = leaderCost(broker);
-        for (int i = 0; i < width; i++) {
-            double elsewhere = leaderCosts[otherLeader[i]];
-            double cost = asReplica - replicaCosts[i] + Math.min(asLeader, elsewhere);
-            if (cost < bestCost && rules.allow(partition, first + i, broker)) {
+        double costAsLeader = leaderCost(broker);
+        for (int i = 0; i < slotCount; i++) {
+            double otherLeaderCost = leaderCosts[bestOtherLeader[i]];
+            double cost = costAsReplica - replicaCosts[i] + Math.min(costAsLeader, otherLeaderCost);
+            if (cost < bestCost && rules.allow(partition, firstSlot + i, broker)) {
                 bestCost = cost;
-                bestSlot = first + i;
-                bestBroker = broker;
-                bestLeader = asLeader < elsewhere ? broker : slots.now(first + otherLeader[i]);
+                bestSlot = firstSlot + i;
+                bestReceiver = broker;
+                bestLeader = costAsLeader < otherLeaderCost ? broker : slots.now(firstSlot + bestOtherLeader[i]);
             }
         }
     }
 
-    private double replicaCost(int broker, boolean hasIt, boolean hadIt) {
-        int uneven = layout.replicas.cost(broker, hasIt);
+    /**
+     * The marginal cost of a replica of the current partition on a broker.
+     *
+     * @param alreadyCounted whether the broker holds the replica at this point of the search
+     * @param heldOriginally whether the broker held it before the plan, so that it needs no copy
+     */
+    private double replicaCost(int broker, boolean alreadyCounted, boolean heldOriginally) {
+        int topicPenaltyChange = layout.replicas.cost(broker, alreadyCounted);
 
-        double cost = (hadIt ? 0 : copyCost)
-                + objective.sizeClasses.cost(partition, broker, hasIt)
-                + uneven * (uneven > 0 && !layout.mustShed(broker) ? surplusWeight : replicaWeight);
+        double cost = (heldOriginally ? 0 : copyCost)
+                + objective.sizeClasses.cost(partition, broker, alreadyCounted)
+                + topicPenaltyChange * (topicPenaltyChange > 0 && !layout.mustShed(broker) ? allowedSurplusWeight : replicaWeight);
         for (Load load : objective.ofReplicas) {
-            cost += load.cost(broker, load.amount(partition), hasIt);
+            cost += load.cost(broker, load.amount(partition), alreadyCounted);
         }
         return cost;
     }
 
+    /** The marginal cost of a broker as the leader of the current partition; {@link #NEVER} if it may not lead the partition. */
     private double leaderCost(int broker) {
-        if (!reorders) {
+        if (!choosesLeaders) {
             return 0;
         }
         if (!layout.mayLead(partition, broker)) {
             return NEVER;
         }
         if (!balancesLeaders || layout.keepsLeader(partition)) {
-            return broker == layout.formerLeader(partition) ? 0 : LEADER_CHANGE;
+            return broker == layout.formerLeader(partition) ? 0 : LEADER_CHANGE_COST;
         }
         boolean leads = layout.leader[partition] == broker;
-        double cost = (broker == layout.formerLeader(partition) ? 0 : LEADER_CHANGE)
+        double cost = (broker == layout.formerLeader(partition) ? 0 : LEADER_CHANGE_COST)
                 + leaderWeight * layout.leaders.cost(broker, leads);
         for (Load load : objective.ofLeaders) {
             cost += load.cost(broker, load.amount(partition), leads);
@@ -269,12 +354,13 @@ final class Sweep {
         return cost;
     }
 
-    private void move() {
+    /** Makes the recorded move, and updates the topic's replica counts, the replica loads and the candidates. */
+    private void applyBestMove() {
         int from = slots.now(bestSlot);
-        rules.move(partition, bestSlot, bestBroker);
+        rules.move(partition, bestSlot, bestReceiver);
         layout.replicas.add(from, -1);
-        layout.replicas.add(bestBroker, 1);
-        objective.moved(partition, from, bestBroker);
+        layout.replicas.add(bestReceiver, 1);
+        objective.moved(partition, from, bestReceiver);
         candidates.moved();
     }
 }

@@ -7,71 +7,86 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * How many replicas, or leaders, of one topic each broker has, and what it costs that this is not its share rounded down or up.
+ * How many replicas, or leaders, of one topic each broker has, and how far that is from the broker's band for the topic. The band is the
+ * share rounded down and up, with an upper end of at least 1; {@link TopicTolerance} may widen it.
  *
- * <p>It holds one topic at a time. Opening a topic takes time in proportion to the topic, not to the number of brokers, so a million
- * small topics on a thousand brokers need no table of topics by brokers.
+ * <p>An instance holds one topic at a time, and {@link Layout} reuses it for every topic. For a topic that is not
+ * {@linkplain #isWide wide}, only the brokers that hold it are listed and reset. Counting thus takes time in proportion to the topic, and a
+ * million small topics on a thousand brokers need no table of topics by brokers.
  */
 final class TopicCounts {
+    /** By broker index: the fraction of any topic that the broker should have. The fractions add up to 1. */
     private final double[] fraction;
     private final double largestFraction;
-    private final int[] count;
-    private final int[] floor;
-    private final int[] ceiling;
-    /** The brokers whose entries are valid for the open topic. */
-    private final int[] touched;
 
-    private final boolean[] isTouched;
-    private int touchedCount;
+    /** By broker index: the broker's replicas, or leaders, of the current topic. */
+    private final int[] count;
+
+    /** By broker index: the lower end of the band; 0 for a broker that is not listed. */
+    private final int[] floor;
+
+    /** By broker index: the upper end of the band; 1 for a broker that is not listed. */
+    private final int[] ceiling;
+
+    /** The indexes of the listed brokers, in the first {@link #listedCount} entries. Every other broker has a count of 0. */
+    private final int[] listedBrokers;
+
+    /** By broker index: whether the broker is in {@link #listedBrokers}. */
+    private final boolean[] isListed;
+    private int listedCount;
+
+    /** The number of replicas, or leaders, that the current topic has. */
     private int total;
 
-    /** {@code fraction} is each broker's part of any topic, and adds up to 1. */
     TopicCounts(double[] fraction) {
         this.fraction = fraction;
         this.largestFraction = Arrays.stream(fraction).max().orElse(0);
         this.count = new int[fraction.length];
         this.floor = new int[fraction.length];
         this.ceiling = new int[fraction.length];
-        this.touched = new int[fraction.length];
-        this.isTouched = new boolean[fraction.length];
+        this.listedBrokers = new int[fraction.length];
+        this.isListed = new boolean[fraction.length];
         Arrays.fill(ceiling, 1);
     }
 
-    /** Starts a topic that has this many replicas or leaders, with all counts at 0. */
-    void open(int size) {
-        for (int i = 0; i < touchedCount; i++) {
-            int broker = touched[i];
+    /** Forgets the previous topic, and starts one that has this many replicas or leaders, with all counts at 0. */
+    void open(int topicTotal) {
+        for (int i = 0; i < listedCount; i++) {
+            int broker = listedBrokers[i];
             count[broker] = 0;
             floor[broker] = 0;
             ceiling[broker] = 1;
-            isTouched[broker] = false;
+            isListed[broker] = false;
         }
-        touchedCount = 0;
-        total = size;
+        listedCount = 0;
+        total = topicTotal;
         for (int broker = 0; isWide() && broker < count.length; broker++) {
             add(broker, 0);
-            floor[broker] = (int) Load.floor(size * fraction[broker]);
-            ceiling[broker] = Math.max(1, (int) Load.ceiling(size * fraction[broker]));
+            floor[broker] = (int) Load.floor(topicTotal * fraction[broker]);
+            ceiling[broker] = Math.max(1, (int) Load.ceiling(topicTotal * fraction[broker]));
         }
     }
 
-    /** Opens a topic, counts its replicas where they are now, and returns their number. */
+    /** Starts a topic, counts its replicas where the slots have them, and returns how many replicas the topic should have. */
     int openReplicas(ReplicaSlots slots, ReplicaMap.Topic topic) {
         int end = topic.firstPartition() + topic.partitionCount();
-        int size = 0;
+        int replicaCount = 0;
         for (int partition = topic.firstPartition(); partition < end; partition++) {
-            size += slots.task.factor[partition];
+            replicaCount += slots.task.factor[partition];
         }
-        open(size);
+        open(replicaCount);
         for (int slot = slots.first(topic.firstPartition()); slot < slots.first(end); slot++) {
             if (slots.now(slot) != ReplicaSlots.NONE) {
                 add(slots.now(slot), 1);
             }
         }
-        return size;
+        return replicaCount;
     }
 
-    /** In a topic that is not wide, every broker's band is 0 to 1, and most brokers have room. */
+    /**
+     * Whether the topic is <em>wide</em>: some broker's share of it is at least 0.75. All brokers are then listed. In a topic that is not
+     * wide, every band is 0 to 1, and most brokers have room.
+     */
     boolean isWide() {
         return largestShare() >= 0.75;
     }
@@ -84,23 +99,24 @@ final class TopicCounts {
         return total * fraction[broker];
     }
 
-    /** Whether a broker has none, although its share is at least one. */
+    /** Whether some broker has nothing of the topic, although its share is at least one. */
     boolean skipsABroker() {
-        return Arrays.stream(touched, 0, touchedCount).anyMatch(broker -> count[broker] == 0 && floor[broker] > 0);
+        return Arrays.stream(listedBrokers, 0, listedCount).anyMatch(broker -> count[broker] == 0 && floor[broker] > 0);
     }
 
+    /** Changes a broker's count, and lists the broker. A change of 0 only lists it. */
     void add(int broker, int change) {
-        if (!isTouched[broker]) {
-            isTouched[broker] = true;
-            touched[touchedCount++] = broker;
+        if (!isListed[broker]) {
+            isListed[broker] = true;
+            listedBrokers[listedCount++] = broker;
         }
         count[broker] += change;
     }
 
-    /** Widens the band of a listed broker towards a count, by at most {@code slack}. */
-    void widen(int broker, int towards, int slack) {
-        floor[broker] = Math.min(floor[broker], Math.max(towards, floor[broker] - slack));
-        ceiling[broker] = Math.max(ceiling[broker], Math.min(towards, ceiling[broker] + slack));
+    /** Widens the band of a listed broker so that it includes the count {@code towards}, but by at most {@code maxWidening}. */
+    void widen(int broker, int towards, int maxWidening) {
+        floor[broker] = Math.min(floor[broker], Math.max(towards, floor[broker] - maxWidening));
+        ceiling[broker] = Math.max(ceiling[broker], Math.min(towards, ceiling[broker] + maxWidening));
     }
 
     int count(int broker) {
@@ -115,38 +131,43 @@ final class TopicCounts {
         return ceiling[broker];
     }
 
-    /** How many brokers {@link #broker} lists: all that have a count or a floor, and perhaps more. */
+    /** How many brokers {@link #broker} lists: all whose count or lower end is above 0, and perhaps more. */
     int brokers() {
-        return touchedCount;
+        return listedCount;
     }
 
     int broker(int index) {
-        return touched[index];
+        return listedBrokers[index];
     }
 
-    /** What it costs that a broker has one more, or has the last one that it has. */
-    int cost(int broker, boolean hasIt) {
-        return costOfNext(broker, hasIt ? count[broker] - 1 : count[broker]);
+    /**
+     * By how much one replica or leader on a broker raises the penalty: 1, 3, 5 and so on above the band, 0 inside it, and -1, -3, -5 and
+     * so on with growing distance below it.
+     *
+     * @param alreadyCounted true for the last one that the broker has, false for one more
+     */
+    int cost(int broker, boolean alreadyCounted) {
+        return costOfNext(broker, alreadyCounted ? count[broker] - 1 : count[broker]);
     }
 
-    /** The growth of the squared distance from the band when a count goes up by one. */
-    int costOfNext(int broker, int from) {
-        if (from >= ceiling[broker]) {
-            return 2 * (from - ceiling[broker]) + 1;
+    /** The growth of the squared distance from the band when a broker's count goes up by one from {@code fromCount}. */
+    int costOfNext(int broker, int fromCount) {
+        if (fromCount >= ceiling[broker]) {
+            return 2 * (fromCount - ceiling[broker]) + 1;
         }
-        return from < floor[broker] ? 1 - 2 * (floor[broker] - from) : 0;
+        return fromCount < floor[broker] ? 1 - 2 * (floor[broker] - fromCount) : 0;
     }
 
-    /** The fewest moves that bring every broker into its band. */
+    /** The fewest moves that bring every broker into its band, if any move were allowed. */
     int movesToSpread() {
         int surplus = 0;
-        int lacking = 0;
-        for (int i = 0; i < touchedCount; i++) {
-            int broker = touched[i];
+        int deficit = 0;
+        for (int i = 0; i < listedCount; i++) {
+            int broker = listedBrokers[i];
             surplus += Math.max(0, count[broker] - ceiling[broker]);
-            lacking += Math.max(0, floor[broker] - count[broker]);
+            deficit += Math.max(0, floor[broker] - count[broker]);
         }
-        return Math.max(surplus, lacking);
+        return Math.max(surplus, deficit);
     }
 
     /** The sum of the squared distances from the bands; 0 if the topic is spread. */
@@ -154,12 +175,12 @@ final class TopicCounts {
         return penalty(broker -> true);
     }
 
-    /** The same, counting a surplus only on some brokers. */
-    long penalty(IntPredicate mustShed) {
+    /** The sum of the squared distances from the bands, where a surplus counts only on the brokers that match. */
+    long penalty(IntPredicate mustShedSurplus) {
         long sum = 0;
-        for (int i = 0; i < touchedCount; i++) {
-            int broker = touched[i];
-            int surplus = mustShed.test(broker) ? count[broker] - ceiling[broker] : 0;
+        for (int i = 0; i < listedCount; i++) {
+            int broker = listedBrokers[i];
+            int surplus = mustShedSurplus.test(broker) ? count[broker] - ceiling[broker] : 0;
             long distance = Math.max(0, Math.max(surplus, floor[broker] - count[broker]));
             sum += distance * distance;
         }

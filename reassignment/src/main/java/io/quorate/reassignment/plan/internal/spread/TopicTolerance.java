@@ -12,133 +12,179 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Decides which topics may stay uneven. Kafka puts a topic on consecutive brokers, so a broker may be off its share by the followers of
- * one partition. These differences cancel out between topics, and removing them copies up to half of a cluster. So a broker may keep
- * such a difference, but gets no new one.
+ * Decides which topics may stay uneven, and widens their bands. {@link Layout} applies it whenever it counts a topic's replicas.
  *
- * <p>There are two exceptions. A topic that is more uneven than Kafka would place it today probably predates some brokers, and
- * such differences add up on the old ones. And topics of small partitions are cheap to spread, and may be busy with a short retention.
+ * <p>Kafka places a topic in stripes on consecutive brokers, so a broker may be off its share by the followers of one partition. These
+ * differences cancel out between topics, and removing them copies up to half of a cluster. So a broker may keep such a difference, but gets
+ * no new one: its band is widened towards the count that it had before the plan, by at most the replication factor minus one.
+ *
+ * <p>There is no tolerance:
+ *
+ * <ul>
+ *   <li>for a topic that is more uneven than Kafka would place it today. It probably predates some brokers, and such differences add up on
+ *       the old ones;
+ *   <li>for topics of small partitions, which are cheap to spread, and may be busy with a short retention;
+ *   <li>for a broker that is still being filled;
+ *   <li>for {@code MoveTopics}, and for plans that make only the forced moves.
+ * </ul>
+ *
+ * <p>While only new brokers receive and one is still being filled, the first two cases are replaced by one: wide topics get no tolerance.
  */
 final class TopicTolerance {
-    /** So few of a broker's replicas hardly matter for its load. */
-    private static final double NEGLIGIBLE = 0.05;
-    /** A broker below this part of its share is taken to be new. */
-    private static final double FILLING = 0.7;
-    /** The part of all stored bytes that may be copied to spread topics of small partitions. */
-    private static final double CHEAP = 0.005;
-    /** Topics with under 1 MiB a partition are probably idle, and worth only this many moves. */
-    private static final int FEW_MOVES = 100;
+    /** A band is widened by at most this fraction of an average broker's replicas. So few replicas hardly matter for its load. */
+    private static final double MAX_WIDENING_FRACTION = 0.05;
+
+    /** A broker with less than this fraction of its share of replicas is taken to be new, and still being filled. */
+    private static final double FILLING_THRESHOLD = 0.7;
+
+    /** The fraction of all stored bytes that may be copied to spread topics of small partitions. */
+    private static final double COPY_BUDGET_FRACTION = 0.005;
+
+    /**
+     * Topics with under 1 MiB per partition are probably idle. They lose their tolerance only if all of them together need at most this
+     * many moves.
+     */
+    private static final int MAX_MOVES_FOR_IDLE_TOPICS = 100;
 
     private final ReplicaSlots slots;
     private final PlacementTask task;
-    private final int slack;
+
+    /** The most replicas by which any band is widened; 0 if there is no tolerance at all. */
+    private final int maxWidening;
+
+    /** By broker index: whether the broker is below {@link #FILLING_THRESHOLD} at the start of the search. */
     private final boolean[] isFilling;
     private final boolean fillsNewBrokers;
-    private final int[] had;
-    /** The topics that get no tolerance. */
-    private final BitSet exact = new BitSet();
 
-    /** {@code fraction} is each broker's part of any topic. */
+    /** By broker index: the replicas of the current topic before the plan. All are 0 between calls of {@link #widen}. */
+    private final int[] originalCounts;
+
+    /** By topic index: whether the topic gets no tolerance. */
+    private final BitSet exactTopics = new BitSet();
+
+    /**
+     * Classifies the brokers and topics by the placement that the slots hold at the start of the search.
+     *
+     * @param fraction by broker index, the fraction of any topic that the broker should hold
+     */
     TopicTolerance(ReplicaSlots slots, double[] fraction) {
         this.slots = slots;
         this.task = slots.task;
-        this.had = new int[fraction.length];
+        this.originalCounts = new int[fraction.length];
         this.isFilling = new boolean[fraction.length];
-        for (int broker = 0; broker < had.length; broker++) {
-            isFilling[broker] = slots.count(broker) < FILLING * fraction[broker] * slots.slotCount();
+        for (int broker = 0; broker < originalCounts.length; broker++) {
+            isFilling[broker] = slots.count(broker) < FILLING_THRESHOLD * fraction[broker] * slots.slotCount();
         }
         boolean tolerates = task.request.movement() != MovementPolicy.FORCED_ONLY
                 && !(task.request.goal() instanceof ReassignmentGoal.MoveTopics);
-        this.slack = tolerates ? (int) (NEGLIGIBLE * slots.slotCount() / had.length) : 0;
+        this.maxWidening = tolerates ? (int) (MAX_WIDENING_FRACTION * slots.slotCount() / originalCounts.length) : 0;
         this.fillsNewBrokers = task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY
-                && IntStream.range(0, had.length).anyMatch(broker -> task.receives[broker] && isFilling[broker]);
-        if (slack > 0 && task.copies() && !fillsNewBrokers) {
-            chooseExact(fraction);
+                && IntStream.range(0, originalCounts.length).anyMatch(broker -> task.receives[broker] && isFilling[broker]);
+        if (maxWidening > 0 && task.copies() && !fillsNewBrokers) {
+            markExactTopics(fraction);
         }
     }
 
-    private void chooseExact(double[] fraction) {
-        int[] racks = new int[task.rackCount];
+    /**
+     * Marks the topics that are more uneven than Kafka's stripes, and then those that are cheap to spread. For the latter, topics are
+     * grouped by partition size in powers of two. Whole groups are taken, from the smallest up, while their estimated copies fit the
+     * budget.
+     */
+    private void markExactTopics(double[] fraction) {
+        int[] brokersPerRack = new int[task.rackCount];
         for (int broker = 0; broker < fraction.length; broker++) {
-            racks[task.rackOf[broker]] += fraction[broker] > 0 ? 1 : 0;
+            brokersPerRack[task.rackOf[broker]] += fraction[broker] > 0 ? 1 : 0;
         }
-        var rackSizes = Arrays.stream(racks).filter(size -> size > 0).summaryStatistics();
+        var rackSizes = Arrays.stream(brokersPerRack).filter(size -> size > 0).summaryStatistics();
         List<ReplicaMap.Topic> topics = task.cluster.topics();
         TopicCounts counts = new TopicCounts(fraction);
         int[] sizeClass = new int[topics.size()];
-        double[] cost = new double[Long.SIZE];
-        BitSet eligible = new BitSet();
-        double stored = 0;
+        // By size class: the estimated cost of spreading its topics, in moves for class 0 and in bytes for the others.
+        double[] costByClass = new double[Long.SIZE];
+        BitSet worthSpreadingIfCheap = new BitSet();
+        double storedBytes = 0;
         for (int index = 0; index < topics.size(); index++) {
             ReplicaMap.Topic topic = topics.get(index);
             int partitions = Math.max(1, topic.partitionCount());
             int factor = counts.openReplicas(slots, topic) / partitions;
-            int striped = stripedMoves(partitions, factor, (int) Math.max(1, rackSizes.getSum()));
-            // With few or unequal racks, Kafka's own placement is more uneven than stripes.
-            boolean isRegular = rackSizes.getCount() == 1
+            int movesIfStriped = movesToSpreadStripes(partitions, factor, (int) Math.max(1, rackSizes.getSum()));
+            // With few or unequal racks, Kafka's own placement is more uneven than stripes. A topic must then also
+            // leave out a broker to count as too uneven.
+            boolean kafkaPlacesStripes = rackSizes.getCount() == 1
                     || (rackSizes.getCount() >= factor && rackSizes.getMin() == rackSizes.getMax());
-            exact.set(index, counts.movesToSpread() > striped && (isRegular || counts.skipsABroker()));
-            // In a large cluster, spreading the narrow topics takes many moves and evens little load.
-            eligible.set(index, counts.isWide() || task.cluster.partitionCount() <= Search.MOST_FOR_ANNEALING);
+            exactTopics.set(index, counts.movesToSpread() > movesIfStriped && (kafkaPlacesStripes || counts.skipsABroker()));
+            // In a large cluster, spreading the topics that are not wide takes many moves and evens out little load.
+            worthSpreadingIfCheap.set(index, counts.isWide() || task.cluster.partitionCount() <= Search.MOST_FOR_ANNEALING);
             long bytes = 0;
             for (int i = 0; i < topic.partitionCount(); i++) {
                 bytes += slots.size(topic.firstPartition() + i);
             }
-            stored += (double) bytes * factor;
+            storedBytes += (double) bytes * factor;
+            // Class 0 is below 1 MiB per partition, class 1 below 2 MiB, class 2 below 4 MiB, and so on.
             sizeClass[index] = Long.SIZE - Long.numberOfLeadingZeros((bytes / partitions) >> 20);
-            // The cost must not depend on the placement, or each plan would spend the budget on further topics.
-            cost[sizeClass[index]] += striped * (sizeClass[index] == 0 ? 1 : (double) bytes / partitions);
+            // The estimate must not depend on the current placement, or each plan would spend the budget on further
+            // topics.
+            costByClass[sizeClass[index]] += movesIfStriped * (sizeClass[index] == 0 ? 1 : (double) bytes / partitions);
         }
-        for (int i = 2; i < cost.length; i++) {
-            cost[i] += cost[i - 1];
+        // Make the costs cumulative. Class 0 has its own unit and its own budget, so it is left out.
+        for (int i = 2; i < costByClass.length; i++) {
+            costByClass[i] += costByClass[i - 1];
         }
         for (int index = 0; index < topics.size(); index++) {
-            if (eligible.get(index) && cost[sizeClass[index]] <= (sizeClass[index] == 0 ? FEW_MOVES : CHEAP * stored)) {
-                exact.set(index);
+            if (worthSpreadingIfCheap.get(index) && costByClass[sizeClass[index]] <= (sizeClass[index] == 0 ? MAX_MOVES_FOR_IDLE_TOPICS : COPY_BUDGET_FRACTION * storedBytes)) {
+                exactTopics.set(index);
             }
         }
     }
 
-    /** The moves that spread a topic whose partition i is on brokers i, i + 1 and so on. Only the last, incomplete round is uneven. */
-    private static int stripedMoves(int partitions, int factor, int brokers) {
-        int rest = partitions % brokers;
-        int floor = rest * factor / brokers;
-        int ceiling = (rest * factor + brokers - 1) / brokers;
-        int used = Math.min(brokers, rest + factor);
+    /**
+     * Returns the moves that spread a topic whose partition i is on brokers i, i + 1 and so on. Each full round of one partition per broker
+     * is even, so only the partitions of the last, incomplete round are counted.
+     */
+    private static int movesToSpreadStripes(int partitions, int factor, int brokers) {
+        int lastRoundPartitions = partitions % brokers;
+        int floor = lastRoundPartitions * factor / brokers;
+        int ceiling = (lastRoundPartitions * factor + brokers - 1) / brokers;
+        int usedBrokers = Math.min(brokers, lastRoundPartitions + factor);
         int surplus = 0;
-        int lacking = (brokers - used) * floor;
-        for (int broker = 0; broker < used; broker++) {
+        int deficit = (brokers - usedBrokers) * floor;
+        for (int broker = 0; broker < usedBrokers; broker++) {
             int count = 0;
             for (int position = 0; position < factor; position++) {
-                count += Math.floorMod(broker - position, brokers) < rest ? 1 : 0;
+                count += Math.floorMod(broker - position, brokers) < lastRoundPartitions ? 1 : 0;
             }
             surplus += Math.max(0, count - ceiling);
-            lacking += Math.max(0, floor - count);
+            deficit += Math.max(0, floor - count);
         }
-        return Math.max(surplus, lacking);
+        return Math.max(surplus, deficit);
     }
 
-    /** Widens the bands of a topic of {@code size} replicas towards what each broker had, if the topic may stay uneven. */
-    void widen(TopicCounts counts, ReplicaMap.Topic topic, int size) {
-        // New brokers should take a wide topic's replicas from where there are most.
-        if (slack == 0
-                || size == 0
-                || exact.get(task.cluster.topicOf(topic.firstPartition()))
+    /**
+     * Widens the bands of a topic towards what each broker had before the plan, if the topic may stay uneven.
+     *
+     * @param counts the counts of this topic, with bands that have not been widened yet
+     */
+    void widen(TopicCounts counts, ReplicaMap.Topic topic, int replicaCount) {
+        // Wide topics keep their exact bands while new brokers are filled, so that replicas come from where there are
+        // most.
+        if (maxWidening == 0
+                || replicaCount == 0
+                || exactTopics.get(task.cluster.topicOf(topic.firstPartition()))
                 || (fillsNewBrokers && counts.isWide())) {
             return;
         }
         int end = slots.first(topic.firstPartition() + topic.partitionCount());
         for (int slot = slots.first(topic.firstPartition()); slot < end; slot++) {
             if (slots.origin(slot) != ReplicaSlots.NONE) {
-                had[slots.origin(slot)]++;
+                originalCounts[slots.origin(slot)]++;
                 counts.add(slots.origin(slot), 0);
             }
         }
-        int most = Math.min(slack, size / topic.partitionCount() - 1);
+        int maxTopicWidening = Math.min(maxWidening, replicaCount / topic.partitionCount() - 1);
         for (int i = 0; i < counts.brokers(); i++) {
             int broker = counts.broker(i);
-            counts.widen(broker, had[broker], isFilling[broker] ? 0 : most);
-            had[broker] = 0;
+            counts.widen(broker, originalCounts[broker], isFilling[broker] ? 0 : maxTopicWidening);
+            originalCounts[broker] = 0;
         }
     }
 }
