@@ -182,17 +182,19 @@ public final class DurabilityPlanner {
                     + " are in flight. The run waits for a restart (brokerGrace), and then sends them to other brokers"
                     + " if racks and disk space allow it.");
         }
-        KafkaBugWarnings.ofMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
+        KafkaBugWarnings.warningForMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
                 .ifPresent(notes::add);
         if (problems.stream().anyMatch(DurabilityProblem.NotEnoughDisk.class::isInstance)) {
             DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
                     .ifPresent(notes::add);
         }
         // A broker that receives nothing still applies its min ISR.
-        ReceiverRetention.ignoringDefaults(state, state::onlineBrokers).forEach(found -> notes.add(found.describe()));
-        for (var found : ReceiverRetention.of(
+        ReceiverRetention.findReceiversIgnoringDefaults(state, state::onlineBrokers)
+                .forEach(found -> notes.add(found.describe()));
+        for (var found : ReceiverRetention.findDifferences(
                 state,
-                () -> Handover.of(state, DurabilityPlan.moves(steps), DurabilityPlan.elections(steps)),
+                () -> Handover.forMovesAndElections(
+                        state, DurabilityPlan.moves(steps), DurabilityPlan.elections(steps)),
                 policy.dataLossAllowedOn(),
                 oldestRecords)) {
             if (found.refuses()) {

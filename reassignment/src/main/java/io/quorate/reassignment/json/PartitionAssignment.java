@@ -7,7 +7,7 @@ import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
-import io.quorate.reassignment.plan.internal.targeted.BeforeProposal;
+import io.quorate.reassignment.plan.internal.targeted.AssignmentBeforeProposal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -129,7 +129,7 @@ public final class PartitionAssignment {
                 return partitions.length;
             }
         }
-        return beforeProposal ? new BeforeProposal(new Targets()) : new Targets();
+        return beforeProposal ? new AssignmentBeforeProposal(new Targets()) : new Targets();
     }
 
     private TargetReplicas target(int index) {

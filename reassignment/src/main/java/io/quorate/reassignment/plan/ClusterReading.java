@@ -32,8 +32,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Connects the planner, which works on a {@link ReplicaMap}, to an observed {@link ClusterState}. {@link ReassignmentPlanner} and
- * {@link StoredPlan} use it in three steps: {@link #unseen} refuses to plan without the necessary data, {@link #map(ClusterState)} builds
- * the planner's input, and {@link #withGaps} adds to the finished plan what only the state shows.
+ * {@link StoredPlan} use it in three steps: {@link #findMissingObservations} refuses to plan without the necessary data, {@link #toReplicaMap(ClusterState)} builds
+ * the planner's input, and {@link #withClusterFindings} adds to the finished plan what only the state shows.
  *
  * <p>The replica map interprets the state as follows:
  *
@@ -61,12 +61,12 @@ final class ClusterReading {
                 .collect(Collectors.toSet());
     }
 
-    static ReplicaMap map(ClusterState state) {
+    static ReplicaMap toReplicaMap(ClusterState state) {
         return new ClusterReading(state).buildReplicaMap();
     }
 
     /** Returns a problem for each part of the cluster that the request needs but that was not observed. */
-    static List<PlanProblem> unseen(ClusterState state, ReassignmentRequest request) {
+    static List<PlanProblem> findMissingObservations(ClusterState state, ReassignmentRequest request) {
         List<PlanProblem> problems = new ArrayList<>();
         // Before Kafka 4.0 fenced brokers are not listed; an unlisted broker with replicas counts as offline.
         if (state.brokers().value().isEmpty()) {
@@ -76,15 +76,15 @@ final class ClusterReading {
             problems.add(notObservedProblem("all topics", state.topics().gaps()));
         }
         if (!state.reassignments().isComplete()) {
-            problems.add(
-                    notObservedProblem("the ongoing reassignments", state.reassignments().gaps()));
+            problems.add(notObservedProblem(
+                    "the ongoing reassignments", state.reassignments().gaps()));
         }
         state.replicaGap().ifPresent(gap -> problems.add(new PlanProblem.NotSeen(gap.subject(), gap.cause())));
         if (request.goal().requiresAllTopicsVisible()) {
             request.omittedTopics(state.topicVisibility())
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
-        if (copies(request) && hasNoLogDirData(state)) {
+        if (mayCopyData(request) && hasNoLogDirData(state)) {
             problems.add(notObservedProblem(
                     "the log dirs (needed for cordons and free space)",
                     state.logDirs().gaps()));
@@ -112,13 +112,13 @@ final class ClusterReading {
      * <p>Some findings are problems: moves that would get stuck, a receiver that would delete records, unread log dirs on which the result
      * depends, and hidden topics if the plan names an unknown partition. Then the result is a plan without moves that lists the problems.
      */
-    static ReassignmentPlan withGaps(
+    static ReassignmentPlan withClusterFindings(
             ReassignmentPlan plan,
             ClusterState state,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         ReassignmentRequest request = plan.request();
         List<PlanWarning> warnings = new ArrayList<>();
-        List<PlanProblem> problems = new ArrayList<>(StuckMoves.of(plan, state));
+        List<PlanProblem> problems = new ArrayList<>(StuckMoves.findProblems(plan, state));
         request.omittedTopics(state.topicVisibility())
                 .ifPresent(gap -> warnings.add(new PlanWarning(
                         PlanWarning.Kind.BALANCE,
@@ -128,7 +128,7 @@ final class ClusterReading {
                     .gap()
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
-        if (copies(request) && !state.logDirs().isComplete()) {
+        if (mayCopyData(request) && !state.logDirs().isComplete()) {
             PlanProblem unread = notObservedProblem(
                     "the log dirs of some brokers, which therefore receive no replicas",
                     state.logDirs().gaps());
@@ -153,13 +153,14 @@ final class ClusterReading {
                     .filter(any -> !brokers.isEmpty())
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
-        ReassignmentPlan planWithElections = Elections.addTo(plan, state);
-        Supplier<Stream<Handover>> handovers =
-                () -> Handover.of(state, plan.moves(), planWithElections.elections().keySet());
-        ReceiverRetention.ignoringDefaults(
+        ReassignmentPlan planWithElections = ElectionForecast.addTo(plan, state);
+        Supplier<Stream<Handover>> handovers = () -> Handover.forMovesAndElections(
+                state, plan.moves(), planWithElections.elections().keySet());
+        ReceiverRetention.findReceiversIgnoringDefaults(
                         state, () -> handovers.get().map(Handover::receiver).collect(Collectors.toSet()))
                 .forEach(found -> warnings.add(new PlanWarning(PlanWarning.Kind.RECEIVER_SETTINGS, found.describe())));
-        for (var found : ReceiverRetention.of(state, handovers, request.dataLossAllowedOn(), oldestRecords)) {
+        for (var found :
+                ReceiverRetention.findDifferences(state, handovers, request.dataLossAllowedOn(), oldestRecords)) {
             if (found.refuses()) {
                 problems.add(new PlanProblem.UnusableBroker(found.broker(), found.reason()));
             } else {
@@ -167,21 +168,21 @@ final class ClusterReading {
             }
         }
         if (problems.isEmpty()) {
-            warnings.addAll(KafkaBugWarnings.of(plan, state));
-            StrayReplicas.warning(plan.moves(), state).ifPresent(warnings::add);
+            warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
+            StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);
             DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
                     .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
-                            || CopyAdvice.advisesRetention(plan))
+                            || CopyAdvice.advisesShorterRetention(plan))
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
             return planWithElections.withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());
         Placement failedPlacement = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
-        return PlacementSummary.plan(plan.clusterId(), plan.before(), request, failedPlacement);
+        return PlanAssembly.toPlan(plan.clusterId(), plan.before(), request, failedPlacement);
     }
 
     /** Whether the goal can copy replicas. The two goals about leaders only reorder them. */
-    static boolean copies(ReassignmentRequest request) {
+    static boolean mayCopyData(ReassignmentRequest request) {
         return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
                 || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }
@@ -206,7 +207,8 @@ final class ClusterReading {
     }
 
     private ReplicaMap buildReplicaMap() {
-        List<Broker> brokers = state.brokers().value().orElseThrow(() -> notObservedException("brokers", state.brokers()));
+        List<Broker> brokers =
+                state.brokers().value().orElseThrow(() -> notObservedException("brokers", state.brokers()));
         ReplicaMapBuilder map =
                 ReplicaMap.builder(brokers.stream().map(this::toPlacementBroker).toList());
         for (Topic topic : state.topics()

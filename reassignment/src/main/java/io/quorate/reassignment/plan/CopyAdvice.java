@@ -22,6 +22,7 @@ final class CopyAdvice {
     private final ReplicaMap before;
     /** By topic index: the bytes of all new replicas of the topic. */
     private final long[] copiedBytesByTopic;
+
     private final ThrottleAdvice throttle;
 
     private CopyAdvice(ReassignmentPlan plan) {
@@ -47,7 +48,7 @@ final class CopyAdvice {
         }
     }
 
-    static List<String> of(ReassignmentPlan plan) {
+    static List<String> describe(ReassignmentPlan plan) {
         CopyAdvice advice = new CopyAdvice(plan);
         long copiedBytes = Arrays.stream(advice.copiedBytesByTopic).sum();
         if (copiedBytes == 0) {
@@ -68,7 +69,7 @@ final class CopyAdvice {
     }
 
     /** Whether the plan copies so much that its advice suggests a shorter retention. */
-    static boolean advisesRetention(ReassignmentPlan plan) {
+    static boolean advisesShorterRetention(ReassignmentPlan plan) {
         return new CopyAdvice(plan).throttle.describe().isPresent();
     }
 

@@ -23,7 +23,7 @@ final class LoadTable {
 
     private LoadTable() {}
 
-    static List<String> of(ReassignmentPlan plan) {
+    static List<String> formatLines(ReassignmentPlan plan) {
         List<BrokerLoad> before = plan.before().loads();
         List<BrokerLoad> after = plan.after().loads();
         Map<String, IntFunction<String>> columns = new LinkedHashMap<>();
@@ -36,8 +36,11 @@ final class LoadTable {
         plan.request().traffic().ifPresent(rates -> {
             var from = rates.byBroker(plan.before());
             var to = rates.byBroker(plan.after());
-            columns.put("bytes in/s", beforeAndAfterColumn(from, to, traffic -> Text.bytes(Math.round(traffic.bytesIn()))));
-            columns.put("bytes out/s", beforeAndAfterColumn(from, to, traffic -> Text.bytes(Math.round(traffic.bytesOut()))));
+            columns.put(
+                    "bytes in/s", beforeAndAfterColumn(from, to, traffic -> Text.bytes(Math.round(traffic.bytesIn()))));
+            columns.put(
+                    "bytes out/s",
+                    beforeAndAfterColumn(from, to, traffic -> Text.bytes(Math.round(traffic.bytesOut()))));
         });
         int[] shownBrokers = IntStream.range(0, before.size())
                 .boxed()
@@ -68,7 +71,8 @@ final class LoadTable {
         return lines;
     }
 
-    private static <T> IntFunction<String> beforeAndAfterColumn(List<T> before, List<T> after, Function<T, String> text) {
+    private static <T> IntFunction<String> beforeAndAfterColumn(
+            List<T> before, List<T> after, Function<T, String> text) {
         return broker -> text.apply(before.get(broker)) + " -> " + text.apply(after.get(broker));
     }
 }

@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Chooses the log dirs of new replicas where the broker's own choice could fill a disk. A broker puts a new replica into the log dir that
- * has the fewest replicas, whatever their sizes. {@link PlacementSummary} creates this class after placement, and the constructor does all
+ * has the fewest replicas, whatever their sizes. {@link PlanAssembly} creates this class after placement, and the constructor does all
  * the work. It never changes which broker gets a replica.
  *
  * <p>For each broker that has several log dirs:
@@ -49,7 +49,8 @@ final class LogDirChoice {
         Dir(LogDirRoom room) {
             this.room = room;
             this.totalBytes = room.totalBytes().orElse(0);
-            this.usedBytes = totalBytes - room.usableBytes().orElse(room.totalBytes().orElse(0));
+            this.usedBytes =
+                    totalBytes - room.usableBytes().orElse(room.totalBytes().orElse(0));
         }
 
         double usageWith(double extraBytes) {
@@ -106,10 +107,14 @@ final class LogDirChoice {
                 double usageIfBrokerChooses = estimateUsageIfBrokerChooses(broker, uncordonedDirs);
                 boolean areSizesKnown = uncordonedDirs.stream().allMatch(dir -> dir.totalBytes > 0);
                 for (int partition : incomingByBroker.get(broker)) {
-                    disks.receive(broker, (long) size(partition));
+                    disks.addIncoming(broker, (long) size(partition));
                 }
-                boolean planChooses = areSizesKnown && !isExplicitTarget && (isNoticeablyAboveFullest(usageIfBrokerChooses) || disks.needsChosenLogDirs(broker));
-                maxUsageAfter = Math.max(maxUsageAfter, planChooses ? assignLogDirs(broker, uncordonedDirs, disks) : usageIfBrokerChooses);
+                boolean planChooses = areSizesKnown
+                        && !isExplicitTarget
+                        && (isNoticeablyAboveFullest(usageIfBrokerChooses) || disks.needsChosenLogDirs(broker));
+                maxUsageAfter = Math.max(
+                        maxUsageAfter,
+                        planChooses ? assignLogDirs(broker, uncordonedDirs, disks) : usageIfBrokerChooses);
             }
         }
     }
@@ -124,7 +129,8 @@ final class LogDirChoice {
         for (int partition : changed) {
             List<Integer> oldReplicas = before.replicas(partition);
             List<Integer> newReplicas = after.replicas(partition);
-            newReplicas.stream().filter(node -> !oldReplicas.contains(node)).forEach(node -> incomingByBroker.get(before.brokerIndex(node))
+            newReplicas.stream().filter(node -> !oldReplicas.contains(node)).forEach(node -> incomingByBroker
+                    .get(before.brokerIndex(node))
                     .add(partition));
             for (int position = 0; position < oldReplicas.size(); position++) {
                 int slot = before.firstSlot(partition) + position;
@@ -147,13 +153,15 @@ final class LogDirChoice {
         for (int partition : incomingByBroker.get(broker)) {
             bytes += size(partition);
             sumOfSquares += size(partition) * size(partition);
-            Collections.min(uncordonedDirs, Comparator.comparingInt(dir -> dir.replicas + dir.expectedNewReplicas)).expectedNewReplicas++;
+            Collections.min(uncordonedDirs, Comparator.comparingInt(dir -> dir.replicas + dir.expectedNewReplicas))
+                    .expectedNewReplicas++;
         }
         double fullest = 0;
         for (Dir dir : uncordonedDirs) {
-            double probability =
-                    (double) dir.expectedNewReplicas / Math.max(1, incomingByBroker.get(broker).size());
-            double estimatedBytes = probability * bytes + MARGIN_IN_STANDARD_DEVIATIONS * Math.sqrt(probability * (1 - probability) * sumOfSquares);
+            double probability = (double) dir.expectedNewReplicas
+                    / Math.max(1, incomingByBroker.get(broker).size());
+            double estimatedBytes = probability * bytes
+                    + MARGIN_IN_STANDARD_DEVIATIONS * Math.sqrt(probability * (1 - probability) * sumOfSquares);
             fullest = Math.max(fullest, dir.usageWith(Math.min(estimatedBytes, bytes)));
         }
         return fullest;
@@ -171,7 +179,8 @@ final class LogDirChoice {
                 long largest = before.size(incomingByBroker.get(broker).get(0));
                 Dir best = Collections.min(
                         uncordonedDirs,
-                        Comparator.comparingDouble(dir -> dir.costOfReceiving(size(partition), disks.room(dir.room, largest))));
+                        Comparator.comparingDouble(
+                                dir -> dir.costOfReceiving(size(partition), disks.roomInLogDir(dir.room, largest))));
                 best.arrivingBytes += size(partition);
                 TopicPartition name = before.name(partition);
                 moves.add(new LogDirMove(

@@ -36,10 +36,10 @@ final class MoveFacts {
         this.plan = plan;
         this.before = plan.before();
         this.facts = new PlanFacts(KIND, plan.clusterId())
-                .put("goal", StoredRequest.goal(plan.request().goal()));
+                .put("goal", StoredRequest.writeGoal(plan.request().goal()));
     }
 
-    static SortedMap<String, String> of(ReassignmentPlan plan) {
+    static SortedMap<String, String> collect(ReassignmentPlan plan) {
         MoveFacts collector = new MoveFacts(plan);
         collector.addMoveFacts();
         if (plan.isExecutable()) {
@@ -53,7 +53,7 @@ final class MoveFacts {
      * that the goal does not name, an unmet goal in one of the {@link #topicsSweptByRun}, and facts about a broker that no move adds or
      * removes.
      */
-    static Approval approval(ReassignmentPlan plan) {
+    static Approval approvalOf(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
         Set<String> existingOrNamedTopics = new HashSet<>(namedTopics(request.goal()));
         plan.before().topics().forEach(topic -> existingOrNamedTopics.add(topic.name()));
@@ -69,8 +69,8 @@ final class MoveFacts {
                         .map(warning -> "risk MIN_ISR")
                         .toList())
                 .tolerating((subject, approved) -> PlanFacts.topicOf(subject)
-                        .filter(topic ->
-                                !existingOrNamedTopics.contains(topic) || (subject.startsWith("goal for ") && swept.contains(topic)))
+                        .filter(topic -> !existingOrNamedTopics.contains(topic)
+                                || (subject.startsWith("goal for ") && swept.contains(topic)))
                         .isPresent())
                 .tolerating((subject, approved) -> subject.startsWith("broker ")
                         && plan.moves().stream()
@@ -95,7 +95,7 @@ final class MoveFacts {
     private static Set<String> topicsSweptByRun(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
         ReplicaMap cluster = plan.before();
-        Set<Integer> leaving = BrokerRoles.leaving(cluster, request.goal());
+        Set<Integer> leaving = BrokerRoles.leavingNodeIds(cluster, request.goal());
         boolean withinBroker = request.goal() instanceof ReassignmentGoal.EmptyLogDir;
         if (request.hasTopicFilter() || (leaving.isEmpty() && !withinBroker)) {
             return Set.of();
@@ -105,7 +105,8 @@ final class MoveFacts {
                 .count();
         return cluster.topics().stream()
                 .filter(topic -> withinBroker
-                        || (topic.partitionCount() > 0 && cluster.replicationFactor(topic.firstPartition()) <= stayingBrokerCount))
+                        || (topic.partitionCount() > 0
+                                && cluster.replicationFactor(topic.firstPartition()) <= stayingBrokerCount))
                 .map(ReplicaMap.Topic::name)
                 .collect(Collectors.toSet());
     }
@@ -165,7 +166,7 @@ final class MoveFacts {
     private void addUnmetGoalFacts() {
         ReassignmentRequest request = plan.request();
         ReassignmentGoal goal = request.goal();
-        Set<Integer> leaving = BrokerRoles.leaving(before, goal);
+        Set<Integer> leaving = BrokerRoles.leavingNodeIds(before, goal);
         Set<TopicPartition> changingLogDir = plan.logDirMoves().stream()
                 .map(move -> new TopicPartition(move.topic(), move.partition()))
                 .collect(Collectors.toSet());

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * Finds why each changed partition of a plan changes: the first {@link MoveReason} that applies. It compares the placements before and
- * after, so it works for every algorithm and for stored plans. {@link PlacementSummary} and {@link StoredPlan} call it.
+ * after, so it works for every algorithm and for stored plans. {@link PlanAssembly} and {@link StoredPlan} call it.
  */
 final class MoveReasons {
     private static final List<MoveReason> ALL = List.of(MoveReason.values());
@@ -24,12 +24,13 @@ final class MoveReasons {
         this.before = before;
         this.after = after;
         this.request = request;
-        this.leaving = BrokerRoles.leaving(before, request.goal());
+        this.leaving = BrokerRoles.leavingNodeIds(before, request.goal());
         this.arriving = request.goal() instanceof ReassignmentGoal.AddBrokers add ? add.brokers() : Set.of();
     }
 
     @SuppressWarnings("EnumOrdinal") // one byte for each partition, and never stored
-    static List<MoveReason> of(ReplicaMap before, ReplicaMap after, int[] changed, ReassignmentRequest request) {
+    static List<MoveReason> forChangedPartitions(
+            ReplicaMap before, ReplicaMap after, int[] changed, ReassignmentRequest request) {
         MoveReasons reasons = new MoveReasons(before, after, request);
         byte[] reasonIndexes = new byte[changed.length];
         for (int i = 0; i < reasonIndexes.length; i++) {
@@ -69,7 +70,8 @@ final class MoveReasons {
         if (factorChange != 0) {
             return factorChange > 0 ? MoveReason.REPLICATION_FACTOR_RAISED : MoveReason.REPLICATION_FACTOR_LOWERED;
         }
-        if (request.racks() != RackRule.IGNORE && countPairsInSameRack(before, partition) > countPairsInSameRack(after, partition)) {
+        if (request.racks() != RackRule.IGNORE
+                && countPairsInSameRack(before, partition) > countPairsInSameRack(after, partition)) {
             return MoveReason.RACKS;
         }
         MoveReason reason = MoveReason.LEADERSHIP;

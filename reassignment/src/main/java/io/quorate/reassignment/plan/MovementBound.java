@@ -56,6 +56,6 @@ public record MovementBound(
 
     /** {@return the bound as one sentence} */
     public String describe() {
-        return PlanText.of(this);
+        return PlanDescription.describe(this);
     }
 }

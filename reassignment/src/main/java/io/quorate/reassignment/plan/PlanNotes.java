@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds the warnings that follow from the placements before and after a plan, whichever algorithm made it: risks during the moves, and what
- * the plan leaves unsolved. {@link PlacementSummary} calls it for each new plan without problems, and {@link StoredPlan} for each restored
+ * the plan leaves unsolved. {@link PlanAssembly} calls it for each new plan without problems, and {@link StoredPlan} for each restored
  * one. {@link SurpriseNotes} has further warnings, for new plans only.
  */
 final class PlanNotes {
@@ -35,7 +35,8 @@ final class PlanNotes {
         this.changed = changed;
     }
 
-    static List<PlanWarning> of(ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
+    static List<PlanWarning> collectWarnings(
+            ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
         PlanNotes notes = new PlanNotes(before, after, request, changed);
         notes.warnIfFactorEqualsMinIsr();
         notes.warnOfTooManyReplicas();
@@ -67,7 +68,7 @@ final class PlanNotes {
     }
 
     private void warnOfBrokersWithoutRack() {
-        List<Integer> withoutRack = RequestCheck.withoutRack(before);
+        List<Integer> withoutRack = RequestCheck.liveBrokersWithoutRack(before);
         if (!withoutRack.isEmpty() && request.racks() != RackRule.IGNORE && changed.length > 0) {
             warn(
                     PlanWarning.Kind.RACKS,
@@ -100,7 +101,7 @@ final class PlanNotes {
                     .filter(broker -> {
                         var room = broker.logDirs().stream()
                                 .filter(dir -> !dir.cordoned())
-                                .mapToLong(dir -> IncomingBytes.space(dir).roomUpTo(relieve.maxDiskUsage()))
+                                .mapToLong(dir -> IncomingBytes.diskSpaceOf(dir).roomUpTo(relieve.maxDiskUsage()))
                                 .summaryStatistics();
                         return room.getMin() < 0 && room.getSum() > 0;
                     })
@@ -129,7 +130,8 @@ final class PlanNotes {
         if (unratedPartitions > 0) {
             warn(
                     PlanWarning.Kind.TRAFFIC,
-                    "No traffic rate for " + unratedPartitions + " of " + Text.count(before.partitionCount(), "partition")
+                    "No traffic rate for " + unratedPartitions + " of "
+                            + Text.count(before.partitionCount(), "partition")
                             + "; partitions without a rate count as idle. Topics: " + Text.list(unratedTopics) + ".");
         }
         int unmatchedRates = rates.rates().size() - (before.partitionCount() - unratedPartitions);
@@ -167,8 +169,9 @@ final class PlanNotes {
         if (overloadedBrokers > 0) {
             warn(
                     PlanWarning.Kind.REPLICAS_PER_BROKER,
-                    Text.count(overloadedBrokers, "broker") + " will host more than " + ADVISABLE_REPLICAS + " replicas (up to "
-                            + maxReplicas + "), which makes failover and restarts slow. Add brokers.");
+                    Text.count(overloadedBrokers, "broker") + " will host more than " + ADVISABLE_REPLICAS
+                            + " replicas (up to " + maxReplicas
+                            + "), which makes failover and restarts slow. Add brokers.");
         }
     }
 
@@ -196,7 +199,7 @@ final class PlanNotes {
         int withoutReceiver = 0;
         for (int slot = 0; slot < before.slotCount(); slot++) {
             if (before.isInFailedLogDir(slot)) {
-                List<Integer> replicas = after.replicas(PlacementTask.partitionAt(before, slot));
+                List<Integer> replicas = after.replicas(PlacementTask.partitionOfSlot(before, slot));
                 if (replicas.contains(
                         before.brokers().get(before.brokerAt(slot)).id())) {
                     staying++;
@@ -228,7 +231,8 @@ final class PlanNotes {
                 copies |= !heldReplicaBefore(partition, after.brokerAt(slot));
             }
             if (copies) {
-                singleReplicaPartitions += before.replicationFactor(partition) == 1 && after.replicationFactor(partition) == 1 ? 1 : 0;
+                singleReplicaPartitions +=
+                        before.replicationFactor(partition) == 1 && after.replicationFactor(partition) == 1 ? 1 : 0;
                 unknownSizes += before.size(partition) == ReplicaMap.UNKNOWN_SIZE ? 1 : 0;
                 for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
                     boolean canCatchUp =

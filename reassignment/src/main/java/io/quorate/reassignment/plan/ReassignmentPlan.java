@@ -191,7 +191,7 @@ public final class ReassignmentPlan implements Plan {
      */
     @Override
     public String describe() {
-        return PlanText.of(this);
+        return PlanDescription.describe(this);
     }
 
     /**
@@ -224,16 +224,16 @@ public final class ReassignmentPlan implements Plan {
 
     @Override
     public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(MoveFacts.of(this), approvedJson));
+        PlanChangedException.throwIfAny(approval().differences(MoveFacts.collect(this), approvedJson));
     }
 
     private Approval approval() {
-        return MoveFacts.approval(this);
+        return MoveFacts.approvalOf(this);
     }
 
     @Override
     public SortedMap<String, String> facts() {
-        return approved == null ? MoveFacts.of(this) : approved;
+        return approved == null ? MoveFacts.collect(this) : approved;
     }
 
     /**
@@ -241,7 +241,7 @@ public final class ReassignmentPlan implements Plan {
      * the topics that account for most of the data. The list is empty if the plan copies no data.
      */
     public List<String> copyAdvice() {
-        return CopyAdvice.of(this);
+        return CopyAdvice.describe(this);
     }
 
     @Override

@@ -68,14 +68,14 @@ public final class ReassignmentPlanner {
             ClusterState state,
             ReassignmentRequest request,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
-        List<PlanProblem> unseen = ClusterReading.unseen(state, request);
+        List<PlanProblem> unseen = ClusterReading.findMissingObservations(state, request);
         if (unseen.isEmpty()) {
-            return ClusterReading.withGaps(
+            return ClusterReading.withClusterFindings(
                     plan(state.clusterId(), ReplicaMap.of(state), request), state, oldestRecords);
         }
         ReplicaMap nothing = ReplicaMap.builder(List.of()).build();
         Placement none = Placement.failed(nothing, List.of(), unseen);
-        return PlacementSummary.plan(state.clusterId(), nothing, request, none);
+        return PlanAssembly.toPlan(state.clusterId(), nothing, request, none);
     }
 
     /**
@@ -87,10 +87,10 @@ public final class ReassignmentPlanner {
      * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(String clusterId, ReplicaMap cluster, ReassignmentRequest request) {
-        List<PlanProblem> problems = RequestCheck.of(cluster, request);
+        List<PlanProblem> problems = RequestCheck.findProblems(cluster, request);
         Placement placement =
                 problems.isEmpty() ? place(cluster, request) : Placement.failed(cluster, List.of(), problems);
-        return PlacementSummary.plan(clusterId, cluster, request, placement);
+        return PlanAssembly.toPlan(clusterId, cluster, request, placement);
     }
 
     private static Placement place(ReplicaMap cluster, ReassignmentRequest request) {
@@ -99,10 +99,10 @@ public final class ReassignmentPlanner {
             return TargetPlacement.place(cluster, request, target);
         }
         if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            return LogDirBalance.place(cluster, request, even.brokers());
+            return LogDirBalance.evenLogDirs(cluster, request, even.brokers());
         }
         if (goal instanceof ReassignmentGoal.EmptyLogDir empty) {
-            return LogDirBalance.empty(cluster, request, empty);
+            return LogDirBalance.emptyLogDir(cluster, request, empty);
         }
         PlacementTask task = new PlacementTask(cluster, request, cluster::with);
         if (goal.relieves()) {
@@ -129,11 +129,11 @@ public final class ReassignmentPlanner {
     }
 
     private static Placement byTotals(PlacementTask task) {
-        if (!task.copies()) {
+        if (!task.mayCopyReplicas()) {
             return LeaderGoals.place(task);
         }
         Placement placement =
                 task.request.weight() == BalanceWeight.BYTES ? BytePlacement.place(task) : CountPlacement.place(task);
-        return LeaderGoals.after(task, placement);
+        return LeaderGoals.balanceAfterMoves(task, placement);
     }
 }

@@ -100,7 +100,7 @@ public final class ReplicaMap {
      * @throws IllegalArgumentException if the brokers or the topics could not be read at all
      */
     public static ReplicaMap of(ClusterState state) {
-        return ClusterReading.map(state);
+        return ClusterReading.toReplicaMap(state);
     }
 
     /** {@return all brokers, with or without replicas, in ascending order of node id} {@link #brokerAt} returns an index into this list. */

@@ -27,7 +27,7 @@ final class RequestCheck {
         this.request = request;
     }
 
-    static List<PlanProblem> of(ReplicaMap cluster, ReassignmentRequest request) {
+    static List<PlanProblem> findProblems(ReplicaMap cluster, ReassignmentRequest request) {
         RequestCheck check = new RequestCheck(cluster, request);
         check.checkBrokersExist(request.excluded(), "excludes it");
         check.checkBrokersExist(request.capacities().keySet(), "sets its capacity");
@@ -82,14 +82,16 @@ final class RequestCheck {
     private void checkCanReceive(int broker) {
         int index = cluster.brokerIndex(broker);
         if (index < 0) {
-            addUnusableBroker(broker, "cannot receive replicas, because it is not registered. Start it and let it join first.");
+            addUnusableBroker(
+                    broker, "cannot receive replicas, because it is not registered. Start it and let it join first.");
             return;
         }
         PlacementBroker.Status status = cluster.brokers().get(index).status();
         if (status == PlacementBroker.Status.OFFLINE) {
             addUnusableBroker(broker, "cannot receive replicas, because it is offline. Start it first.");
         } else if (status == PlacementBroker.Status.NOT_RECEIVING) {
-            addUnusableBroker(broker, "cannot receive replicas, because no log dir accepts them. Uncordon its log dirs first.");
+            addUnusableBroker(
+                    broker, "cannot receive replicas, because no log dir accepts them. Uncordon its log dirs first.");
         } else if (request.excluded().contains(broker)) {
             addUnusableBroker(
                     broker,
@@ -99,7 +101,7 @@ final class RequestCheck {
 
     private void checkNewBrokersExist() {
         if (request.movement() == MovementPolicy.NEW_BROKERS_ONLY
-                && BrokerRoles.arriving(cluster, request.goal()).isEmpty()) {
+                && BrokerRoles.newNodeIds(cluster, request.goal()).isEmpty()) {
             problems.add(new PlanProblem.NoRoom(
                     -1,
                     "replicas may move onto new brokers only, but every broker already hosts replicas. Add brokers, or"
@@ -127,7 +129,7 @@ final class RequestCheck {
 
     private void checkStrictRacks() {
         if (request.racks() == RackRule.STRICT) {
-            withoutRack(cluster)
+            liveBrokersWithoutRack(cluster)
                     .forEach(
                             broker -> addUnusableBroker(
                                     broker,
@@ -136,10 +138,11 @@ final class RequestCheck {
     }
 
     /** The live brokers that have no rack although other brokers have one. Together they count as one more rack. */
-    static List<Integer> withoutRack(ReplicaMap cluster) {
+    static List<Integer> liveBrokersWithoutRack(ReplicaMap cluster) {
         boolean hasRacks = cluster.brokers().stream().anyMatch(broker -> broker.rack() != null);
         return cluster.brokers().stream()
-                .filter(broker -> hasRacks && broker.rack() == null && broker.status() != PlacementBroker.Status.OFFLINE)
+                .filter(broker ->
+                        hasRacks && broker.rack() == null && broker.status() != PlacementBroker.Status.OFFLINE)
                 .map(PlacementBroker::id)
                 .toList();
     }

@@ -37,7 +37,7 @@ public final class StoredPlan {
         return json.put("format", StoredJson.FORMAT)
                 .put("clusterId", plan.clusterId())
                 .put("request", StoredRequest.write(plan.request(), plan.before()))
-                .put("placements", StoredRequest.placements(plan.request().goal()))
+                .put("placements", StoredRequest.writePlacements(plan.request().goal()))
                 .put("logDirMoves", JsonParts.each(plan.logDirMoves(), move -> JsonObject.of("topic", move.topic())
                         .put("partition", move.partition())
                         .put("broker", move.broker())
@@ -92,7 +92,7 @@ public final class StoredPlan {
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         return StoredJson.restore(json, MoveFacts.KIND, stored -> {
             ReassignmentRequest request = StoredRequest.read(stored);
-            if (!ClusterReading.unseen(state, request).isEmpty()) {
+            if (!ClusterReading.findMissingObservations(state, request).isEmpty()) {
                 return ReassignmentPlanner.plan(state, request);
             }
             List<PartitionMove> moves = stored.list(
@@ -105,9 +105,11 @@ public final class StoredPlan {
             ReplicaMap cluster = ReplicaMap.of(state);
             ReassignmentPlan plan = plan(stored, request, state.clusterId(), cluster, moves);
             boolean mayMissTopics = request.hasTopicFilter() && request.goal().requiresAllTopicsVisible();
-            (mayMissTopics ? plan(stored, StoredRequest.widest(stored), state.clusterId(), cluster, moves) : plan)
+            (mayMissTopics
+                            ? plan(stored, StoredRequest.readWithWidestScope(stored), state.clusterId(), cluster, moves)
+                            : plan)
                     .requireSameAs(json);
-            return ClusterReading.withGaps(plan.approvedAs(stored.facts()), state, oldestRecords);
+            return ClusterReading.withClusterFindings(plan.approvedAs(stored.facts()), state, oldestRecords);
         });
     }
 
@@ -165,9 +167,9 @@ public final class StoredPlan {
                 after,
                 new ReassignmentPlan.Explanation(
                         bound(json),
-                        MoveReasons.of(before, after, changed, request),
+                        MoveReasons.forChangedPartitions(before, after, changed, request),
                         List.copyOf(logDirMoves),
-                        List.copyOf(PlanNotes.of(before, after, request, changed)),
+                        List.copyOf(PlanNotes.collectWarnings(before, after, request, changed)),
                         List.of(),
                         Optional.of("The stored plan has no moves.").filter(why -> empty)));
     }
@@ -262,7 +264,7 @@ public final class StoredPlan {
      */
     public static Set<Integer> brokers(ReassignmentPlan plan) {
         Set<Integer> brokers =
-                new TreeSet<>(StoredRequest.brokers(plan.request().goal()));
+                new TreeSet<>(StoredRequest.namedBrokers(plan.request().goal()));
         for (PartitionMove move : plan.moves()) {
             brokers.addAll(move.from());
             brokers.addAll(move.to());

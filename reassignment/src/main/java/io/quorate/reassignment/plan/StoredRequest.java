@@ -57,7 +57,7 @@ final class StoredRequest {
         Map<String, Object> capacities = new TreeMap<>();
         request.capacities()
                 .forEach((broker, capacity) -> capacities.put(broker.toString(), PlanFacts.decimal(capacity)));
-        return JsonObject.of("goal", goal(request.goal()))
+        return JsonObject.of("goal", writeGoal(request.goal()))
                 .put("movement", request.movement())
                 .put("weight", request.weight())
                 .put("racks", request.racks())
@@ -75,11 +75,11 @@ final class StoredRequest {
     }
 
     /** Returns the JSON of a goal, which is also a fact of the fingerprint. It omits an explicit target's placements, which may be many. */
-    static Map<String, Object> goal(ReassignmentGoal goal) {
+    static Map<String, Object> writeGoal(ReassignmentGoal goal) {
         // The class name is a safe stored type: the goals are released records, so their names do not change.
         Map<String, Object> json = JsonWriter.object("type", goal.getClass().getSimpleName());
-        if (!brokers(goal).isEmpty()) {
-            json.put("brokers", brokers(goal));
+        if (!namedBrokers(goal).isEmpty()) {
+            json.put("brokers", namedBrokers(goal));
         }
         if (goal instanceof MoveTopics move) {
             json.put("topics", move.topics());
@@ -97,7 +97,7 @@ final class StoredRequest {
     }
 
     /** The brokers that a goal names. For {@code ReplaceBroker} the order is stored: the old broker, then its replacement. */
-    static Collection<Integer> brokers(ReassignmentGoal goal) {
+    static Collection<Integer> namedBrokers(ReassignmentGoal goal) {
         if (goal instanceof AddBrokers add) {
             return add.brokers();
         } else if (goal instanceof Decommission drain) {
@@ -114,7 +114,7 @@ final class StoredRequest {
         return goal instanceof EmptyLogDir empty ? List.of(empty.broker()) : List.of();
     }
 
-    static List<JsonObject> placements(ReassignmentGoal goal) {
+    static List<JsonObject> writePlacements(ReassignmentGoal goal) {
         List<TargetReplicas> all = goal instanceof ExplicitTarget target ? target.placements() : List.of();
         // Every run writes the placements, and there may be a million, so each object is made on demand.
         return new AbstractList<>() {
@@ -146,10 +146,12 @@ final class StoredRequest {
      * Reads the request with every topic in scope that the original filter did not reject. A restored plan for a goal about whole brokers
      * is checked with it, because the original filter might match a topic that was created later.
      */
-    static ReassignmentRequest widest(StoredJson stored) {
+    static ReassignmentRequest readWithWidestScope(StoredJson stored) {
         Set<String> outOfScope =
                 Set.copyOf(stored.get("request").get("outOfScope").list(JsonTree::text));
-        return readWithoutScope(stored).topics(topic -> !outOfScope.contains(topic)).build();
+        return readWithoutScope(stored)
+                .topics(topic -> !outOfScope.contains(topic))
+                .build();
     }
 
     private static ReassignmentRequest.Builder readWithoutScope(StoredJson stored) {

@@ -24,12 +24,12 @@ final class StuckMoves {
      * Returns one problem for each offline broker that keeps a replica in such a move. Only the goals that empty brokers, or that repair
      * log dirs or racks, are checked.
      */
-    static List<PlanProblem> of(ReassignmentPlan plan, ClusterState state) {
+    static List<PlanProblem> findProblems(ReassignmentPlan plan, ClusterState state) {
         ReplicaMap before = plan.before();
         ReassignmentGoal goal = plan.request().goal();
         boolean repairs =
                 goal instanceof ReassignmentGoal.RepairLogDirs || goal instanceof ReassignmentGoal.RepairRacks;
-        if ((!repairs && BrokerRoles.leaving(before, goal).isEmpty())
+        if ((!repairs && BrokerRoles.leavingNodeIds(before, goal).isEmpty())
                 || state.features()
                                 .value()
                                 .map(read -> read.level("metadata.version").orElse(0))

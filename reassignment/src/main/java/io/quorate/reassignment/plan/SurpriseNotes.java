@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * Warns of consequences of a request that its author may not expect, such as a drained offline broker, a nearly full disk or a higher peak
- * load. {@link PlacementSummary} calls it for each new plan without problems, after {@link PlanNotes}. It never changes the plan.
+ * load. {@link PlanAssembly} calls it for each new plan without problems, after {@link PlanNotes}. It never changes the plan.
  */
 final class SurpriseNotes {
     /** A new broker gets a warning if it ends with more than this multiple of its share of the replicas. */
@@ -34,6 +34,7 @@ final class SurpriseNotes {
 
     /** Growth of a broker's traffic that is not worth a warning: 1 MiB/s. */
     private static final double NEGLIGIBLE_BYTES_PER_SECOND = 1 << 20;
+
     private static final TrafficRates.Rate IDLE = new TrafficRates.Rate(0, 0);
 
     private final ReplicaMap before;
@@ -44,6 +45,7 @@ final class SurpriseNotes {
     private final Set<Integer> leaving;
     /** By broker index: its relative capacity, as the planner uses it. */
     private final double[] capacities;
+
     private final List<PlanWarning> warnings = new ArrayList<>();
 
     private SurpriseNotes(ReplicaMap before, ReplicaMap after, ReassignmentRequest request) {
@@ -53,10 +55,11 @@ final class SurpriseNotes {
         this.loadsBefore = before.loads();
         this.loadsAfter = after.loads();
         this.capacities = BrokerRoles.capacities(before, request);
-        this.leaving = BrokerRoles.leaving(before, request.goal());
+        this.leaving = BrokerRoles.leavingNodeIds(before, request.goal());
     }
 
-    static List<PlanWarning> of(ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
+    static List<PlanWarning> collectWarnings(
+            ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
         SurpriseNotes notes = new SurpriseNotes(before, after, request);
         if (!(request.goal() instanceof ReassignmentGoal.ExplicitTarget)) {
             notes.warnOfMovesOffOfflineBrokers();
@@ -173,11 +176,12 @@ final class SurpriseNotes {
         for (int partition : changed) {
             List<Integer> oldReplicas = before.replicas(partition);
             for (int node : after.replicas(partition)) {
-                disks.receive(before.brokerIndex(node), oldReplicas.contains(node) ? 0 : Math.max(0, before.size(partition)));
+                disks.addIncoming(
+                        before.brokerIndex(node), oldReplicas.contains(node) ? 0 : Math.max(0, before.size(partition)));
             }
         }
         List<Integer> full = IntStream.range(0, capacities.length)
-                .filter(broker -> disks.endsHigh(broker, NEGLIGIBLE_BYTES))
+                .filter(broker -> disks.mayEndAboveHighUsage(broker, NEGLIGIBLE_BYTES))
                 .mapToObj(broker -> before.brokers().get(broker).id())
                 .toList();
         if (!full.isEmpty()) {
@@ -200,7 +204,8 @@ final class SurpriseNotes {
             TrafficRates.Rate[] rate = new TrafficRates.Rate[before.partitionCount()];
             Arrays.setAll(rate, partition -> rates.rates().getOrDefault(before.name(partition), IDLE));
             warnIfPeakLoadGrows("receives and sends", NEGLIGIBLE_BYTES_PER_SECOND, map -> trafficByBroker(map, rate));
-            warnIfLargerDisksAttractLoad("receives and sends", NEGLIGIBLE_BYTES_PER_SECOND, map -> trafficByBroker(map, rate));
+            warnIfLargerDisksAttractLoad(
+                    "receives and sends", NEGLIGIBLE_BYTES_PER_SECOND, map -> trafficByBroker(map, rate));
         });
         if (request.traffic().isEmpty()
                 && leaving.isEmpty()
@@ -216,7 +221,7 @@ final class SurpriseNotes {
         return loadsAfter.get(broker).bytes() > loadsBefore.get(broker).bytes()
                 && (dirs.isEmpty()
                         || !dirs.stream()
-                                .allMatch(dir -> IncomingBytes.space(dir).isKnown()));
+                                .allMatch(dir -> IncomingBytes.diskSpaceOf(dir).isKnown()));
     }
 
     /**
@@ -243,7 +248,8 @@ final class SurpriseNotes {
         if (peakBefore > 0 && peakAfter > Math.max(TOLERATED_GROWTH * peakBefore, peakBefore + negligible)) {
             warn(
                     PlanWarning.Kind.BALANCE,
-                    "After this plan, a broker with larger disks " + verb + " " + Math.round(100 * (peakAfter / peakBefore - 1))
+                    "After this plan, a broker with larger disks " + verb + " "
+                            + Math.round(100 * (peakAfter / peakBefore - 1))
                             + " % more than any does now: shares follow disk sizes. If its network and CPU are not"
                             + " larger too, set capacities(...).");
         }
@@ -273,7 +279,8 @@ final class SurpriseNotes {
         double peakBefore = peakLoadPerCapacity(from);
         double peakAfter = peakLoadPerCapacity(to);
         double averageGrowth = averageLoadPerCapacity(to, loadsAfter) / averageLoadPerCapacity(from, loadsBefore);
-        double toleratedGrowth = averageGrowth > 1.001 ? TOLERATED_GROWTH_OVER_AVERAGE * averageGrowth : TOLERATED_GROWTH;
+        double toleratedGrowth =
+                averageGrowth > 1.001 ? TOLERATED_GROWTH_OVER_AVERAGE * averageGrowth : TOLERATED_GROWTH;
         if (peakBefore > 0 && peakAfter > Math.max(toleratedGrowth * peakBefore, peakBefore + negligible)) {
             warn(
                     PlanWarning.Kind.BALANCE,

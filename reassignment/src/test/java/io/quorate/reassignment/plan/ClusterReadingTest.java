@@ -172,14 +172,15 @@ class ClusterReadingTest {
         ReassignmentGoal both = new ReassignmentGoal.ChangeReplicationFactor(1, Map.of());
         ReassignmentGoal none = new ReassignmentGoal.ChangeReplicationFactor(0, Map.of("elsewhere", 2));
 
-        assertThat(ClusterReading.unseen(state, request(both)))
+        assertThat(ClusterReading.findMissingObservations(state, request(both)))
                 .extracting(PlanProblem::describe)
                 .singleElement()
                 .asString()
                 .contains("min.insync.replicas of audit, orders");
-        assertThat(ClusterReading.unseen(state, request(none))).isEmpty();
-        assertThat(ClusterReading.unseen(healthy, request(both))).isEmpty();
-        assertThat(ClusterReading.unseen(
+        assertThat(ClusterReading.findMissingObservations(state, request(none))).isEmpty();
+        assertThat(ClusterReading.findMissingObservations(healthy, request(both)))
+                .isEmpty();
+        assertThat(ClusterReading.findMissingObservations(
                         state,
                         ReassignmentRequest.builder(both)
                                 .topics(topic -> topic.equals("audit"))
@@ -203,7 +204,7 @@ class ClusterReadingTest {
     }
 
     private static List<PlanProblem> problems(ClusterState state, ReassignmentGoal goal) {
-        return ClusterReading.unseen(state, request(goal));
+        return ClusterReading.findMissingObservations(state, request(goal));
     }
 
     private static ReassignmentRequest request(ReassignmentGoal goal) {

@@ -70,9 +70,9 @@ public final class ReplacementBrokers {
                 .map(PlacementBroker::id)
                 .collect(Collectors.toCollection(TreeSet::new));
         allowed.removeAll(request.excluded());
-        allowed.removeAll(BrokerRoles.leaving(plan.before(), request.goal()));
+        allowed.removeAll(BrokerRoles.leavingNodeIds(plan.before(), request.goal()));
         if (request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
-            allowed.retainAll(BrokerRoles.arriving(plan.before(), request.goal()));
+            allowed.retainAll(BrokerRoles.newNodeIds(plan.before(), request.goal()));
         }
         return allowed;
     }
@@ -129,7 +129,7 @@ public final class ReplacementBrokers {
                     .sorted(Comparator.comparing((Integer node) -> inRackOf(node, others))
                             .thenComparing(node -> !online.contains(node))
                             .thenComparing(preference(broker, others)))
-                    .filter(node -> Handover.to(node, state, name).allMatch(one -> keepsRecords.test(state, one)))
+                    .filter(node -> Handover.toBroker(node, state, name).allMatch(one -> keepsRecords.test(state, one)))
                     .findFirst();
             if (other.isEmpty()) {
                 return Optional.empty();
@@ -156,7 +156,8 @@ public final class ReplacementBrokers {
                         < limits.replicasPerBroker().orElse(Integer.MAX_VALUE))
                 .filter(node -> replicasOfTopic.getOrDefault(new TopicOnBroker(topic, node), 0)
                         < limits.replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE))
-                .filter(node -> room.fits(index(node), bytes) && (mustMove || room.staysLow(index(node), bytes)));
+                .filter(node ->
+                        room.fits(index(node), bytes) && (mustMove || room.staysBelowHighUsage(index(node), bytes)));
     }
 
     private Comparator<Integer> preference(int replaced, List<Integer> others) {
@@ -208,7 +209,7 @@ public final class ReplacementBrokers {
     private void receive(String topic, int node, long bytes) {
         count(topic, node, 1);
         if (bytes > 0 && index(node) >= 0) {
-            disks().receive(index(node), bytes);
+            disks().addIncoming(index(node), bytes);
         }
     }
 

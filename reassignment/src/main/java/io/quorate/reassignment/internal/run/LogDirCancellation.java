@@ -83,14 +83,16 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         if (!cancelled.isEmpty() && stopsRetention()) {
             cancelled.stream()
                     .collect(Collectors.groupingBy(LogDirMove::broker))
-                    .forEach((broker, copies) -> warnings.accept(KafkaBugWarnings.ofCancelledCopies(broker, copies)));
+                    .forEach((broker, copies) ->
+                            warnings.accept(KafkaBugWarnings.warningForCancelledCopies(broker, copies)));
         }
     }
 
     /** Whether a cancellation leaves the retention of its replica off; assumed if the release cannot be read. */
     boolean stopsRetention() {
         try {
-            return !KafkaBugWarnings.resumesRetention(gateway.observe(Set.of(Section.FEATURES), name -> false));
+            return !KafkaBugWarnings.resumesRetentionAfterCancel(
+                    gateway.observe(Set.of(Section.FEATURES), name -> false));
         } catch (ClusterObservationException | KafkaException e) {
             return true;
         }

@@ -267,10 +267,11 @@ public final class MoveLoop {
     /** A rollback returns to the original brokers, whatever they keep. */
     private void checkReceivers(ClusterState state, List<Candidate> chosen, List<ObservedMove> inFlight) {
         if (!isGoingBack()) {
-            var starting = chosen.stream().flatMap(step -> Handover.of(state, table.move(step.move()), step.bytes()));
+            var starting =
+                    chosen.stream().flatMap(step -> Handover.forMove(state, table.move(step.move()), step.bytes()));
             var copying = inFlight.stream()
                     .map(ObservedMove::number)
-                    .flatMap(move -> Handover.of(state, table.move(move), table.bytes(move)));
+                    .flatMap(move -> Handover.forMove(state, table.move(move), table.bytes(move)));
             context.receivers().check(state, Stream.concat(starting, copying).toList());
         }
     }

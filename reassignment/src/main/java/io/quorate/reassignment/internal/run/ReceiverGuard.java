@@ -68,7 +68,8 @@ public final class ReceiverGuard {
                 .map(TopicPartition::topic)
                 .collect(Collectors.toSet());
         ClusterState state = gateway.observe(Set.of(Section.TOPICS, Section.LOG_DIRS), names::contains);
-        return refusals(state, Handover.of(state, moves, elections).toList());
+        return refusals(
+                state, Handover.forMovesAndElections(state, moves, elections).toList());
     }
 
     /** Whether a broker may be chosen as a receiver. */
@@ -78,7 +79,7 @@ public final class ReceiverGuard {
 
     /** Halts the run if a preferred leader would delete records. */
     public void checkElections(ClusterState state, List<TopicPartition> partitions) {
-        check(state, Handover.of(state, List.of(), partitions).toList());
+        check(state, Handover.forMovesAndElections(state, List.of(), partitions).toList());
     }
 
     /** Halts the run if a receiver would delete records. */
@@ -102,7 +103,7 @@ public final class ReceiverGuard {
                 .map(node -> new Handover(move.name(), move.partition().leader(), node, -1)));
         Predicate<String> isTiered = topic -> read(topics, Set.of(topic), gateway::topicConfigs).values().stream()
                 .anyMatch(configs -> Tiering.isTiered(configs.values()));
-        return ReceiverTiering.of(known, () -> copies, isTiered).stream()
+        return ReceiverTiering.findReceiversWithoutTiering(known, () -> copies, isTiered).stream()
                 .map(ReceiverRetention.Difference::describe)
                 .toList();
     }

@@ -36,7 +36,7 @@ public final class KafkaBugWarnings {
     private KafkaBugWarnings() {}
 
     /** Warns if a partition that may have records is copied to a broker that uses ZooKeeper and may have KAFKA-13972. */
-    public static Optional<String> ofMoves(Stream<PartitionMove> moves, ClusterState state) {
+    public static Optional<String> warningForMoves(Stream<PartitionMove> moves, ClusterState state) {
         Set<Integer> receivers = affectedBrokers(
                 state,
                 broker -> broker.strongest("process.roles")
@@ -54,18 +54,21 @@ public final class KafkaBugWarnings {
     }
 
     /** Returns the warnings for a plan's moves between brokers (KAFKA-13972) and between log dirs (KAFKA-16709 and KAFKA-19571). */
-    public static List<PlanWarning> of(ReassignmentPlan plan, ClusterState state) {
+    public static List<PlanWarning> warningsForPlan(ReassignmentPlan plan, ClusterState state) {
         List<PlanWarning> warnings = new ArrayList<>();
-        ofMoves(plan.moves().stream(), state)
+        warningForMoves(plan.moves().stream(), state)
                 .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.KAFKA_BUG, text)));
         Set<Integer> mayStopCleaning = affectedBrokers(
                 state,
                 broker -> BrokerRelease.mayRun(broker, "2.1", "3.7"),
-                plan.logDirMoves().stream().filter(move -> copiesBetweenLogDirs(move, state)).map(LogDirMove::broker));
+                plan.logDirMoves().stream()
+                        .filter(move -> copiesBetweenLogDirs(move, state))
+                        .map(LogDirMove::broker));
         if (!mayStopCleaning.isEmpty()) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.KAFKA_BUG,
-                    "If a partition's leader changes during its move between log dirs, " + Text.named("broker", mayStopCleaning)
+                    "If a partition's leader changes during its move between log dirs, "
+                            + Text.named("broker", mayStopCleaning)
                             + " may stop deleting and compacting its records (KAFKA-16709, fixed in Kafka 3.8.0). Avoid"
                             + " elections and restarts during the run; if there was one, restart "
                             + Text.plural(mayStopCleaning.size(), "that broker", "those brokers") + " afterwards."));
@@ -89,9 +92,11 @@ public final class KafkaBugWarnings {
     }
 
     /** The warning for copies between the log dirs of one broker that were cancelled before Kafka 4.2. */
-    public static String ofCancelledCopies(int broker, List<LogDirMove> copies) {
-        List<String> names =
-                copies.stream().map(copy -> partitionOf(copy).toString()).sorted().toList();
+    public static String warningForCancelledCopies(int broker, List<LogDirMove> copies) {
+        List<String> names = copies.stream()
+                .map(copy -> partitionOf(copy).toString())
+                .sorted()
+                .toList();
         return "Restart broker " + broker + " to resume its retention and compaction of " + Text.and(names)
                 + ": before Kafka 4.2, they stay off after a move between log dirs is cancelled (KAFKA-19458)."
                 + " On 3.7.1 to 3.8.1, restart it before its next such move, not during one, which can lose records.";
@@ -101,7 +106,7 @@ public final class KafkaBugWarnings {
      * Whether brokers resume retention after a move between log dirs is cancelled, which they do since Kafka 4.2. Brokers with ZooKeeper
      * report no {@code metadata.version}, and count as older.
      */
-    public static boolean resumesRetention(ClusterState state) {
+    public static boolean resumesRetentionAfterCancel(ClusterState state) {
         return supportedMetadataVersion(state).orElse(0) >= METADATA_VERSION_4_2;
     }
 
@@ -128,7 +133,8 @@ public final class KafkaBugWarnings {
     }
 
     /** Returns the involved brokers that have a bug. The stream is not read if no broker has it, because a plan can have a million moves. */
-    private static Set<Integer> affectedBrokers(ClusterState state, Predicate<BrokerSettings> hasBug, Stream<Integer> involved) {
+    private static Set<Integer> affectedBrokers(
+            ClusterState state, Predicate<BrokerSettings> hasBug, Stream<Integer> involved) {
         Set<Integer> affected = BrokerSettings.byBroker(state).entrySet().stream()
                 .filter(broker -> hasBug.test(broker.getValue()))
                 .map(Map.Entry::getKey)

@@ -23,7 +23,7 @@ public final class StrayReplicas {
     private StrayReplicas() {}
 
     /** Returns the warning if the cluster uses ZooKeeper and any move removes an offline replica. */
-    public static Optional<PlanWarning> warning(List<PartitionMove> moves, ClusterState state) {
+    public static Optional<PlanWarning> warningForMoves(List<PartitionMove> moves, ClusterState state) {
         if (BrokerSettings.byBroker(state).values().stream().noneMatch(StrayReplicas::usesZooKeeper)) {
             return Optional.empty();
         }

@@ -69,7 +69,7 @@ final class LeaderBalance {
     static int balance(ReplicaOrder order, boolean[] mayLead, double[] capacity, BitSet frozen) {
         int[] movable = movableInStrides(
                 order.partitionCount(), partition -> !frozen.get(partition) && mayLead[order.leader(partition)]);
-        return spread(order, movable, leaderWeights(mayLead, capacity));
+        return spreadLeaders(order, movable, leaderWeights(mayLead, capacity));
     }
 
     /**
@@ -85,7 +85,7 @@ final class LeaderBalance {
     static int evacuate(ReplicaOrder order, boolean[] mayLead, double[] capacity, BitSet frozen) {
         int[] movable = movableInStrides(
                 order.partitionCount(), partition -> !frozen.get(partition) && !mayLead[order.leader(partition)]);
-        return spread(order, movable, leaderWeights(mayLead, capacity));
+        return spreadLeaders(order, movable, leaderWeights(mayLead, capacity));
     }
 
     private static double[] leaderWeights(boolean[] mayLead, double[] capacity) {
@@ -123,33 +123,33 @@ final class LeaderBalance {
      *     that has another replica that may lead
      * @return the number of partitions whose preferred leader this call has changed
      */
-    static int spread(ReplicaOrder order, int[] movable, double[] weight) {
+    static int spreadLeaders(ReplicaOrder order, int[] movable, double[] weight) {
         int[] candidates = Arrays.stream(movable)
                 .filter(partition -> hasAlternativeLeader(order, partition, weight))
                 .toArray();
         int[] initialCounts = countLeaders(order, candidates, weight);
         LeaderBands bands = new LeaderBands(weight, initialCounts);
-        LeadCells handovers = new LeadCells(order, candidates, weight);
-        LeaderFlow flow = new LeaderFlow(handovers, bands, initialCounts, LeaderFlow.Search.FEWEST_CHANGES);
-        if (!flow.run()) {
+        HandoverMatrix handovers = new HandoverMatrix(order, candidates, weight);
+        LeaderFlow flow = new LeaderFlow(handovers, bands, initialCounts, LeaderFlow.PathRule.FEWEST_CHANGES);
+        if (!flow.tryReachBands()) {
             // Step 3: the bands are out of reach. Each round continues from the handovers of the one before.
             boolean allWithinBands = false;
             for (int round = 0; round < MAX_SPLIT_ROUNDS && !allWithinBands; round++) {
                 int[] currentCounts = leaderCountsAfter(flow, initialCounts.length);
-                bands.divide(flow::isStuck, currentCounts);
-                flow = new LeaderFlow(handovers, bands, currentCounts, LeaderFlow.Search.WITHIN_POOLS);
-                allWithinBands = flow.run();
+                bands.splitPools(flow::isStuck, currentCounts);
+                flow = new LeaderFlow(handovers, bands, currentCounts, LeaderFlow.PathRule.WITHIN_POOLS);
+                allWithinBands = flow.tryReachBands();
             }
             // Step 4: start again. The order is still the original one, because handovers change only the matrix.
-            handovers = new LeadCells(order, candidates, weight);
-            new LeaderFlow(handovers, bands, initialCounts, LeaderFlow.Search.FEWEST_CHANGES).run();
+            handovers = new HandoverMatrix(order, candidates, weight);
+            new LeaderFlow(handovers, bands, initialCounts, LeaderFlow.PathRule.FEWEST_CHANGES).tryReachBands();
         }
-        return handovers.realise();
+        return handovers.applyToReplicaOrder();
     }
 
     private static boolean hasAlternativeLeader(ReplicaOrder order, int partition, double[] weight) {
         for (int slot = order.firstSlot[partition] + 1; slot < order.firstSlot[partition + 1]; slot++) {
-            if (weight[order.slots[slot]] > 0 && order.mayLead(partition, order.slots[slot])) {
+            if (weight[order.brokerAt[slot]] > 0 && order.mayLead(partition, order.brokerAt[slot])) {
                 return true;
             }
         }
@@ -179,7 +179,7 @@ final class LeaderBalance {
 
     private static int[] leaderCountsAfter(LeaderFlow flow, int brokerCount) {
         int[] leaderCounts = new int[brokerCount];
-        Arrays.setAll(leaderCounts, flow::led);
+        Arrays.setAll(leaderCounts, flow::leaderCount);
         return leaderCounts;
     }
 }

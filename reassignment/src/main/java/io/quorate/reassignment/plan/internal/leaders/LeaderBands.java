@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
  * the bands, and {@link LeaderFlow} tries to reach them.
  *
  * <p>A broker's share is its part, by weight, of the leaderships of its pool. At first, all brokers form one pool. If a flow fails,
- * {@link LeaderBalance} calls {@link #divide}: the brokers where the surplus is stuck become a new pool, and the others stay in the old
+ * {@link LeaderBalance} calls {@link #splitPools}: the brokers where the surplus is stuck become a new pool, and the others stay in the old
  * one. No order of the replicas lets the stuck brokers together lead fewer partitions, so the best result is that each pool is even in
  * itself.
  */
@@ -42,7 +42,7 @@ final class LeaderBands {
         computeBands(leaderCounts);
     }
 
-    int pools() {
+    int poolCount() {
         return poolCount;
     }
 
@@ -60,7 +60,7 @@ final class LeaderBands {
     }
 
     /** How many brokers of a pool must end at the high end of their bands, one above the low end. */
-    int spare(int ofPool) {
+    int remainder(int ofPool) {
         return remainder[ofPool];
     }
 
@@ -68,7 +68,7 @@ final class LeaderBands {
      * Moves the stuck brokers of each pool into a new pool, and computes all bands again from the current counts, which are indexed by
      * broker.
      */
-    void divide(IntPredicate stuck, int[] leaderCounts) {
+    void splitPools(IntPredicate stuck, int[] leaderCounts) {
         // By old pool: the new pool of its stuck brokers. 0 stands for none yet, because no new pool has that number.
         int[] newPoolOf = new int[poolCount];
         int poolCountBefore = poolCount;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.leaders;
 
-import io.quorate.reassignment.plan.internal.spread.Search;
 import java.util.Arrays;
 
 /**
@@ -12,9 +11,9 @@ import java.util.Arrays;
  *
  * <ul>
  *   <li>Each broker is a node. An arc from one broker to another is a partition that can be handed over, at a cost of -1, 0 or 1 changed
- *       partitions ({@link LeadCells}).
+ *       partitions ({@link HandoverMatrix}).
  *   <li>Each pool is a node too, because a band may allow two counts. A broker keeps the low end of its band, and may send one more
- *       leadership to its pool's node, at no cost. That node must receive exactly {@link LeaderBands#spare} units. So the flow also decides
+ *       leadership to its pool's node, at no cost. That node must receive exactly {@link LeaderBands#remainder} units. So the flow also decides
  *       which brokers end at the high end. An arc to or from a pool's node hands no partition over.
  * </ul>
  *
@@ -28,7 +27,7 @@ import java.util.Arrays;
  */
 final class LeaderFlow {
     /** Which handovers a path may use, and whether their cost matters. */
-    public enum Search {
+    public enum PathRule {
         /** Paths may lead through any broker, and the cheapest are taken first. */
         FEWEST_CHANGES,
 
@@ -39,9 +38,9 @@ final class LeaderFlow {
     /** The distance of a node that has not been reached, and the reduced cost of an arc that does not exist. */
     private static final int UNREACHABLE = Integer.MAX_VALUE / 2;
 
-    private final LeadCells handovers;
+    private final HandoverMatrix handovers;
     private final LeaderBands bands;
-    private final Search pathRule;
+    private final PathRule pathRule;
     private final int brokerCount;
 
     /**
@@ -76,12 +75,12 @@ final class LeaderFlow {
     /** By position: the nodes of the current path, starting with the node that has the surplus. */
     private final int[] path;
 
-    LeaderFlow(LeadCells handovers, LeaderBands bands, int[] leaderCounts, Search pathRule) {
+    LeaderFlow(HandoverMatrix handovers, LeaderBands bands, int[] leaderCounts, PathRule pathRule) {
         this.handovers = handovers;
         this.bands = bands;
         this.pathRule = pathRule;
         this.brokerCount = leaderCounts.length;
-        this.nodeCount = brokerCount + bands.pools();
+        this.nodeCount = brokerCount + bands.poolCount();
         this.excess = new int[nodeCount];
         this.flowToPool = new int[brokerCount];
         this.potential = new int[nodeCount];
@@ -96,8 +95,8 @@ final class LeaderFlow {
             excess[broker] = aboveLow - flowToPool[broker];
             excess[poolNodeOf(broker)] += flowToPool[broker];
         }
-        for (int pool = 0; pool < bands.pools(); pool++) {
-            excess[brokerCount + pool] -= bands.spare(pool);
+        for (int pool = 0; pool < bands.poolCount(); pool++) {
+            excess[brokerCount + pool] -= bands.remainder(pool);
         }
     }
 
@@ -107,7 +106,7 @@ final class LeaderFlow {
      *
      * @return whether all brokers are within their bands; if not, {@link #isStuck} says where the remaining surplus is confined
      */
-    boolean run() {
+    boolean tryReachBands() {
         while (Arrays.stream(excess).anyMatch(units -> units > 0)) {
             int distanceToDeficit = computeDistances();
             if (distanceToDeficit == UNREACHABLE) {
@@ -118,19 +117,20 @@ final class LeaderFlow {
                 potential[node] += Math.min(distance[node], distanceToDeficit);
             }
             while (pushAlongTightPaths()) {
-                // A handover opens new arcs, which the round may have passed already. So repeat until one finds no path.
+                // A handover opens new arcs, which the round may have passed already. So repeat until one finds no
+                // path.
             }
         }
         return true;
     }
 
-    /** After {@link #run} has failed: whether the remaining surplus can reach this broker. No deficit can be reached from such a broker. */
+    /** After {@link #tryReachBands} has failed: whether the remaining surplus can reach this broker. No deficit can be reached from such a broker. */
     boolean isStuck(int broker) {
         return distance[broker] < UNREACHABLE;
     }
 
     /** How many partitions a broker leads after the handovers so far. */
-    int led(int broker) {
+    int leaderCount(int broker) {
         return bands.low(broker) + flowToPool[broker] + excess[broker];
     }
 
@@ -147,7 +147,9 @@ final class LeaderFlow {
         while (true) {
             int node = -1;
             for (int other = 0; other < nodeCount; other++) {
-                if (!finished[other] && distance[other] < UNREACHABLE && (node < 0 || distance[other] < distance[node])) {
+                if (!finished[other]
+                        && distance[other] < UNREACHABLE
+                        && (node < 0 || distance[other] < distance[node])) {
                     node = other;
                 }
             }
@@ -232,7 +234,7 @@ final class LeaderFlow {
             } else if (from >= brokerCount) {
                 // The broker falls to the low end of its band, which leaves it a leadership to pass on.
                 flowToPool[to]--;
-            } else if (pathRule == Search.FEWEST_CHANGES) {
+            } else if (pathRule == PathRule.FEWEST_CHANGES) {
                 // The arc is tight, so its cost is the difference of the potentials.
                 handovers.handOver(from, to, potential[to] - potential[from]);
             } else {
@@ -242,8 +244,8 @@ final class LeaderFlow {
     }
 
     private int cheapestHandoverCost(int from, int to) {
-        int cost = LeadCells.RESTORES;
-        while (!handovers.any(from, to, cost)) {
+        int cost = HandoverMatrix.UNDOES_CHANGE;
+        while (!handovers.canHandOver(from, to, cost)) {
             cost++;
         }
         return cost;
@@ -251,11 +253,13 @@ final class LeaderFlow {
 
     /** Whether there is an arc between these nodes whose reduced cost is 0. */
     private boolean isTight(int from, int to) {
-        if (from >= brokerCount || to >= brokerCount || pathRule == Search.WITHIN_POOLS) {
+        if (from >= brokerCount || to >= brokerCount || pathRule == PathRule.WITHIN_POOLS) {
             return reducedCost(from, to) == 0;
         }
         int cost = potential[to] - potential[from];
-        return cost >= LeadCells.RESTORES && cost <= LeadCells.CHANGES && handovers.any(from, to, cost);
+        return cost >= HandoverMatrix.UNDOES_CHANGE
+                && cost <= HandoverMatrix.ADDS_CHANGE
+                && handovers.canHandOver(from, to, cost);
     }
 
     /** The reduced cost of the cheapest arc between these nodes, or {@link #UNREACHABLE} if there is none. */
@@ -263,11 +267,11 @@ final class LeaderFlow {
         if (from >= brokerCount || to >= brokerCount) {
             return hasPoolArc(from, to) ? potential[from] - potential[to] : UNREACHABLE;
         }
-        if (pathRule == Search.WITHIN_POOLS) {
-            return poolNodeOf(from) == poolNodeOf(to) && handovers.any(from, to) ? 0 : UNREACHABLE;
+        if (pathRule == PathRule.WITHIN_POOLS) {
+            return poolNodeOf(from) == poolNodeOf(to) && handovers.canHandOver(from, to) ? 0 : UNREACHABLE;
         }
-        for (int cost = LeadCells.RESTORES; cost <= LeadCells.CHANGES; cost++) {
-            if (handovers.any(from, to, cost)) {
+        for (int cost = HandoverMatrix.UNDOES_CHANGE; cost <= HandoverMatrix.ADDS_CHANGE; cost++) {
+            if (handovers.canHandOver(from, to, cost)) {
                 return cost + potential[from] - potential[to];
             }
         }

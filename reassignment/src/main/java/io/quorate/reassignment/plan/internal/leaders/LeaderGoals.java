@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Translates a request into the input of {@link LeaderBalance}: which brokers may lead, and which partitions may be reordered.
- * {@code ReassignmentPlanner} calls it when it plans by totals: {@link #place} for the goals that only reorder replicas, and {@link #after}
+ * {@code ReassignmentPlanner} calls it when it plans by totals: {@link #place} for the goals that only reorder replicas, and {@link #balanceAfterMoves}
  * for those that move them. Frozen partitions are never reordered.
  */
 public final class LeaderGoals {
@@ -38,7 +38,8 @@ public final class LeaderGoals {
         } else {
             LeaderBalance.balance(order, mayLead, task.capacity, task.frozen);
         }
-        return new Placement(task.with(order.firstSlot, order.slots), Placement.NO_MOVES, List.of(), List.of());
+        return new Placement(
+                task.clusterWithReplicas(order.firstSlot, order.brokerAt), Placement.NO_MOVES, List.of(), List.of());
     }
 
     /**
@@ -53,14 +54,18 @@ public final class LeaderGoals {
      * <p>Returns the placement unchanged if it has problems, or if the goal keeps the order: the replacement of a broker leads what that
      * broker led, and a change of the replication factor leaves the leaders alone.
      */
-    public static Placement after(PlacementTask task, Placement placement) {
-        if (task.keepsOrder() || !placement.problems().isEmpty()) {
+    public static Placement balanceAfterMoves(PlacementTask task, Placement placement) {
+        if (task.keepsReplicaOrder() || !placement.problems().isEmpty()) {
             return placement;
         }
-        ReplicaOrder order = ReplicaOrder.of(task.cluster, placement.after());
-        LeaderBalance.balance(order, brokersThatMayLead(task), task.capacity, partitionsNotToReorder(task, placement.after()));
+        ReplicaOrder order = ReplicaOrder.afterMoves(task.cluster, placement.after());
+        LeaderBalance.balance(
+                order, brokersThatMayLead(task), task.capacity, partitionsNotToReorder(task, placement.after()));
         return new Placement(
-                task.with(order.firstSlot, order.slots), placement.bound(), placement.warnings(), List.of());
+                task.clusterWithReplicas(order.firstSlot, order.brokerAt),
+                placement.bound(),
+                placement.warnings(),
+                List.of());
     }
 
     private static boolean[] brokersThatMayLead(PlacementTask task) {

@@ -20,44 +20,44 @@ public final class Bands {
     public final double[] share;
 
     /** Indexed by broker: its pool, numbered from 0. Replicas can be evened out among the brokers of one pool. */
-    public final int[] pool;
+    public final int[] poolOf;
 
     Bands(int brokerCount) {
         this.low = new int[brokerCount];
         this.high = new int[brokerCount];
         this.share = new double[brokerCount];
-        this.pool = new int[brokerCount];
+        this.poolOf = new int[brokerCount];
     }
 
     /**
      * Returns bands that ask for no balance, so that only forced moves are made. Each reaches from 0 to the broker cap, or to the broker's
      * current count if that is higher. All shares and pools are 0.
      */
-    public static Bands open(ReplicaSlots slots) {
+    public static Bands upToBrokerCap(ReplicaSlots slots) {
         Bands bands = new Bands(slots.task.brokerCount());
         for (int broker = 0; broker < bands.high.length; broker++) {
-            bands.high[broker] = Math.max(slots.task.brokerCap, slots.count(broker));
+            bands.high[broker] = Math.max(slots.task.brokerCap, slots.replicaCount(broker));
         }
         return bands;
     }
 
     /** Widens each band to include the broker's current count, so that the lower bound is proven for the balance that was reached. */
-    public void widen(ReplicaSlots slots) {
-        lowerLows(slots);
-        raiseHighs(slots);
+    public void widenToCurrentCounts(ReplicaSlots slots) {
+        lowerLowsToCurrentCounts(slots);
+        raiseHighsToCurrentCounts(slots);
     }
 
-    public void lowerLows(ReplicaSlots slots) {
-        Arrays.setAll(low, broker -> Math.min(low[broker], slots.count(broker)));
+    public void lowerLowsToCurrentCounts(ReplicaSlots slots) {
+        Arrays.setAll(low, broker -> Math.min(low[broker], slots.replicaCount(broker)));
     }
 
-    public void raiseHighs(ReplicaSlots slots) {
-        Arrays.setAll(high, broker -> Math.max(high[broker], slots.count(broker)));
+    public void raiseHighsToCurrentCounts(ReplicaSlots slots) {
+        Arrays.setAll(high, broker -> Math.max(high[broker], slots.replicaCount(broker)));
     }
 
-    public boolean hold(ReplicaSlots slots) {
+    public boolean areMetBy(ReplicaSlots slots) {
         for (int broker = 0; broker < low.length; broker++) {
-            if (slots.count(broker) < low[broker] || slots.count(broker) > high[broker]) {
+            if (slots.replicaCount(broker) < low[broker] || slots.replicaCount(broker) > high[broker]) {
                 return false;
             }
         }

@@ -9,7 +9,7 @@ import java.util.function.IntToDoubleFunction;
  *
  * <p>{@link HoleFilling}, the relief of full brokers and the greedy steps of the package {@code totals} choose their receivers with it. The
  * caller defines the load, for example as replicas per capacity or as the distance from the share. Loads are cached, so the caller must
- * report each change with {@link #changed}.
+ * report each change with {@link #updateLoad}.
  */
 public final class BrokerHeaps {
     /** Indexed by broker: its rack. */
@@ -37,34 +37,35 @@ public final class BrokerHeaps {
     }
 
     /** Reads a broker's load again, and restores the heap order. Must be called whenever that load has changed. */
-    public void changed(int broker) {
+    public void updateLoad(int broker) {
         load[broker] = loadOf.applyAsDouble(broker);
-        heapOfRack[rackOf[broker]].changed(broker);
+        heapOfRack[rackOf[broker]].reposition(broker);
     }
 
     /** Returns the least loaded eligible receiver in a rack whose load is below {@code loadLimit}, or -1 if there is none. */
-    public int least(int rack, double loadLimit, IntPredicate isEligible) {
-        return heapOfRack[rack].least(loadLimit, isEligible);
+    public int leastLoadedInRack(int rack, double loadLimit, IntPredicate isEligible) {
+        return heapOfRack[rack].leastLoaded(loadLimit, isEligible);
     }
 
     /**
      * Returns the least loaded eligible receiver below {@code loadLimit} to which a replica may move from a broker, or -1 if there is none.
-     * It searches the same rack and the racks with fewer replicas of the partition, which is the rule of {@link ReplicaSlots#keepsRacks}.
+     * It searches the same rack and the racks with fewer replicas of the partition, which is the rule of {@link ReplicaSlots#keepsRackSpread}.
      */
-    public int inPlaceOf(int from, int partition, ReplicaSlots slots, double loadLimit, IntPredicate isEligible) {
+    public int leastLoadedTarget(
+            int from, int partition, ReplicaSlots slots, double loadLimit, IntPredicate isEligible) {
         int fromRack = rackOf[from];
-        int to = least(fromRack, loadLimit, isEligible);
-        int replicasInFromRack = slots.inRack(partition, fromRack);
+        int to = leastLoadedInRack(fromRack, loadLimit, isEligible);
+        int replicasInFromRack = slots.replicasInRack(partition, fromRack);
         for (int rack = 0; rack < heapOfRack.length; rack++) {
-            if (rack != fromRack && slots.inRack(partition, rack) < replicasInFromRack) {
-                to = lesser(to, least(rack, loadLimit, isEligible));
+            if (rack != fromRack && slots.replicasInRack(partition, rack) < replicasInFromRack) {
+                to = lessLoaded(to, leastLoadedInRack(rack, loadLimit, isEligible));
             }
         }
         return to;
     }
 
     /** Returns the less loaded of two brokers, or the first if they are equal. Either may be -1 for none. */
-    public int lesser(int a, int b) {
+    public int lessLoaded(int a, int b) {
         if (a < 0 || b < 0) {
             return Math.max(a, b);
         }

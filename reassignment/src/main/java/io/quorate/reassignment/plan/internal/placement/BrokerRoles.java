@@ -53,9 +53,9 @@ public final class BrokerRoles {
     public static BrokerRoles of(ReplicaMap cluster, ReassignmentRequest request) {
         List<PlacementBroker> brokers = cluster.brokers();
         BrokerRoles roles = new BrokerRoles(brokers.size());
-        Set<Integer> leavingNodeIds = leaving(cluster, request.goal());
+        Set<Integer> leavingNodeIds = leavingNodeIds(cluster, request.goal());
         boolean onlyNewReceive = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
-        Set<Integer> newNodeIds = onlyNewReceive ? arriving(cluster, request.goal()) : Set.of();
+        Set<Integer> newNodeIds = onlyNewReceive ? newNodeIds(cluster, request.goal()) : Set.of();
         double[] capacities = capacities(cluster, request);
         boolean offlineBrokersKeep = request.movement() != MovementPolicy.FULL_BALANCE
                 || request.goal().relieves()
@@ -85,8 +85,10 @@ public final class BrokerRoles {
      */
     public static double[] capacities(ReplicaMap cluster, ReassignmentRequest request) {
         List<PlacementBroker> brokers = cluster.brokers();
-        double[] sizes = brokers.stream().mapToDouble(BrokerRoles::effectiveDiskBytes).toArray();
-        double[] sortedKnownSizes = Arrays.stream(sizes).filter(size -> size > 0).sorted().toArray();
+        double[] sizes =
+                brokers.stream().mapToDouble(BrokerRoles::effectiveDiskBytes).toArray();
+        double[] sortedKnownSizes =
+                Arrays.stream(sizes).filter(size -> size > 0).sorted().toArray();
         if (sortedKnownSizes.length == 0
                 || !request.capacities().isEmpty()
                 || brokers.stream().anyMatch(broker -> broker.capacity() != 1)) {
@@ -115,7 +117,7 @@ public final class BrokerRoles {
     /**
      * Returns the node ids of the brokers that must give up all replicas in scope. For {@code MoveTopics}, these are all but its targets.
      */
-    public static Set<Integer> leaving(ReplicaMap cluster, ReassignmentGoal goal) {
+    public static Set<Integer> leavingNodeIds(ReplicaMap cluster, ReassignmentGoal goal) {
         if (goal instanceof ReassignmentGoal.MoveTopics move) {
             return cluster.brokers().stream()
                     .map(PlacementBroker::id)
@@ -129,7 +131,7 @@ public final class BrokerRoles {
     }
 
     /** Returns the node ids of the brokers that the goal adds. For a goal that adds none, returns those that hold no replica. */
-    public static Set<Integer> arriving(ReplicaMap cluster, ReassignmentGoal goal) {
+    public static Set<Integer> newNodeIds(ReplicaMap cluster, ReassignmentGoal goal) {
         if (goal instanceof ReassignmentGoal.AddBrokers add) {
             return add.brokers();
         }
@@ -150,7 +152,8 @@ public final class BrokerRoles {
         for (int i = 0; i < rackOf.length; i++) {
             // An offline broker's rack may be unknown, so one that keeps its replicas gets a rack of its own.
             // If all of them counted as one rack, the plan would move their replicas apart.
-            boolean rackMayBeUnknown = hasRacks && keeps[i] && brokers.get(i).status() == PlacementBroker.Status.OFFLINE;
+            boolean rackMayBeUnknown =
+                    hasRacks && keeps[i] && brokers.get(i).status() == PlacementBroker.Status.OFFLINE;
             rackNameOf[i] = Objects.requireNonNullElse(brokers.get(i).rack(), rackMayBeUnknown ? "\0" + i : "");
             rackIndexByName.put(rackNameOf[i], 0);
         }
@@ -184,7 +187,7 @@ public final class BrokerRoles {
         return capacity;
     }
 
-    int[] substitute() {
+    int[] substituteOf() {
         return substituteOf;
     }
 }

@@ -15,8 +15,8 @@ import java.util.function.IntToDoubleFunction;
  *       allows (if the goal repairs racks), and those on a broker that is above the topic cap.
  * </ol>
  *
- * <p>It drops nothing else, so as many replicas stay as possible, and {@link #forced()} is a lower bound on the moves of any plan. The
- * exception is the topic cap: one greedy pass may not find the best replicas to drop, which {@link ReplicaSlots#limited} then shows.
+ * <p>It drops nothing else, so as many replicas stay as possible, and {@link #forcedMoves()} is a lower bound on the moves of any plan. The
+ * exception is the topic cap: one greedy pass may not find the best replicas to drop, which {@link ReplicaSlots#hasHitLimit} then shows.
  */
 public final class Drops {
     /** The drop priority of a replica that is out of sync. It exceeds any number of replicas in a rack, which is added to it. */
@@ -45,7 +45,7 @@ public final class Drops {
 
     /** Measures a broker's load in replicas per capacity. */
     public Drops(ReplicaSlots slots) {
-        this(slots, broker -> slots.count(broker) / slots.task.capacity[broker]);
+        this(slots, broker -> slots.replicaCount(broker) / slots.task.capacity[broker]);
     }
 
     /** Measures a broker's load with {@code loadOf}. Of two replicas that are otherwise equal, the one on the fuller broker is dropped. */
@@ -72,7 +72,7 @@ public final class Drops {
             if (task.frozen.get(partition)) {
                 continue;
             }
-            for (int filled = slots.filled(partition); filled > task.factor[partition]; filled--) {
+            for (int filled = slots.filledSlotCount(partition); filled > task.targetFactor[partition]; filled--) {
                 slots.clear(partition, mostDispensableSlot(partition));
             }
             if (task.repairsRacks()) {
@@ -81,25 +81,26 @@ public final class Drops {
             if (!onlyChangesFactor) {
                 dropAboveTopicCap(partition);
             }
-            int missing = task.factor[partition] - slots.filled(partition);
+            int missing = task.targetFactor[partition] - slots.filledSlotCount(partition);
             forcedMoves += missing;
             forcedBytes += missing * Math.max(0, task.cluster.size(partition));
         }
     }
 
     /** Returns how many replicas must be copied whatever balance is requested: the number of holes after {@link #run}. */
-    public long forced() {
+    public long forcedMoves() {
         return forcedMoves;
     }
 
-    /** Returns the total size of the replicas that {@link #forced()} counts. */
+    /** Returns the total size of the replicas that {@link #forcedMoves()} counts. */
     public long forcedBytes() {
         return forcedBytes;
     }
 
     private void dropLeavingAndLostReplicas(int partition) {
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            if (slots.now(slot) != ReplicaSlots.NONE && (!task.keeps[slots.now(slot)] || slots.isLost(slot))) {
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            if (slots.currentBroker(slot) != ReplicaSlots.NONE
+                    && (!task.keeps[slots.currentBroker(slot)] || slots.isLost(slot))) {
                 slots.clear(partition, slot);
             }
         }
@@ -107,15 +108,15 @@ public final class Drops {
 
     /** While a rack is crowded, drops its replica on the fullest broker. Gives up if all replicas in that rack are locked. */
     private void dropFromCrowdedRacks(int partition) {
-        if (task.rackCount == 1 || !slots.sharesRack(partition)) {
+        if (task.rackCount == 1 || !slots.hasTwoInOneRack(partition)) {
             return;
         }
-        spread.of(slots, partition);
-        for (int rack = spread.crowded(); rack >= 0; rack = spread.crowded()) {
+        spread.computeForPartition(slots, partition);
+        for (int rack = spread.crowdedRack(); rack >= 0; rack = spread.crowdedRack()) {
             int slotToDrop = ReplicaSlots.NONE;
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                if (slots.now(slot) != ReplicaSlots.NONE
-                        && task.rackOf[slots.now(slot)] == rack
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                if (slots.currentBroker(slot) != ReplicaSlots.NONE
+                        && task.rackOf[slots.currentBroker(slot)] == rack
                         && !slots.isLocked(partition, slot)
                         && (slotToDrop == ReplicaSlots.NONE || brokerLoadAt(slot) >= brokerLoadAt(slotToDrop))) {
                     slotToDrop = slot;
@@ -125,20 +126,20 @@ public final class Drops {
                 return;
             }
             slots.clear(partition, slotToDrop);
-            spread.dropped(rack);
+            spread.recordDrop(rack);
         }
     }
 
     private void dropAboveTopicCap(int partition) {
-        for (int slot = slots.end(partition) - 1; slot >= slots.first(partition); slot--) {
-            int broker = slots.now(slot);
+        for (int slot = slots.endSlot(partition) - 1; slot >= slots.firstSlot(partition); slot--) {
+            int broker = slots.currentBroker(slot);
             if (broker != ReplicaSlots.NONE
-                    && slots.aboveTopicCap(partition, broker)
+                    && slots.isAboveTopicCap(partition, broker)
                     && !slots.isLocked(partition, slot)) {
                 // Another replica of the topic could have left this broker instead. The lower bounds cannot see
                 // that choice, so record that a limit was hit.
                 slots.clear(partition, slot);
-                slots.limit();
+                slots.recordLimitHit();
             }
         }
     }
@@ -149,9 +150,9 @@ public final class Drops {
      */
     private int mostDispensableSlot(int partition) {
         int slotToDrop = ReplicaSlots.NONE;
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            boolean leads = slot == slots.first(partition) && slots.now(slot) != ReplicaSlots.NONE;
-            if (slots.now(slot) != ReplicaSlots.NONE
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            boolean leads = slot == slots.firstSlot(partition) && slots.currentBroker(slot) != ReplicaSlots.NONE;
+            if (slots.currentBroker(slot) != ReplicaSlots.NONE
                     && !(leads && !isOffline(partition, slot))
                     && (slotToDrop == ReplicaSlots.NONE || isMoreDispensable(partition, slot, slotToDrop))) {
                 slotToDrop = slot;
@@ -167,18 +168,21 @@ public final class Drops {
 
     /** Returns a number that is higher for a replica that should be dropped sooner. */
     private int dropPriority(int partition, int slot) {
-        int broker = slots.now(slot);
-        int position = slot - slots.first(partition);
-        int syncPriority = task.cluster.isInSync(task.cluster.firstSlot(partition) + position) ? 0 : OUT_OF_SYNC_PRIORITY;
-        return (isOffline(partition, slot) ? OFFLINE_PRIORITY : syncPriority) + slots.inRack(partition, task.rackOf[broker]);
+        int broker = slots.currentBroker(slot);
+        int position = slot - slots.firstSlot(partition);
+        int syncPriority =
+                task.cluster.isInSync(task.cluster.firstSlot(partition) + position) ? 0 : OUT_OF_SYNC_PRIORITY;
+        return (isOffline(partition, slot) ? OFFLINE_PRIORITY : syncPriority)
+                + slots.replicasInRack(partition, task.rackOf[broker]);
     }
 
     /** Returns whether the replica is on an offline broker or in a failed log dir. */
     private boolean isOffline(int partition, int slot) {
-        return offline[slots.now(slot)] || PlacementTask.hasFailed(task.cluster, partition, slots.now(slot));
+        return offline[slots.currentBroker(slot)]
+                || PlacementTask.isInFailedLogDir(task.cluster, partition, slots.currentBroker(slot));
     }
 
     private double brokerLoadAt(int slot) {
-        return loadOf.applyAsDouble(slots.now(slot));
+        return loadOf.applyAsDouble(slots.currentBroker(slot));
     }
 }

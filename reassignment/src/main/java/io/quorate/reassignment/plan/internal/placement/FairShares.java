@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *       receive, and otherwise the broker cap when replicas are counted. With {@code NEW_BROKERS_ONLY}, the old brokers count as
  *       receivers here.
  *   <li>Each set of brokers has a maximum, because a partition has at most one replica on a broker and is spread over racks
- *       ({@link RackRank}).
+ *       ({@link BrokerSetLimits}).
  * </ul>
  *
  * <h2>Steps</h2>
@@ -85,7 +85,7 @@ public final class FairShares {
     /** Indexed by broker: whether it belongs to a pool already, so that its share no longer rises with the level. */
     private final boolean[] isShareFixed;
 
-    private final RackRank setLimits;
+    private final BrokerSetLimits setLimits;
 
     /** The load of all partitions at their target factors, including the frozen ones. */
     private double totalLoad;
@@ -102,7 +102,7 @@ public final class FairShares {
     }
 
     /** Returns each broker's share of the replicas, with its band and its pool. */
-    public static Bands of(ReplicaSlots slots) {
+    public static Bands replicaCountBands(ReplicaSlots slots) {
         FairShares shares = new FairShares(slots, null);
         shares.fillToEvenLevel();
         shares.roundSharesToBands();
@@ -115,10 +115,10 @@ public final class FairShares {
      *
      * @param amountPerReplica returns, for a partition, how much each of its replicas adds to a broker
      */
-    public static double[] of(ReplicaSlots slots, IntToDoubleFunction amountPerReplica) {
+    public static double[] weightedShares(ReplicaSlots slots, IntToDoubleFunction amountPerReplica) {
         double totalAmount = 0;
         for (int partition = 0; partition < slots.task.cluster.partitionCount(); partition++) {
-            totalAmount += amountPerReplica.applyAsDouble(partition) * slots.task.factor[partition];
+            totalAmount += amountPerReplica.applyAsDouble(partition) * slots.task.targetFactor[partition];
         }
         double average = totalAmount > 0 ? totalAmount / slots.slotCount() : 1;
         FairShares shares = new FairShares(slots, partition -> amountPerReplica.applyAsDouble(partition) / average);
@@ -129,16 +129,16 @@ public final class FairShares {
     }
 
     /** Fills in the total load and each broker's frozen, minimum and maximum load, and returns the limits of the sets of brokers. */
-    private RackRank computeLoadLimits(ReplicaSlots slots) {
+    private BrokerSetLimits computeLoadLimits(ReplicaSlots slots) {
         // Indexed by replication factor: the summed weight of the partitions that have it and are not frozen.
         double[] weightByFactor = new double[1];
         double[] currentLoad = new double[maxLoad.length];
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            int factor = task.factor[partition];
+            int factor = task.targetFactor[partition];
             double weight = weightOf == null ? 1 : weightOf.applyAsDouble(partition);
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                if (slots.now(slot) != ReplicaSlots.NONE) {
-                    currentLoad[slots.now(slot)] += weight;
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                if (slots.currentBroker(slot) != ReplicaSlots.NONE) {
+                    currentLoad[slots.currentBroker(slot)] += weight;
                 }
             }
             totalLoad += factor * weight;
@@ -152,9 +152,9 @@ public final class FairShares {
                 }
                 continue;
             }
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                minLoad[slots.now(slot)] += weight;
-                frozenLoad[slots.now(slot)] += weight;
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                minLoad[slots.currentBroker(slot)] += weight;
+                frozenLoad[slots.currentBroker(slot)] += weight;
             }
         }
         // With NEW_BROKERS_ONLY, a new broker's share is what it would get if the old brokers could receive too.
@@ -168,7 +168,7 @@ public final class FairShares {
             // A broker that cannot gain still counts for its rack if it holds more than its minimum.
             holdersInRack[task.rackOf[broker]] += canGain || brokerLoad > minLoad[broker] ? 1 : 0;
         }
-        return new RackRank(task, weightByFactor, holdersInRack);
+        return new BrokerSetLimits(task, weightByFactor, holdersInRack);
     }
 
     /** Fixes all shares, one pool in each round, from the lowest level to the highest. */
@@ -179,7 +179,7 @@ public final class FairShares {
             double upperLevel = levelUpperBound();
             for (int i = 0; i < BISECTION_STEPS; i++) {
                 double middle = (feasibleLevel + upperLevel) / 2;
-                if (setLimits.excess(movableLoadsAt(middle)) > RackRank.NONE) {
+                if (setLimits.findMaxExcess(movableLoadsAt(middle)) > BrokerSetLimits.EXCESS_TOLERANCE) {
                     upperLevel = middle;
                 } else {
                     feasibleLevel = middle;
@@ -187,7 +187,8 @@ public final class FairShares {
             }
             // This last search also records which set is overfull just above the feasible level. If none is, even the
             // highest level fits: all remaining brokers are at their maximum, and form the last pool.
-            boolean noSetIsFull = setLimits.excess(movableLoadsAt(upperLevel)) <= RackRank.NONE;
+            boolean noSetIsFull =
+                    setLimits.findMaxExcess(movableLoadsAt(upperLevel)) <= BrokerSetLimits.EXCESS_TOLERANCE;
             unfixedBrokers -= fixSharesOfPool(pool, noSetIsFull ? upperLevel : feasibleLevel, noSetIsFull);
         }
     }
@@ -225,10 +226,10 @@ public final class FairShares {
     private int fixSharesOfPool(int pool, double level, boolean allRemaining) {
         int fixedBrokers = 0;
         for (int broker = 0; broker < maxLoad.length; broker++) {
-            if (!isShareFixed[broker] && (allRemaining || setLimits.isInSet(broker))) {
+            if (!isShareFixed[broker] && (allRemaining || setLimits.isInWorstSet(broker))) {
                 isShareFixed[broker] = true;
                 bands.share[broker] = shareAt(broker, level);
-                bands.pool[broker] = pool;
+                bands.poolOf[broker] = pool;
                 fixedBrokers++;
             }
         }

@@ -19,7 +19,7 @@ import java.util.function.IntPredicate;
  * away from full brokers through the load, and check the cap at the end.
  */
 public final class HoleFilling {
-    /** The most passes over all slots that {@link #even} makes. After a few passes, hardly any replica moves. */
+    /** The most passes over all slots that {@link #evenOutNewReplicas} makes. After a few passes, hardly any replica moves. */
     private static final int MAX_SWEEPS = 4;
 
     private final ReplicaSlots slots;
@@ -39,14 +39,14 @@ public final class HoleFilling {
         this.findings = findings;
     }
 
-    public void run() {
+    public void fillHoles() {
         for (partition = 0; partition < task.cluster.partitionCount(); partition++) {
             fillHolesOfPartition();
         }
     }
 
     /** Fills the holes from the last partition of an order to its first. With a {@link SizeOrder}, the largest partitions come first. */
-    public void runBackwards(int[] partitionOrder) {
+    public void fillHolesInReverse(int[] partitionOrder) {
         for (int i = partitionOrder.length - 1; i >= 0; i--) {
             partition = partitionOrder[i];
             fillHolesOfPartition();
@@ -60,19 +60,21 @@ public final class HoleFilling {
      *
      * <p>The count placement calls this after the holes are filled, if only forced moves are allowed.
      */
-    public void even() {
+    public void evenOutNewReplicas() {
         long moved = 1;
         for (int sweep = 0; sweep < MAX_SWEEPS && moved > 0; sweep++) {
             moved = 0;
             // A broker that is no fuller than this has no receiver to give a replica to, and is skipped.
             double lowestLoadAfterMove = Double.MAX_VALUE;
             for (int broker = 0; broker < task.brokerCount(); broker++) {
-                lowestLoadAfterMove = task.receives[broker] ? Math.min(lowestLoadAfterMove, loadWithExtra(broker, 1)) : lowestLoadAfterMove;
+                lowestLoadAfterMove = task.receives[broker]
+                        ? Math.min(lowestLoadAfterMove, loadWithExtra(broker, 1))
+                        : lowestLoadAfterMove;
             }
             for (partition = 0; partition < task.cluster.partitionCount(); partition++) {
-                for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    int broker = slots.now(slot);
-                    if (broker != slots.origin(slot)
+                for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                    int broker = slots.currentBroker(slot);
+                    if (broker != slots.originalBroker(slot)
                             && broker != ReplicaSlots.NONE
                             && loadWithExtra(broker, 0) > lowestLoadAfterMove
                             && !holdsSubstitute(slot)) {
@@ -85,37 +87,37 @@ public final class HoleFilling {
 
     /** Moves a replica to the least loaded broker that keeps the rack spread, if that broker then has less load than the giver has now. */
     private boolean tryMoveToEmptierBroker(int slot) {
-        int from = slots.now(slot);
+        int from = slots.currentBroker(slot);
         double fromLoad = loadWithExtra(from, 0);
         int fromRack = task.rackOf[from];
-        int replicasInFromRack = slots.inRack(partition, fromRack);
+        int replicasInFromRack = slots.replicasInRack(partition, fromRack);
         int to = -1;
         for (int rack = 0; rack < task.rackCount; rack++) {
-            if (rack == fromRack || slots.inRack(partition, rack) < replicasInFromRack) {
-                to = heaps.lesser(to, heaps.least(rack, fromLoad, mayTakePartition));
+            if (rack == fromRack || slots.replicasInRack(partition, rack) < replicasInFromRack) {
+                to = heaps.lessLoaded(to, heaps.leastLoadedInRack(rack, fromLoad, mayTakePartition));
             }
         }
         if (to < 0 || loadWithExtra(to, 1) >= fromLoad) {
             return false;
         }
         slots.put(partition, slot, to);
-        heaps.changed(from);
-        heaps.changed(to);
+        heaps.updateLoad(from);
+        heaps.updateLoad(to);
         return true;
     }
 
     /** Returns the replicas per capacity that a broker would have with some more replicas. */
     private double loadWithExtra(int broker, int extraReplicas) {
-        return (slots.count(broker) + extraReplicas) / task.capacity[broker];
+        return (slots.replicaCount(broker) + extraReplicas) / task.capacity[broker];
     }
 
     private boolean holdsSubstitute(int slot) {
-        int origin = slots.origin(slot);
-        return origin != ReplicaSlots.NONE && task.substitute[origin] == slots.now(slot);
+        int origin = slots.originalBroker(slot);
+        return origin != ReplicaSlots.NONE && task.substituteOf[origin] == slots.currentBroker(slot);
     }
 
     private void fillHolesOfPartition() {
-        int missing = task.frozen.get(partition) ? 0 : task.factor[partition] - slots.filled(partition);
+        int missing = task.frozen.get(partition) ? 0 : task.targetFactor[partition] - slots.filledSlotCount(partition);
         for (; missing > 0; missing--) {
             fillHole(firstHole());
         }
@@ -126,8 +128,8 @@ public final class HoleFilling {
      * which can leave an earlier slot empty.
      */
     private int firstHole() {
-        int slot = slots.first(partition);
-        while (slots.now(slot) != ReplicaSlots.NONE) {
+        int slot = slots.firstSlot(partition);
+        while (slots.currentBroker(slot) != ReplicaSlots.NONE) {
             slot++;
         }
         return slot;
@@ -139,10 +141,10 @@ public final class HoleFilling {
             broker = bestReceiverPreferringLowDisk();
         }
         if (broker < 0) {
-            findings.unplaced(slots, partition);
+            findings.addUnplacedReplicaProblem(slots, partition);
         } else {
             slots.put(partition, slot, broker);
-            heaps.changed(broker);
+            heaps.updateLoad(broker);
         }
     }
 
@@ -151,14 +153,15 @@ public final class HoleFilling {
      * replicas of the partition could take it.
      */
     private int eligibleSubstitute(int slot) {
-        int origin = slots.origin(slot);
-        int broker = origin == ReplicaSlots.NONE ? -1 : task.substitute[origin];
-        if (broker < 0 || slots.count(broker) >= task.brokerCap || !slots.mayTake(partition, broker)) {
+        int origin = slots.originalBroker(slot);
+        int broker = origin == ReplicaSlots.NONE ? -1 : task.substituteOf[origin];
+        if (broker < 0 || slots.replicaCount(broker) >= task.brokerCap || !slots.mayTake(partition, broker)) {
             return -1;
         }
-        int replicasInRack = slots.inRack(partition, task.rackOf[broker]);
+        int replicasInRack = slots.replicasInRack(partition, task.rackOf[broker]);
         for (int rack = 0; rack < task.rackCount && replicasInRack > 0; rack++) {
-            if (slots.inRack(partition, rack) < replicasInRack && heaps.least(rack, Double.MAX_VALUE, mayTakePartition) >= 0) {
+            if (slots.replicasInRack(partition, rack) < replicasInRack
+                    && heaps.leastLoadedInRack(rack, Double.MAX_VALUE, mayTakePartition) >= 0) {
                 return -1;
             }
         }
@@ -171,11 +174,14 @@ public final class HoleFilling {
      */
     private int bestReceiverPreferringLowDisk() {
         int best = bestReceiver(mayTakePartition);
-        if (best < 0 || slots.disks.staysLow(best, slots.size(partition))) {
+        if (best < 0 || slots.disks.staysBelowHighUsage(best, slots.size(partition))) {
             return best;
         }
-        int bestWithLowDisk = bestReceiver(broker -> mayTake(broker) && slots.disks.staysLow(broker, slots.size(partition)));
-        return bestWithLowDisk >= 0 && slots.inRack(partition, task.rackOf[bestWithLowDisk]) == slots.inRack(partition, task.rackOf[best])
+        int bestWithLowDisk = bestReceiver(
+                broker -> mayTake(broker) && slots.disks.staysBelowHighUsage(broker, slots.size(partition)));
+        return bestWithLowDisk >= 0
+                        && slots.replicasInRack(partition, task.rackOf[bestWithLowDisk])
+                                == slots.replicasInRack(partition, task.rackOf[best])
                 ? bestWithLowDisk
                 : best;
     }
@@ -185,13 +191,13 @@ public final class HoleFilling {
         int best = -1;
         int fewestInRack = Integer.MAX_VALUE;
         for (int rack = 0; rack < task.rackCount; rack++) {
-            int replicasInRack = slots.inRack(partition, rack);
+            int replicasInRack = slots.replicasInRack(partition, rack);
             if (replicasInRack > fewestInRack) {
                 continue;
             }
-            int broker = heaps.least(rack, Double.MAX_VALUE, isEligible);
+            int broker = heaps.leastLoadedInRack(rack, Double.MAX_VALUE, isEligible);
             if (broker >= 0) {
-                best = replicasInRack < fewestInRack ? broker : heaps.lesser(best, broker);
+                best = replicasInRack < fewestInRack ? broker : heaps.lessLoaded(best, broker);
                 fewestInRack = replicasInRack;
             }
         }

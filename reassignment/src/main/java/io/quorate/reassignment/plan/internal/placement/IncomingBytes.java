@@ -98,19 +98,23 @@ public final class IncomingBytes {
                     .toArray();
             openDirCount[broker] = openDirs.length;
             for (int dir : openDirs) {
-                DiskSpace disk = space(logDirs.get(dir));
+                DiskSpace disk = diskSpaceOf(logDirs.get(dir));
                 long free = disk.free();
                 long roomToHighUsage = disk.isKnown() ? disk.roomUpTo(DiskSpace.HIGH_USAGE) : UNKNOWN;
                 long spare = disk.spare();
-                totalUntilHighUsage[broker] = Math.min(totalUntilHighUsage[broker], totalUntilDirReceives(roomToHighUsage, heldByDir[dir], heldByDir, openDirs));
+                totalUntilHighUsage[broker] = Math.min(
+                        totalUntilHighUsage[broker],
+                        totalUntilDirReceives(roomToHighUsage, heldByDir[dir], heldByDir, openDirs));
                 if (maxUsage < 1) {
                     minDirRoomToMaxUsage[broker] = Math.min(minDirRoomToMaxUsage[broker], disk.roomUpTo(maxUsage));
                 }
                 maxReserve[broker] = Math.max(maxReserve[broker], disk.maxReplicaReserve());
                 minDirFree[broker] = Math.min(minDirFree[broker], free);
                 minDirSpare[broker] = Math.min(minDirSpare[broker], spare);
-                totalUntilFull[broker] = Math.min(totalUntilFull[broker], totalUntilDirReceives(free, heldByDir[dir], heldByDir, openDirs));
-                totalUntilSpareUsed[broker] = Math.min(totalUntilSpareUsed[broker], totalUntilDirReceives(spare, heldByDir[dir], heldByDir, openDirs));
+                totalUntilFull[broker] = Math.min(
+                        totalUntilFull[broker], totalUntilDirReceives(free, heldByDir[dir], heldByDir, openDirs));
+                totalUntilSpareUsed[broker] = Math.min(
+                        totalUntilSpareUsed[broker], totalUntilDirReceives(spare, heldByDir[dir], heldByDir, openDirs));
             }
         }
     }
@@ -118,12 +122,12 @@ public final class IncomingBytes {
     private static LogDirRoom[] choosableDirsOf(List<LogDirRoom> dirs, ReassignmentGoal goal) {
         LogDirRoom[] openDirs = dirs.stream().filter(dir -> !dir.cordoned()).toArray(LogDirRoom[]::new);
         boolean planMayChoose = openDirs.length > 1
-                && Arrays.stream(openDirs).allMatch(dir -> space(dir).isKnown())
+                && Arrays.stream(openDirs).allMatch(dir -> diskSpaceOf(dir).isKnown())
                 && !(goal instanceof ReassignmentGoal.ExplicitTarget);
         return planMayChoose ? openDirs : new LogDirRoom[0];
     }
 
-    public static DiskSpace space(LogDirRoom dir) {
+    public static DiskSpace diskSpaceOf(LogDirRoom dir) {
         return DiskSpace.of(dir.usableBytes(), dir.totalBytes());
     }
 
@@ -158,11 +162,11 @@ public final class IncomingBytes {
     }
 
     /** Returns the free bytes of the broker's open log dir with the least free space. */
-    public long usable(int broker) {
+    public long minLogDirFreeBytes(int broker) {
         return minDirFree[broker];
     }
 
-    public long received(int broker) {
+    public long receivedBytes(int broker) {
         return received[broker];
     }
 
@@ -200,7 +204,8 @@ public final class IncomingBytes {
         long surelyUsable = 0;
         long mostUnused = -1;
         for (LogDirRoom dir : choosableDirs[broker]) {
-            long room = Math.min(room(dir, largestReplica), space(dir).roomUpTo(usageLimit));
+            long room =
+                    Math.min(roomInLogDir(dir, largestReplica), diskSpaceOf(dir).roomUpTo(usageLimit));
             if (room >= largestReplica) {
                 long unused = Math.min(largestReplica, room / 2);
                 surelyUsable += room - unused;
@@ -211,8 +216,8 @@ public final class IncomingBytes {
     }
 
     /** Returns the bytes that a plan may direct to a log dir, in replicas of up to {@code largest} bytes. */
-    public long room(LogDirRoom dir, long largest) {
-        return Math.min(space(dir).roomUpTo(maxUsage), space(dir).room(largest));
+    public long roomInLogDir(LogDirRoom dir, long largest) {
+        return Math.min(diskSpaceOf(dir).roomUpTo(maxUsage), diskSpaceOf(dir).room(largest));
     }
 
     /**
@@ -229,24 +234,24 @@ public final class IncomingBytes {
      * Returns whether a broker can receive one more replica of this size without passing {@link DiskSpace#HIGH_USAGE}. A
      * {@link DiskSpace#NEGLIGIBLE} amount is allowed on any disk.
      */
-    public boolean staysLow(int broker, long bytes) {
+    public boolean staysBelowHighUsage(int broker, long bytes) {
         return (bytes <= minDirSpare[broker] && received[broker] + bytes <= totalUntilSpareUsed[broker])
                 || fitsIfPlanChooses(broker, bytes, DiskSpace.HIGH_USAGE);
     }
 
     /**
      * Returns whether the incoming replicas may leave a disk above {@link DiskSpace#HIGH_USAGE}, for the plan's warning. It is stricter
-     * than {@link #staysLow}: an amount that is negligible for the disk also counts, once it reaches {@code negligibleBytes}.
+     * than {@link #staysBelowHighUsage}: an amount that is negligible for the disk also counts, once it reaches {@code negligibleBytes}.
      */
-    public boolean endsHigh(int broker, double negligibleBytes) {
-        return !staysLow(broker, 0)
+    public boolean mayEndAboveHighUsage(int broker, double negligibleBytes) {
+        return !staysBelowHighUsage(broker, 0)
                 || (received[broker] >= negligibleBytes
                         && received[broker] > totalUntilHighUsage[broker]
                         && !(needsChosenLogDirs(broker) && fitsIfPlanChooses(broker, 0, DiskSpace.HIGH_USAGE)));
     }
 
     /** Records a replica that a broker receives. Negative bytes take back a replica that it does not receive after all. */
-    public void receive(int broker, long bytes) {
+    public void addIncoming(int broker, long bytes) {
         received[broker] += bytes;
         largestReceived[broker] = received[broker] == 0 ? 0 : Math.max(largestReceived[broker], bytes);
     }

@@ -41,7 +41,7 @@ final class LoadHeap {
     }
 
     /** Restores the heap order after a broker's load has changed. */
-    void changed(int broker) {
+    void reposition(int broker) {
         if (positionOf[broker] != ABSENT) {
             siftUp(positionOf[broker]);
             siftDown(positionOf[broker]);
@@ -52,7 +52,7 @@ final class LoadHeap {
      * Returns the least loaded eligible broker whose load is below the limit, or -1. The search descends only below brokers that are not
      * eligible, so it takes constant time if the least loaded broker is eligible.
      */
-    int least(double loadLimit, IntPredicate isEligible) {
+    int leastLoaded(double loadLimit, IntPredicate isEligible) {
         return leastLoadedInSubtree(0, -1, loadLimit, isEligible);
     }
 

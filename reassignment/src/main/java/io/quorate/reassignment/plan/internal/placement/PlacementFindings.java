@@ -36,15 +36,15 @@ public final class PlacementFindings {
      * Records that no broker may take a missing replica. The problem is {@code TooFewBrokers} if the partition's holders and the other
      * receivers are fewer than its factor. Otherwise disk space or a cap is the cause, and the problem is {@code NoRoom}.
      */
-    void unplaced(ReplicaSlots slots, int partition) {
+    void addUnplacedReplicaProblem(ReplicaSlots slots, int partition) {
         PlacementTask task = slots.task;
         TopicPartition name = task.cluster.name(partition);
-        int usableBrokers = slots.filled(partition);
+        int usableBrokers = slots.filledSlotCount(partition);
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             usableBrokers += task.receives[broker] && !slots.holds(partition, broker) ? 1 : 0;
         }
-        PlanProblem problem = usableBrokers < task.factor[partition]
-                ? new PlanProblem.TooFewBrokers(name.topic(), task.factor[partition], usableBrokers)
+        PlanProblem problem = usableBrokers < task.targetFactor[partition]
+                ? new PlanProblem.TooFewBrokers(name.topic(), task.targetFactor[partition], usableBrokers)
                 : new PlanProblem.NoRoom(-1, describeNoRoom(task, name, partition));
         topicProblems.putIfAbsent(name.topic() + " " + problem.getClass().getSimpleName(), problem);
     }
@@ -73,12 +73,12 @@ public final class PlacementFindings {
         return List.copyOf(warnings);
     }
 
-    public boolean areFatal() {
+    public boolean hasProblems() {
         return !topicProblems.isEmpty() || !otherProblems.isEmpty();
     }
 
     /** For a request that balances bytes, adds a problem if all partition sizes are unknown, and a warning if some are. */
-    public void sizes(ReplicaMap cluster) {
+    public void checkSizesAreKnown(ReplicaMap cluster) {
         long unknown = IntStream.range(0, cluster.partitionCount())
                 .filter(partition -> cluster.size(partition) < 0)
                 .count();
@@ -102,20 +102,22 @@ public final class PlacementFindings {
      * partition that the request covers is included if it could be spread better, the plan spreads it worse, its factor grows, or the goal
      * is to repair racks. The others are no worse than before, and cannot be improved.
      */
-    public void racks(ReplicaSlots slots) {
+    public void checkRackSpread(ReplicaSlots slots) {
         PlacementTask task = slots.task;
         if (task.rackCount == 1) {
             return;
         }
         int[] sharingRack = IntStream.range(0, task.cluster.partitionCount())
-                .filter(slots::sharesRack)
+                .filter(slots::hasTwoInOneRack)
                 .toArray();
         int[] movableSharingRack = Arrays.stream(sharingRack)
                 .filter(partition -> !task.frozen.get(partition))
                 .toArray();
         if (movableSharingRack.length > 0 && task.request.racks() == RackRule.STRICT) {
             otherProblems.add(new PlanProblem.RacksNotSpread(
-                    firstPartitionNames(task, movableSharingRack), movableSharingRack.length, "two replicas stay in one rack (" + describeReplicasAndRacks(task, movableSharingRack) + ")."));
+                    firstPartitionNames(task, movableSharingRack),
+                    movableSharingRack.length,
+                    "two replicas stay in one rack (" + describeReplicasAndRacks(task, movableSharingRack) + ")."));
             return;
         }
         boolean goalIsRackRepair = task.request.goal() instanceof ReassignmentGoal.RepairRacks;
@@ -126,14 +128,14 @@ public final class PlacementFindings {
                         || (task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY && task.mayLead(broker)));
         Map<String, IntStream.Builder> byRemedy = new TreeMap<>();
         for (int partition : sharingRack) {
-            spread.of(slots, partition);
-            boolean repairable = spread.crowded() >= 0;
-            boolean gotWorse =
-                    pairsInOneRack(slots, partition, slots::now) > pairsInOneRack(slots, partition, slots::origin);
-            boolean factorGrows = task.factor[partition] > task.cluster.replicationFactor(partition);
+            spread.computeForPartition(slots, partition);
+            boolean repairable = spread.crowdedRack() >= 0;
+            boolean gotWorse = pairsInOneRack(slots, partition, slots::currentBroker)
+                    > pairsInOneRack(slots, partition, slots::originalBroker);
+            boolean factorGrows = task.targetFactor[partition] > task.cluster.replicationFactor(partition);
             if ((repairable || gotWorse || factorGrows || goalIsRackRepair) && isCoveredByRequest(task, partition)) {
                 // Blocked means that RepairRacks is no remedy: it is the goal already, or a limit stood in the way.
-                boolean blocked = goalIsRackRepair || (slots.limited() && (gotWorse || task.repairsRacks()));
+                boolean blocked = goalIsRackRepair || (slots.hasHitLimit() && (gotWorse || task.repairsRacks()));
                 byRemedy.computeIfAbsent(rackRemedy(task, repairable, blocked), any -> IntStream.builder())
                         .add(partition);
             }
@@ -143,7 +145,8 @@ public final class PlacementFindings {
             warn(
                     PlanWarning.Kind.RACKS,
                     Text.count(partitions.length, "partition has", "partitions have") + " two replicas in one rack ("
-                            + String.join(", ", firstPartitionNames(task, partitions)) + (partitions.length > MAX_NAMED_PARTITIONS ? ", ..." : "")
+                            + String.join(", ", firstPartitionNames(task, partitions))
+                            + (partitions.length > MAX_NAMED_PARTITIONS ? ", ..." : "")
                             + "): " + describeReplicasAndRacks(task, partitions) + ". " + remedy);
         });
     }
@@ -162,8 +165,8 @@ public final class PlacementFindings {
 
     private static int pairsInOneRack(ReplicaSlots slots, int partition, IntUnaryOperator brokerAt) {
         int pairs = 0;
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            for (int other = slots.first(partition); other < slot; other++) {
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            for (int other = slots.firstSlot(partition); other < slot; other++) {
                 int a = brokerAt.applyAsInt(slot);
                 int b = brokerAt.applyAsInt(other);
                 pairs += a >= 0 && b >= 0 && slots.task.rackOf[a] == slots.task.rackOf[b] ? 1 : 0;
@@ -181,7 +184,7 @@ public final class PlacementFindings {
 
     private static String describeReplicasAndRacks(PlacementTask task, int[] partitions) {
         int replicas = Arrays.stream(partitions)
-                .map(partition -> task.factor[partition])
+                .map(partition -> task.targetFactor[partition])
                 .max()
                 .orElse(0);
         long racks = IntStream.range(0, task.brokerCount())
@@ -207,13 +210,13 @@ public final class PlacementFindings {
      * Warns that some brokers end up outside their bands, with the range of the receivers' replica counts. The caller has found that they
      * do.
      */
-    public void balance(ReplicaSlots slots, Bands bands) {
+    public void warnOfUnevenCounts(ReplicaSlots slots, Bands bands) {
         int fewest = Integer.MAX_VALUE;
         int most = 0;
         for (int broker = 0; broker < bands.low.length; broker++) {
             if (slots.task.receives[broker]) {
-                fewest = Math.min(fewest, slots.count(broker));
-                most = Math.max(most, slots.count(broker));
+                fewest = Math.min(fewest, slots.replicaCount(broker));
+                most = Math.max(most, slots.replicaCount(broker));
             }
         }
         warn(
@@ -223,11 +226,11 @@ public final class PlacementFindings {
     }
 
     /** Adds a problem for each broker that holds more replicas than the broker cap. */
-    public void replicasPerBroker(ReplicaSlots slots) {
+    public void checkBrokerCap(ReplicaSlots slots) {
         PlacementTask task = slots.task;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             int id = task.cluster.brokers().get(broker).id();
-            int count = slots.count(broker);
+            int count = slots.replicaCount(broker);
             if (count > task.brokerCap) {
                 otherProblems.add(new PlanProblem.NoRoom(
                         id,

@@ -42,13 +42,13 @@ public final class PlacementTask {
     public final double[] capacity;
 
     /** Indexed by broker: the broker that replaces it, or -1 if there is none. */
-    public final int[] substitute;
+    public final int[] substituteOf;
 
     /** Indexed by partition: whether it must stay as it is. */
     public final BitSet frozen;
 
     /** Indexed by partition: how many replicas it should have. A frozen partition keeps its current number. */
-    public final int[] factor;
+    public final int[] targetFactor;
 
     /** Whether the goal is {@code ChangeReplicationFactor}. */
     public final boolean changesFactor;
@@ -60,14 +60,14 @@ public final class PlacementTask {
     public final int brokerCap;
 
     /** Indexed by the slots of {@link #cluster}: whether the replica is replaced because its log dir has failed. */
-    final BitSet lost = new BitSet();
+    final BitSet lostSlots = new BitSet();
 
     private final BiFunction<int[], int[], ReplicaMap> mapFactory;
 
     /**
      * Translates the request.
      *
-     * @param mapFactory builds the same cluster with other replicas, for {@link #with}. It is passed in because only the package of
+     * @param mapFactory builds the same cluster with other replicas, for {@link #clusterWithReplicas}. It is passed in because only the package of
      *     {@link ReplicaMap} can do that
      */
     public PlacementTask(
@@ -81,10 +81,10 @@ public final class PlacementTask {
         this.keeps = roles.keeps();
         this.receives = roles.receives();
         this.capacity = roles.capacity();
-        this.substitute = roles.substitute();
+        this.substituteOf = roles.substituteOf();
         this.changesFactor = request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor;
         this.frozen = new BitSet(cluster.partitionCount());
-        this.factor = new int[cluster.partitionCount()];
+        this.targetFactor = new int[cluster.partitionCount()];
         markFrozenAndSetFactors();
         this.topicCap = request.limits().replicasPerTopicAndBroker().orElse(NO_CAP);
         this.brokerCap = request.limits().replicasPerBroker().orElse(NO_CAP);
@@ -116,11 +116,13 @@ public final class PlacementTask {
             for (int partition = from; partition < to; partition++) {
                 int currentFactor = cluster.replicationFactor(partition);
                 boolean stays = outOfScope
-                        || (changesFactor && requestedFactor == currentFactor && request.movement() == MovementPolicy.FORCED_ONLY)
+                        || (changesFactor
+                                && requestedFactor == currentFactor
+                                && request.movement() == MovementPolicy.FORCED_ONLY)
                         || request.isPinned(topic.name(), partition - from);
                 boolean hasLostReplica = replacesFailed && !stays && markLostReplicas(partition);
                 frozen.set(partition, stays || (repairsLogDirs() && !hasLostReplica));
-                factor[partition] = stays || requestedFactor == 0 ? currentFactor : requestedFactor;
+                targetFactor[partition] = stays || requestedFactor == 0 ? currentFactor : requestedFactor;
             }
         }
     }
@@ -148,7 +150,7 @@ public final class PlacementTask {
 
     /** Returns whether any replica is lost, that is, replaced because its log dir has failed. */
     public boolean replacesFailedReplicas() {
-        return !lost.isEmpty();
+        return !lostSlots.isEmpty();
     }
 
     /**
@@ -175,13 +177,13 @@ public final class PlacementTask {
             freeReceivers += receiver ? 1 : 0;
         }
         for (int slot = first; slot < end; slot++) {
-            lost.set(slot, cluster.isInFailedLogDir(slot) && freeReceivers-- > 0);
+            lostSlots.set(slot, cluster.isInFailedLogDir(slot) && freeReceivers-- > 0);
         }
-        return lost.nextSetBit(first) >= 0;
+        return lostSlots.nextSetBit(first) >= 0;
     }
 
     /** Returns whether a broker has its replica of a partition in a failed log dir. */
-    public static boolean hasFailed(ReplicaMap cluster, int partition, int broker) {
+    public static boolean isInFailedLogDir(ReplicaMap cluster, int partition, int broker) {
         for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
             if (cluster.isInFailedLogDir(slot) && cluster.brokerAt(slot) == broker) {
                 return true;
@@ -198,7 +200,7 @@ public final class PlacementTask {
     }
 
     /** Returns whether the goal may copy replicas. The leader goals only reorder them. */
-    public boolean copies() {
+    public boolean mayCopyReplicas() {
         return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
                 || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }
@@ -207,7 +209,7 @@ public final class PlacementTask {
      * Returns whether the replica lists must not be reordered. A substitute leads what the replaced broker led, and a change of the factor
      * leaves the preferred leaders alone.
      */
-    public boolean keepsOrder() {
+    public boolean keepsReplicaOrder() {
         return changesFactor || request.goal() instanceof ReassignmentGoal.ReplaceBroker;
     }
 
@@ -217,12 +219,12 @@ public final class PlacementTask {
      * @param firstSlot indexed by partition: its first slot, with one more element for the end of the last partition
      * @param brokers indexed by slot: the broker that holds the replica
      */
-    public ReplicaMap with(int[] firstSlot, int[] brokers) {
+    public ReplicaMap clusterWithReplicas(int[] firstSlot, int[] brokers) {
         return mapFactory.apply(firstSlot, brokers);
     }
 
     /** Returns the partition that a slot of the cluster belongs to, by binary search. */
-    public static int partitionAt(ReplicaMap cluster, int slot) {
+    public static int partitionOfSlot(ReplicaMap cluster, int slot) {
         int low = 0;
         int high = cluster.partitionCount() - 1;
         while (low < high) {
@@ -250,7 +252,7 @@ public final class PlacementTask {
      */
     boolean locksLeader(int partition) {
         return changesFactor
-                && factor[partition] != cluster.replicationFactor(partition)
+                && targetFactor[partition] != cluster.replicationFactor(partition)
                 && keeps[cluster.brokerAt(cluster.firstSlot(partition))];
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
  * reusable calculator: each computation replaces the last result.
  *
  * <p>The racks are filled level by level, each as far as it has brokers. Each rack then holds {@link #level()} replicas, or one on each
- * broker if it has fewer brokers, and {@link #above()} racks hold one more. If all racks have enough brokers, that is the factor divided by
+ * broker if it has fewer brokers, and {@link #extraReplicas()} racks hold one more. If all racks have enough brokers, that is the factor divided by
  * the number of racks, rounded down and up.
  *
  * <p>For example, take 6 replicas on racks with 1, 3 and 3 brokers. Level 2 places 1 + 2 + 2 = 5 replicas, and level 3 would need 7. So the
@@ -48,21 +48,21 @@ public final class RackSpread {
     }
 
     /** Computes the even spread of a partition at its target factor, and counts its current replicas in each rack. */
-    public void of(ReplicaSlots slots, int partition) {
+    public void computeForPartition(ReplicaSlots slots, int partition) {
         System.arraycopy(receiversInRack, 0, holdersInRack, 0, holdersInRack.length);
         Arrays.fill(replicasInRack, 0);
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            int broker = slots.now(slot);
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            int broker = slots.currentBroker(slot);
             if (broker != ReplicaSlots.NONE) {
                 replicasInRack[task.rackOf[broker]]++;
                 holdersInRack[task.rackOf[broker]] += receives.test(broker) ? 0 : 1;
             }
         }
-        fillLevels(task.factor[partition]);
+        fillLevels(task.targetFactor[partition]);
     }
 
     /** Computes the even spread of any partition with this many replicas, given the number of possible holders in each rack. */
-    public void of(int[] holderCounts, int replicas) {
+    public void computeForFactor(int[] holderCounts, int replicas) {
         System.arraycopy(holderCounts, 0, holdersInRack, 0, holdersInRack.length);
         fillLevels(replicas);
     }
@@ -88,33 +88,36 @@ public final class RackSpread {
     }
 
     /** Returns how many replicas remain beyond the {@link #level()}. If there are enough brokers, each goes to a different rack. */
-    public int above() {
+    public int extraReplicas() {
         return extraReplicas;
     }
 
-    /** Returns how many replicas a rack holds now. Valid only after {@link #of(ReplicaSlots, int)}. */
-    int has(int rack) {
+    /** Returns how many replicas a rack holds now. Valid only after {@link #computeForPartition(ReplicaSlots, int)}. */
+    int replicasInRack(int rack) {
         return replicasInRack[rack];
     }
 
     /**
      * Returns the rack with the most replicas if the partition is spread unevenly, and otherwise -1. It is uneven if a rack is two or more
-     * above the level, or more racks are above the level than there are extra replicas. Valid only after {@link #of(ReplicaSlots, int)}.
+     * above the level, or more racks are above the level than there are extra replicas. Valid only after {@link #computeForPartition(ReplicaSlots, int)}.
      */
-    int crowded() {
+    int crowdedRack() {
         int racksAboveLevel = 0;
         int fullestRack = -1;
         for (int rack = 0; rack < replicasInRack.length; rack++) {
             racksAboveLevel += replicasInRack[rack] > level ? 1 : 0;
-            if (replicasInRack[rack] > level && (fullestRack < 0 || replicasInRack[rack] > replicasInRack[fullestRack])) {
+            if (replicasInRack[rack] > level
+                    && (fullestRack < 0 || replicasInRack[rack] > replicasInRack[fullestRack])) {
                 fullestRack = rack;
             }
         }
-        return fullestRack >= 0 && (replicasInRack[fullestRack] > level + 1 || racksAboveLevel > extraReplicas) ? fullestRack : -1;
+        return fullestRack >= 0 && (replicasInRack[fullestRack] > level + 1 || racksAboveLevel > extraReplicas)
+                ? fullestRack
+                : -1;
     }
 
     /** Records that a rack has lost a replica, without computing the level again. */
-    void dropped(int rack) {
+    void recordDrop(int rack) {
         replicasInRack[rack]--;
     }
 }

@@ -20,7 +20,7 @@ public final class ReplicaOrder {
     public final int[] firstSlot;
 
     /** Indexed by slot: the broker that holds the replica. */
-    public final int[] slots;
+    public final int[] brokerAt;
 
     /** Indexed by partition: its home leader, or {@code NONE}. */
     private final int[] homeLeader;
@@ -31,7 +31,7 @@ public final class ReplicaOrder {
     /** Wraps the arrays, and reorders the brokers in place. The current preferred leaders are the home leaders. */
     public ReplicaOrder(int[] firstSlot, int[] brokerAt) {
         this.firstSlot = firstSlot;
-        this.slots = brokerAt;
+        this.brokerAt = brokerAt;
         this.homeLeader = new int[firstSlot.length - 1];
         Arrays.setAll(homeLeader, partition -> brokerAt[firstSlot[partition]]);
     }
@@ -51,7 +51,7 @@ public final class ReplicaOrder {
      * Copies the replica lists after moves. The preferred leaders before the moves are the home leaders, and are brought to the front where
      * they still have a replica.
      */
-    public static ReplicaOrder of(ReplicaMap before, ReplicaMap after) {
+    public static ReplicaOrder afterMoves(ReplicaMap before, ReplicaMap after) {
         ReplicaOrder order = of(after);
         order.before = before;
         for (int partition = 0; partition < order.homeLeader.length; partition++) {
@@ -59,7 +59,7 @@ public final class ReplicaOrder {
             if (originalLeader != order.homeLeader[partition]) {
                 order.homeLeader[partition] = originalLeader;
                 if (!order.bringToFront(partition, originalLeader)) {
-                    order.uproot(partition);
+                    order.clearHomeLeader(partition);
                 }
             }
         }
@@ -67,7 +67,7 @@ public final class ReplicaOrder {
     }
 
     /** Records that a partition's original leader has no replica any more, so that all leaders cost the same. */
-    public void uproot(int partition) {
+    public void clearHomeLeader(int partition) {
         homeLeader[partition] = NONE;
     }
 
@@ -76,16 +76,18 @@ public final class ReplicaOrder {
     }
 
     public int leader(int partition) {
-        return slots[firstSlot[partition]];
+        return brokerAt[firstSlot[partition]];
     }
 
     /** Returns false if the broker's replica is in a failed log dir, unless the broker is the home leader. */
     public boolean mayLead(int partition, int broker) {
-        return before == null || broker == homeLeader[partition] || !PlacementTask.hasFailed(before, partition, broker);
+        return before == null
+                || broker == homeLeader[partition]
+                || !PlacementTask.isInFailedLogDir(before, partition, broker);
     }
 
     /** Returns how the number of leader changes differs if the leadership passes from one broker to another: -1, 0 or 1. */
-    public int cost(int partition, int from, int to) {
+    public int leaderChangeCost(int partition, int from, int to) {
         return (to == homeLeader[partition] ? 0 : 1) - (from == homeLeader[partition] ? 0 : 1);
     }
 
@@ -95,9 +97,9 @@ public final class ReplicaOrder {
     public boolean bringToFront(int partition, int broker) {
         int first = firstSlot[partition];
         for (int slot = first; slot < firstSlot[partition + 1]; slot++) {
-            if (slots[slot] == broker) {
-                slots[slot] = slots[first];
-                slots[first] = broker;
+            if (brokerAt[slot] == broker) {
+                brokerAt[slot] = brokerAt[first];
+                brokerAt[first] = broker;
                 return true;
             }
         }

@@ -14,7 +14,7 @@ import java.util.Arrays;
  * replica that stays keeps its position in the list, a new replica takes the position of the one that it replaces, and a slot holds a move
  * exactly if its current broker is neither missing nor the original one.
  *
- * <p>This class also has the rules that the algorithms share: {@link #mayTake} for the receiving broker, {@link #keepsRacks} for racks,
+ * <p>This class also has the rules that the algorithms share: {@link #mayTake} for the receiving broker, {@link #keepsRackSpread} for racks,
  * {@link #isLocked} for the slot, and {@link #mayMove}, which combines them. {@link #put} checks none of them. Bands and the broker cap are
  * left to the callers.
  */
@@ -51,14 +51,14 @@ public final class ReplicaSlots {
         int partitions = cluster.partitionCount();
         this.firstSlot = new int[partitions + 1];
         for (int partition = 0; partition < partitions; partition++) {
-            int width = Math.max(cluster.replicationFactor(partition), task.factor[partition]);
+            int width = Math.max(cluster.replicationFactor(partition), task.targetFactor[partition]);
             firstSlot[partition + 1] = firstSlot[partition] + width;
         }
         this.originalBroker = new int[firstSlot[partitions]];
         this.replicaCount = new int[task.brokerCount()];
         this.storedBytes = new long[task.brokerCount()];
         this.disks = new IncomingBytes(cluster, task.request.goal());
-        this.topicLoad = TopicLoad.of(task.topicCap, cluster);
+        this.topicLoad = TopicLoad.forTopicCap(task.topicCap, cluster);
         for (int partition = 0; partition < partitions; partition++) {
             int from = cluster.firstSlot(partition);
             int replicas = cluster.replicationFactor(partition);
@@ -74,12 +74,12 @@ public final class ReplicaSlots {
         this.currentBroker = originalBroker.clone();
     }
 
-    public int first(int partition) {
+    public int firstSlot(int partition) {
         return firstSlot[partition];
     }
 
     /** Returns the slot after the partition's last one. */
-    public int end(int partition) {
+    public int endSlot(int partition) {
         return firstSlot[partition + 1];
     }
 
@@ -87,20 +87,20 @@ public final class ReplicaSlots {
         return currentBroker.length;
     }
 
-    public int now(int slot) {
+    public int currentBroker(int slot) {
         return currentBroker[slot];
     }
 
-    public int origin(int slot) {
+    public int originalBroker(int slot) {
         return originalBroker[slot];
     }
 
-    public int count(int broker) {
+    public int replicaCount(int broker) {
         return replicaCount[broker];
     }
 
     /** Returns the bytes that a broker holds now. Partitions of unknown size count as 0. */
-    public long bytes(int broker) {
+    public long storedBytes(int broker) {
         return storedBytes[broker];
     }
 
@@ -110,7 +110,7 @@ public final class ReplicaSlots {
     }
 
     /** Returns how many replicas a partition has now. */
-    public int filled(int partition) {
+    public int filledSlotCount(int partition) {
         int filled = 0;
         for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
             filled += currentBroker[slot] == NONE ? 0 : 1;
@@ -128,7 +128,7 @@ public final class ReplicaSlots {
     }
 
     /** Returns the slot in which a broker originally had a replica of the partition, or {@link #NONE}. */
-    public int originSlot(int partition, int broker) {
+    public int originalSlot(int partition, int broker) {
         for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
             if (originalBroker[slot] == broker) {
                 return slot;
@@ -137,7 +137,7 @@ public final class ReplicaSlots {
         return NONE;
     }
 
-    public int inRack(int partition, int rack) {
+    public int replicasInRack(int partition, int rack) {
         int found = 0;
         for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
             found += currentBroker[slot] != NONE && task.rackOf[currentBroker[slot]] == rack ? 1 : 0;
@@ -149,10 +149,12 @@ public final class ReplicaSlots {
      * Returns whether two replicas of a partition are in one rack. If not, no rack can be crowded, so callers skip the more expensive
      * {@link RackSpread} for most partitions.
      */
-    boolean sharesRack(int partition) {
+    boolean hasTwoInOneRack(int partition) {
         for (int slot = firstSlot[partition] + 1; slot < firstSlot[partition + 1]; slot++) {
             for (int other = firstSlot[partition]; other < slot; other++) {
-                if (currentBroker[slot] != NONE && currentBroker[other] != NONE && task.rackOf[currentBroker[slot]] == task.rackOf[currentBroker[other]]) {
+                if (currentBroker[slot] != NONE
+                        && currentBroker[other] != NONE
+                        && task.rackOf[currentBroker[slot]] == task.rackOf[currentBroker[other]]) {
                     return true;
                 }
             }
@@ -165,9 +167,9 @@ public final class ReplicaSlots {
         RackSpread spread = new RackSpread(task);
         for (int partition = 0; partition + 1 < firstSlot.length; partition++) {
             if (!task.frozen.get(partition) && task.rackCount > 1) {
-                if (sharesRack(partition)) {
-                    spread.of(this, partition);
-                    if (spread.crowded() >= 0) {
+                if (hasTwoInOneRack(partition)) {
+                    spread.computeForPartition(this, partition);
+                    if (spread.crowdedRack() >= 0) {
                         return false;
                     }
                 }
@@ -177,22 +179,22 @@ public final class ReplicaSlots {
     }
 
     /** Returns whether a broker already holds more replicas of the partition's topic than the topic cap allows. */
-    boolean aboveTopicCap(int partition, int broker) {
-        return topicLoad.of(task.cluster.topicOf(partition), broker) > task.topicCap;
+    boolean isAboveTopicCap(int partition, int broker) {
+        return topicLoad.replicaCount(task.cluster.topicOf(partition), broker) > task.topicCap;
     }
 
     /**
      * Returns whether a broker may get a replica of a partition. Racks, bands and the broker cap are not checked.
      *
-     * <p>This query has a side effect: if the topic cap or disk space refuses a receiving broker, it records that for {@link #limited}.
+     * <p>This query has a side effect: if the topic cap or disk space refuses a receiving broker, it records that for {@link #hasHitLimit}.
      */
     public boolean mayTake(int partition, int broker) {
         // A broker holds a partition at most once, and does not get back a replica that it has lost.
-        if (holds(partition, broker) || (task.replacesFailedReplicas() && isLost(originSlot(partition, broker)))) {
+        if (holds(partition, broker) || (task.replacesFailedReplicas() && isLost(originalSlot(partition, broker)))) {
             return false;
         }
-        boolean atTopicCap = topicLoad.of(task.cluster.topicOf(partition), broker) >= task.topicCap;
-        int ownSlot = atTopicCap || !task.keeps[broker] ? NONE : originSlot(partition, broker);
+        boolean atTopicCap = topicLoad.replicaCount(task.cluster.topicOf(partition), broker) >= task.topicCap;
+        int ownSlot = atTopicCap || !task.keeps[broker] ? NONE : originalSlot(partition, broker);
         // The original broker still has the data, so it needs no disk space and need not be a receiver.
         if (ownSlot != NONE && isHealthyEnoughToReturn(partition, ownSlot)) {
             return true;
@@ -205,14 +207,14 @@ public final class ReplicaSlots {
     /** Returns whether the slot's original replica is replaced because its log dir has failed. Accepts {@link #NONE}. */
     boolean isLost(int slot) {
         // Replicas are lost only if no factor changes, and then these slots are numbered as the cluster's are.
-        return slot != NONE && task.lost.get(slot);
+        return slot != NONE && task.lostSlots.get(slot);
     }
 
     /** Returns whether a broker may get back the replica that it originally had. The broker must have had one. */
     public boolean mayReturn(int partition, int broker) {
         return task.keeps[broker]
-                && !isLost(originSlot(partition, broker))
-                && isHealthyEnoughToReturn(partition, originSlot(partition, broker));
+                && !isLost(originalSlot(partition, broker))
+                && isHealthyEnoughToReturn(partition, originalSlot(partition, broker));
     }
 
     /**
@@ -225,7 +227,7 @@ public final class ReplicaSlots {
     }
 
     /** Records that the topic cap has forced a choice. */
-    void limit() {
+    void recordLimitHit() {
         hitLimit = true;
     }
 
@@ -233,7 +235,7 @@ public final class ReplicaSlots {
      * Returns whether the topic cap or disk space has refused a broker or forced a drop. The lower bounds and the flow search model
      * neither, so they then prove less.
      */
-    public boolean limited() {
+    public boolean hasHitLimit() {
         return hitLimit;
     }
 
@@ -245,17 +247,17 @@ public final class ReplicaSlots {
         if (isLocked(partition, slot) || staysUnderForcedOnly(slot) || !mayTake(partition, to)) {
             return false;
         }
-        return keepsRacks(partition, currentBroker[slot], to);
+        return keepsRackSpread(partition, currentBroker[slot], to);
     }
 
     /**
      * Returns whether a move leaves the partition spread over racks at least as evenly as it is: it stays within a rack, or goes to a rack
      * with fewer replicas of the partition. From an even spread, such moves reach exactly the even spreads.
      */
-    public boolean keepsRacks(int partition, int from, int to) {
+    public boolean keepsRackSpread(int partition, int from, int to) {
         int fromRack = task.rackOf[from];
         int toRack = task.rackOf[to];
-        return fromRack == toRack || inRack(partition, toRack) < inRack(partition, fromRack);
+        return fromRack == toRack || replicasInRack(partition, toRack) < replicasInRack(partition, fromRack);
     }
 
     /** With {@code FORCED_ONLY}, a replica that is still on its original broker was not forced to move, and therefore may not. */
@@ -285,9 +287,9 @@ public final class ReplicaSlots {
             subtractFromLoads(partition, currentBroker[slot]);
             currentBroker[slot] = NONE;
         }
-        int ownSlot = originSlot(partition, broker);
+        int ownSlot = originalSlot(partition, broker);
         if (ownSlot == NONE) {
-            disks.receive(broker, size(partition));
+            disks.addIncoming(broker, size(partition));
             ownSlot = slot;
         } else if (ownSlot != slot) {
             currentBroker[slot] = currentBroker[ownSlot];
@@ -303,13 +305,13 @@ public final class ReplicaSlots {
         replicaCount[broker]--;
         storedBytes[broker] -= size(partition);
         topicLoad.add(task.cluster.topicOf(partition), broker, -1);
-        if (originSlot(partition, broker) == NONE) {
-            disks.receive(broker, -size(partition));
+        if (originalSlot(partition, broker) == NONE) {
+            disks.addIncoming(broker, -size(partition));
         }
     }
 
     /** Counts the replicas that must be copied, in a pass over all slots. */
-    public long moves() {
+    public long moveCount() {
         long moves = 0;
         for (int slot = 0; slot < currentBroker.length; slot++) {
             moves += currentBroker[slot] != NONE && currentBroker[slot] != originalBroker[slot] ? 1 : 0;
@@ -317,8 +319,8 @@ public final class ReplicaSlots {
         return moves;
     }
 
-    /** Sums the bytes of the replicas that {@link #moves()} counts, in a pass over all slots. */
-    public long bytes() {
+    /** Sums the bytes of the replicas that {@link #moveCount()} counts, in a pass over all slots. */
+    public long movedBytes() {
         long bytes = 0;
         for (int partition = 0; partition + 1 < firstSlot.length; partition++) {
             for (int slot = firstSlot[partition]; slot < firstSlot[partition + 1]; slot++) {
@@ -331,7 +333,7 @@ public final class ReplicaSlots {
     }
 
     /** Returns the cluster with the current replicas. Empty slots are left out. */
-    public ReplicaMap result() {
+    public ReplicaMap toReplicaMap() {
         int[] newFirstSlot = new int[firstSlot.length];
         int[] brokers = new int[currentBroker.length];
         int filled = 0;
@@ -343,6 +345,7 @@ public final class ReplicaSlots {
             }
             newFirstSlot[partition + 1] = filled;
         }
-        return task.with(newFirstSlot, filled == brokers.length ? brokers : Arrays.copyOf(brokers, filled));
+        return task.clusterWithReplicas(
+                newFirstSlot, filled == brokers.length ? brokers : Arrays.copyOf(brokers, filled));
     }
 }

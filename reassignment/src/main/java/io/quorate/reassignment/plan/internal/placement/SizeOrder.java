@@ -20,12 +20,12 @@ public final class SizeOrder {
     private SizeOrder() {}
 
     /** Returns all partitions in ascending order of their bytes. */
-    public static int[] of(ReplicaMap cluster) {
-        return of(cluster.partitionCount(), cluster::size);
+    public static int[] smallestFirst(ReplicaMap cluster) {
+        return smallestFirst(cluster.partitionCount(), cluster::size);
     }
 
     /** Returns all partitions in ascending order of any amount. */
-    public static int[] of(int partitionCount, IntToDoubleFunction size) {
+    public static int[] smallestFirst(int partitionCount, IntToDoubleFunction size) {
         int[] keys = new int[partitionCount];
         int[] order = new int[partitionCount];
         for (int partition = 0; partition < partitionCount; partition++) {

@@ -20,7 +20,7 @@ final class TopicLoad {
         this.replicaCounts = new int[topicCount][];
     }
 
-    static TopicLoad of(int cap, ReplicaMap cluster) {
+    static TopicLoad forTopicCap(int cap, ReplicaMap cluster) {
         return cap == PlacementTask.NO_CAP
                 ? NOT_COUNTED
                 : new TopicLoad(cluster.topics().size(), cluster.brokers().size());
@@ -35,7 +35,7 @@ final class TopicLoad {
         }
     }
 
-    int of(int topic, int broker) {
+    int replicaCount(int topic, int broker) {
         return replicaCounts.length == 0 || replicaCounts[topic] == null ? 0 : replicaCounts[topic][broker];
     }
 }

@@ -25,25 +25,28 @@ public record Handover(TopicPartition partition, int leader, int receiver, long 
      * Returns the handovers of the moves, and of the elections of preferred leaders. The election of a partition whose move changes the
      * preferred leader is covered by that move.
      */
-    public static Stream<Handover> of(
+    public static Stream<Handover> forMovesAndElections(
             ClusterState state, List<PartitionMove> moves, Collection<TopicPartition> elections) {
         Set<TopicPartition> remainingElections = new LinkedHashSet<>(elections);
-        moves.stream().filter(Handover::changesPreferredLeader).forEach(move -> remainingElections.remove(move.partition()));
+        moves.stream()
+                .filter(Handover::changesPreferredLeader)
+                .forEach(move -> remainingElections.remove(move.partition()));
         return Stream.concat(
-                moves.stream().flatMap(move -> of(state, move, sizeOf(state, move.partition()))),
+                moves.stream().flatMap(move -> forMove(state, move, sizeOf(state, move.partition()))),
                 remainingElections.stream().flatMap(name -> topicIfPartitionExists(state, name)
-                        .flatMap(topic -> to(topic.replica(name.partition(), 0), state, name))));
+                        .flatMap(topic -> toBroker(topic.replica(name.partition(), 0), state, name))));
     }
 
     /**
      * Returns a handover to each new replica of a move, and to its preferred leader if the move changes the preferred leader or removes the
      * current leader. Returns none if the partition is gone.
      */
-    public static Stream<Handover> of(ClusterState state, PartitionMove move, long bytes) {
+    public static Stream<Handover> forMove(ClusterState state, PartitionMove move, long bytes) {
         int preferredLeader = move.to().get(0);
         return topicIfPartitionExists(state, move.partition()).flatMap(topic -> {
             int leader = topic.leader(move.partition().partition());
-            boolean electsPreferredLeader = changesPreferredLeader(move) || !move.to().contains(leader);
+            boolean electsPreferredLeader =
+                    changesPreferredLeader(move) || !move.to().contains(leader);
             return move.to().stream()
                     .filter(node -> !move.from().contains(node) || (electsPreferredLeader && node == preferredLeader))
                     .map(node -> new Handover(move.partition(), leader, node, bytes));
@@ -55,7 +58,7 @@ public record Handover(TopicPartition partition, int leader, int receiver, long 
     }
 
     /** Returns the handover of a partition to one broker; none if the partition is gone. */
-    public static Stream<Handover> to(int receiver, ClusterState state, TopicPartition name) {
+    public static Stream<Handover> toBroker(int receiver, ClusterState state, TopicPartition name) {
         return topicIfPartitionExists(state, name)
                 .map(topic -> new Handover(name, topic.leader(name.partition()), receiver, sizeOf(state, name)));
     }

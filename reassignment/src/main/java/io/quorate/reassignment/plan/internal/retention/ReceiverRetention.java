@@ -37,14 +37,15 @@ import org.apache.kafka.common.TopicPartition;
  * Finds the brokers that would delete records which a partition's leader keeps, or reject records that it accepts. A topic without its own
  * value for a setting uses the default of each replica's broker, and these defaults can differ.
  *
- * <p>{@code ClusterReading} and {@code DurabilityPlanner} call {@link #of} for a finished plan. A run's {@code ReceiverGuard} calls
+ * <p>{@code ClusterReading} and {@code DurabilityPlanner} call {@link #findDifferences} for a finished plan. A run's {@code ReceiverGuard} calls
  * {@link #judge} with configs that it reads itself. A difference is only a warning, unless existing records would be deleted without the
  * user's consent. A broker whose configs were not read is not judged.
  */
 public final class ReceiverRetention {
     private static final String RETENTION_TIME_KEY = "retention.ms";
     private static final String BATCH_SIZE_KEY = "max.message.bytes";
-    private static final List<String> COMPARED_KEYS = List.of(RETENTION_TIME_KEY, "retention.bytes", "cleanup.policy", BATCH_SIZE_KEY);
+    private static final List<String> COMPARED_KEYS =
+            List.of(RETENTION_TIME_KEY, "retention.bytes", "cleanup.policy", BATCH_SIZE_KEY);
 
     /** A {@link ClusterState} has these keys only where they are set. The defaults are those of every release since 2.5. */
     private static final Map<String, Optional<ConfigValue>> KAFKA_DEFAULTS = Map.of(
@@ -62,6 +63,7 @@ public final class ReceiverRetention {
     private final Map<Integer, Map<String, ConfigValue>> topicDefaultsByNode = new HashMap<>();
     /** Each broker's values of the {@link #COMPARED_KEYS}, in their order. */
     private final Map<Integer, List<String>> comparedValuesByNode = new HashMap<>();
+
     private final Set<Integer> dataLossAllowedOn;
 
     /** The brokers that may apply seven days instead of the longer time that they report: see {@link RetentionReset}. */
@@ -83,7 +85,8 @@ public final class ReceiverRetention {
     private record Suspect(Handover handover, InheritedChange change) {}
 
     /** What the suspects that share one message have in common. */
-    private record Cause(int receiver, String key, Optional<String> leaderValue, boolean isReset, boolean losesRecords) {}
+    private record Cause(
+            int receiver, String key, Optional<String> leaderValue, boolean isReset, boolean losesRecords) {}
 
     /** Compares these brokers. Those in {@code dataLossAllowedOn} may delete records, so their differences never refuse. */
     public ReceiverRetention(Map<Integer, BrokerSettings> settingsByNode, Set<Integer> dataLossAllowedOn) {
@@ -116,14 +119,14 @@ public final class ReceiverRetention {
      * Returns the differences in tiered storage and in retention, by the configs of an observed state. The handovers are not read if all
      * brokers are alike, because a plan can have a million moves.
      */
-    public static List<Difference> of(
+    public static List<Difference> findDifferences(
             ClusterState state,
             Supplier<Stream<Handover>> handovers,
             Set<Integer> dataLossAllowedOn,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         var retention = new ReceiverRetention(BrokerSettings.byBroker(state), dataLossAllowedOn);
-        List<Difference> found = new ArrayList<>(
-                ReceiverTiering.of(retention.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
+        List<Difference> found = new ArrayList<>(ReceiverTiering.findReceiversWithoutTiering(
+                retention.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
         if (!retention.isUniform()) {
             found.addAll(retention.judge(
                     state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords));
@@ -132,7 +135,7 @@ public final class ReceiverRetention {
     }
 
     /** Warns of receivers that do not use the cluster's dynamic defaults. The supplier is called only if there is such a broker. */
-    public static List<Difference> ignoringDefaults(ClusterState state, Supplier<Set<Integer>> receivers) {
+    public static List<Difference> findReceiversIgnoringDefaults(ClusterState state, Supplier<Set<Integer>> receivers) {
         Map<Integer, List<String>> ignoredKeysByNode = IgnoredDefaults.byBroker(state);
         if (!ignoredKeysByNode.isEmpty()) {
             ignoredKeysByNode.keySet().retainAll(receivers.get());
@@ -149,7 +152,8 @@ public final class ReceiverRetention {
 
     /** Whether all brokers keep the same records. */
     public boolean isUniform() {
-        return comparedValuesByNode.values().stream().distinct().count() <= 1 && (mayHaveResetRetention.isEmpty() || mayHaveResetRetention.equals(comparedValuesByNode.keySet()));
+        return comparedValuesByNode.values().stream().distinct().count() <= 1
+                && (mayHaveResetRetention.isEmpty() || mayHaveResetRetention.equals(comparedValuesByNode.keySet()));
     }
 
     /**
@@ -174,14 +178,16 @@ public final class ReceiverRetention {
             return List.of();
         }
         Map<String, ConfigSet> configs = topicConfigs.apply(topicNames(differing.stream()));
-        List<Suspect> suspects =
-                differing.stream().flatMap(one -> findSuspects(one, state, configs)).toList();
+        List<Suspect> suspects = differing.stream()
+                .flatMap(one -> findSuspects(one, state, configs))
+                .toList();
         // A topic whose configs were not read may have its own retention.
         Set<TopicPartition> partitionsAtRisk = suspects.stream()
                 .filter(one -> one.change().isRead() && !one.change().key().equals(BATCH_SIZE_KEY))
                 .map(one -> one.handover().partition())
                 .collect(Collectors.toSet());
-        Map<TopicPartition, Instant> oldest = partitionsAtRisk.isEmpty() ? Map.of() : oldestRecords.apply(partitionsAtRisk);
+        Map<TopicPartition, Instant> oldest =
+                partitionsAtRisk.isEmpty() ? Map.of() : oldestRecords.apply(partitionsAtRisk);
 
         Map<Cause, List<Handover>> causes = new LinkedHashMap<>();
         for (Suspect suspect : suspects) {
@@ -221,19 +227,25 @@ public final class ReceiverRetention {
 
     /** The retention time that the broker reports; {@code Long.MAX_VALUE} if it is unlimited. */
     private long retentionMillis(int node) {
-        long millis = Long.parseLong(
-                Objects.requireNonNull(comparedValuesByNode.get(node)).get(COMPARED_KEYS.indexOf(RETENTION_TIME_KEY)).strip());
+        long millis = Long.parseLong(Objects.requireNonNull(comparedValuesByNode.get(node))
+                .get(COMPARED_KEYS.indexOf(RETENTION_TIME_KEY))
+                .strip());
         return millis < 0 ? Long.MAX_VALUE : millis;
     }
 
     private Stream<Suspect> findSuspects(Handover handover, ClusterState state, Map<String, ConfigSet> configs) {
         Topic topic = state.topic(handover.partition().topic()).orElseThrow();
-        var topicOverrides = Optional.ofNullable(configs.get(topic.name())).map(set -> InheritedChange.overrides(set.values()));
-        Map<String, ConfigValue> receiverDefaults = new HashMap<>(Objects.requireNonNull(topicDefaultsByNode.get(handover.receiver())));
+        var topicOverrides =
+                Optional.ofNullable(configs.get(topic.name())).map(set -> InheritedChange.overrides(set.values()));
+        Map<String, ConfigValue> receiverDefaults =
+                new HashMap<>(Objects.requireNonNull(topicDefaultsByNode.get(handover.receiver())));
         if (onlyReceiverMayBeReset(handover)) {
-            receiverDefaults.put(RETENTION_TIME_KEY, new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), ConfigValue.Source.DEFAULT));
+            receiverDefaults.put(
+                    RETENTION_TIME_KEY,
+                    new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), ConfigValue.Source.DEFAULT));
         }
-        var defaults = new InheritedChange.Defaults(Objects.requireNonNull(topicDefaultsByNode.get(handover.leader())), receiverDefaults);
+        var defaults = new InheritedChange.Defaults(
+                Objects.requireNonNull(topicDefaultsByNode.get(handover.leader())), receiverDefaults);
         return COMPARED_KEYS.stream()
                 .flatMap(key -> InheritedChange.of(topic, topicOverrides, defaults, key).stream())
                 .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() != Risk.SAFE))
@@ -260,7 +272,10 @@ public final class ReceiverRetention {
                         && isSetAt(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, leader, leaderSetting)
                         && !isSetAt(ConfigValue.Source.DYNAMIC_BROKER, cause.receiver(), receiverSetting)
                 ? "One of them does not use the cluster's default: " + IgnoredDefaults.REMEDY
-                : "Set " + (receiverSetting.key().equals(leaderSetting.key()) ? leaderSetting.text() : brokerKey + "=" + leaderValue)
+                : "Set "
+                        + (receiverSetting.key().equals(leaderSetting.key())
+                                ? leaderSetting.text()
+                                : brokerKey + "=" + leaderValue)
                         + (receiverSetting.isDynamic()
                                 ? " as its dynamic config, which overrides its file"
                                 : " in its file and restart it");

@@ -21,7 +21,7 @@ public final class ReceiverTiering {
     private ReceiverTiering() {}
 
     /** Reads the handovers only if some brokers have tiered storage and others do not. A broker whose configs were not read is not judged. */
-    public static List<ReceiverRetention.Difference> of(
+    public static List<ReceiverRetention.Difference> findReceiversWithoutTiering(
             Map<Integer, BrokerSettings> brokers, Supplier<Stream<Handover>> handovers, Predicate<String> isTiered) {
         Map<Integer, BrokerSettings> withoutTiering = new TreeMap<>(brokers);
         if (!withoutTiering.values().removeIf(Tiering::isEnabled) || withoutTiering.isEmpty()) {
@@ -32,7 +32,8 @@ public final class ReceiverTiering {
                 .get()
                 .filter(handover -> withoutTiering.containsKey(handover.receiver())
                         && isTiered.test(handover.partition().topic()))
-                .forEach(handover -> tieredTopicsByReceiver.computeIfAbsent(handover.receiver(), any -> new TreeSet<>())
+                .forEach(handover -> tieredTopicsByReceiver
+                        .computeIfAbsent(handover.receiver(), any -> new TreeSet<>())
                         .add(handover.partition().topic()));
         return tieredTopicsByReceiver.entrySet().stream()
                 .map(broker -> new ReceiverRetention.Difference(

@@ -23,6 +23,7 @@ final class Candidates {
 
     /** The indexes of the brokers that may receive replicas. */
     final int[] receivers;
+
     private final Layout layout;
     private final Load[] replicaLoads;
 
@@ -41,22 +42,24 @@ final class Candidates {
     /** By shortlist: the position of the broker that was offered last. */
     private final int[] cursors;
 
-    /** The broker indexes that {@link #next} has selected. With few receivers, it always starts with all of them. */
+    /** The broker indexes that {@link #selectNext} has selected. With few receivers, it always starts with all of them. */
     private final int[] offered;
+
     private int movesUntilLoadSurvey;
     private int movesUntilTopicSurvey;
 
     /** The least that one more replica adds to the current topic's penalty on any receiver; taken as 0 if the topic is not wide. */
-    int leastReplicaCost;
+    int minTopicReplicaCost;
 
     /** The same for one more leader. */
-    int leastLeaderCost;
+    int minTopicLeaderCost;
 
     Candidates(Layout layout, Objective objective) {
         this.layout = layout;
-        this.replicaLoads = objective.ofReplicas;
-        this.allLoads =
-                Stream.of(replicaLoads, objective.ofLeaders).flatMap(Arrays::stream).toArray(Load[]::new);
+        this.replicaLoads = objective.replicaLoads;
+        this.allLoads = Stream.of(replicaLoads, objective.leaderLoads)
+                .flatMap(Arrays::stream)
+                .toArray(Load[]::new);
         this.receivers = IntStream.range(0, layout.task.brokerCount())
                 .filter(broker -> layout.task.receives[broker])
                 .toArray();
@@ -65,16 +68,17 @@ final class Candidates {
         this.shortlistSizes = new int[shortlists.length];
         shortlistSizes[shortlists.length - 1] = receivers.length;
         this.cursors = new int[shortlists.length];
-        this.offered = Arrays.copyOf(receivers, Math.max(MAX_RECEIVERS_TO_OFFER_ALL, shortlists.length * OFFERS_PER_SHORTLIST));
+        this.offered = Arrays.copyOf(
+                receivers, Math.max(MAX_RECEIVERS_TO_OFFER_ALL, shortlists.length * OFFERS_PER_SHORTLIST));
     }
 
     /**
      * Refreshes the loads' lower bounds, and lists for each replica load the receivers below their band, or if there are none, below their
      * share.
      */
-    void survey() {
+    void surveyLoads() {
         for (Load load : allLoads) {
-            load.survey(receivers);
+            load.recordLowestSlope(receivers);
         }
         for (int shortlist = 0; shortlist < replicaLoads.length; shortlist++) {
             Load load = replicaLoads[shortlist];
@@ -91,13 +95,13 @@ final class Candidates {
      * room.
      */
     void surveyTopic() {
-        TopicCounts replicas = layout.replicas;
+        TopicCounts replicas = layout.topicReplicas;
         shortlistSizes[replicaLoads.length] = 0;
-        leastReplicaCost = minCostToReceive(replicas);
-        leastLeaderCost = minCostToReceive(layout.leaders);
+        minTopicReplicaCost = minCostToReceive(replicas);
+        minTopicLeaderCost = minCostToReceive(layout.topicLeaders);
         if (replicas.isWide()) {
-            int limit = leastReplicaCost < 0 ? -1 : leastReplicaCost;
-            fillShortlist(replicaLoads.length, broker -> replicas.cost(broker, false) <= limit);
+            int limit = minTopicReplicaCost < 0 ? -1 : minTopicReplicaCost;
+            fillShortlist(replicaLoads.length, broker -> replicas.marginalCost(broker, false) <= limit);
         }
         movesUntilTopicSurvey = 1 + shortlistSizes[replicaLoads.length] / 2;
     }
@@ -108,7 +112,7 @@ final class Candidates {
         }
         int least = Integer.MAX_VALUE;
         for (int broker : receivers) {
-            least = Math.min(least, counts.cost(broker, false));
+            least = Math.min(least, counts.marginalCost(broker, false));
         }
         return least;
     }
@@ -126,9 +130,9 @@ final class Candidates {
     }
 
     /** Counts a move, and repeats each survey after enough moves. */
-    void moved() {
+    void recordMove() {
         if (--movesUntilLoadSurvey <= 0) {
-            survey();
+            surveyLoads();
         }
         if (--movesUntilTopicSurvey <= 0) {
             surveyTopic();
@@ -136,10 +140,10 @@ final class Candidates {
     }
 
     /**
-     * Selects the candidates for one partition, and returns their number. Read them with {@link #get}. A broker may occur more
+     * Selects the candidates for one partition, and returns their number. Read them with {@link #selectedBroker}. A broker may occur more
      * than once.
      */
-    int next() {
+    int selectNext() {
         if (receivers.length <= MAX_RECEIVERS_TO_OFFER_ALL) {
             return receivers.length;
         }
@@ -153,7 +157,7 @@ final class Candidates {
         return count;
     }
 
-    int get(int index) {
+    int selectedBroker(int index) {
         return offered[index];
     }
 }

@@ -31,15 +31,15 @@ final class ConcentratedTopics {
     /**
      * Returns the names of the concentrated topics; none if the strategy does not spread topics. Overwrites the layout's replica counts.
      */
-    static List<String> of(Layout layout, Objective objective) {
+    static List<String> findNames(Layout layout, Objective objective) {
         PlacementTask task = layout.task;
         List<String> names = new ArrayList<>();
         for (int index = 0;
                 objective.spreadsTopics && index < task.cluster.topics().size();
                 index++) {
             ReplicaMap.Topic topic = task.cluster.topics().get(index);
-            int replicaCount = layout.slots.first(topic.firstPartition() + topic.partitionCount())
-                    - layout.slots.first(topic.firstPartition());
+            int replicaCount = layout.slots.firstSlot(topic.firstPartition() + topic.partitionCount())
+                    - layout.slots.firstSlot(topic.firstPartition());
             if (replicaCount >= task.brokerCount()
                     && !layout.hotTopics.get(index)
                     && task.request.inScope(topic.name())
@@ -52,8 +52,8 @@ final class ConcentratedTopics {
 
     /** Compares only brokers of the same rack, because rack awareness may force a difference between racks. */
     private static boolean isConcentrated(Layout layout, ReplicaMap.Topic topic, int replicaCount) {
-        layout.countReplicas(topic);
-        TopicCounts counts = layout.replicas;
+        layout.countTopicReplicas(topic);
+        TopicCounts counts = layout.topicReplicas;
         // By rack: the largest surplus and the largest deficit so far, in replicas.
         double[] largestSurplus = new double[layout.task.rackCount];
         Arrays.fill(largestSurplus, Double.NEGATIVE_INFINITY);

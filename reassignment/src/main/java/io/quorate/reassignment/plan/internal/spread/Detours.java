@@ -14,7 +14,7 @@ import java.util.Map;
  * the first can stay, and the second can go where the first went. Every broker ends with the same number of the topic's replicas, and one
  * copy is saved. The search can leave such detours, because it changes one partition at a time.
  *
- * <p>{@link SpreadRun} calls {@link #remove} at the end of the replica phase. For each topic, it lists the replicas that arrive on
+ * <p>{@link SpreadRun} calls {@link #removeDetours} at the end of the replica phase. For each topic, it lists the replicas that arrive on
  * each broker. For each replica that left a broker, it then tries up to {@link #MAX_ARRIVALS_TRIED} of the arrivals on that broker. It
  * takes the first exchange in which {@link MoveRules} allows both moves, and the cost of disk usage and traffic rises by less than the
  * saved copy is worth. This is one greedy pass over the slots, so detours may remain.
@@ -39,18 +39,18 @@ final class Detours {
     /** The most arrivals that are tried for one replica that left. */
     private static final int MAX_ARRIVALS_TRIED = 16;
 
-    /** The price at which a saved copy is valued, in the unit of {@link Sweep#price}. */
+    /** The price at which a saved copy is valued, in the unit of {@link Sweep#copyPrice}. */
     private static final double COPY_PRICE = 0.02;
 
     private final Layout layout;
     private final ReplicaSlots slots;
     private final Objective objective;
-    private final Counted replicas;
+    private final BalancedCount replicas;
 
     /** By broker index: the partitions of the current topic that are copied to that broker. An entry may be stale after an exchange. */
     private final Map<Integer, Deque<Integer>> arrivalsByBroker = new HashMap<>();
 
-    Detours(Layout layout, Objective objective, Counted replicas) {
+    Detours(Layout layout, Objective objective, BalancedCount replicas) {
         this.layout = layout;
         this.slots = layout.slots;
         this.objective = objective;
@@ -58,7 +58,7 @@ final class Detours {
     }
 
     /** Removes the detours of all topics. Does nothing unless the movement policy is {@code FULL_BALANCE}. */
-    void remove() {
+    void removeDetours() {
         if (layout.task.request.movement() != MovementPolicy.FULL_BALANCE) {
             return;
         }
@@ -66,16 +66,17 @@ final class Detours {
             int end = topic.firstPartition() + topic.partitionCount();
             arrivalsByBroker.clear();
             for (int partition = topic.firstPartition(); partition < end; partition++) {
-                for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    if (slots.now(slot) != slots.origin(slot) && slots.now(slot) != NONE) {
-                        arrivalsByBroker.computeIfAbsent(slots.now(slot), broker -> new ArrayDeque<>())
+                for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                    if (slots.currentBroker(slot) != slots.originalBroker(slot) && slots.currentBroker(slot) != NONE) {
+                        arrivalsByBroker
+                                .computeIfAbsent(slots.currentBroker(slot), broker -> new ArrayDeque<>())
                                 .add(partition);
                     }
                 }
             }
             for (int partition = topic.firstPartition(); partition < end && !arrivalsByBroker.isEmpty(); partition++) {
-                for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    if (slots.now(slot) != slots.origin(slot) && slots.now(slot) != NONE) {
+                for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                    if (slots.currentBroker(slot) != slots.originalBroker(slot) && slots.currentBroker(slot) != NONE) {
                         tryToUndoMove(partition, slot);
                     }
                 }
@@ -85,10 +86,10 @@ final class Detours {
 
     /** Tries to return a moved replica to its original broker, in exchange for a replica that arrives on that broker. */
     private void tryToUndoMove(int partition, int slot) {
-        int originalBroker = slots.origin(slot);
-        int receiver = slots.now(slot);
+        int originalBroker = slots.originalBroker(slot);
+        int receiver = slots.currentBroker(slot);
         Deque<Integer> arrivals = arrivalsByBroker.get(originalBroker);
-        if (arrivals == null || !replicas.allows(partition, slot, originalBroker)) {
+        if (arrivals == null || !replicas.allowsTransfer(partition, slot, originalBroker)) {
             return;
         }
         for (int triesLeft = Math.min(MAX_ARRIVALS_TRIED, arrivals.size()); triesLeft > 0; triesLeft--) {
@@ -98,9 +99,10 @@ final class Detours {
             if (arrivalSlot == NONE) {
                 continue;
             }
-            if (replicas.allows(arrival, arrivalSlot, receiver) && isExchangeWorthwhile(partition, arrival, originalBroker, receiver)) {
-                replicas.move(partition, slot, originalBroker);
-                replicas.move(arrival, arrivalSlot, receiver);
+            if (replicas.allowsTransfer(arrival, arrivalSlot, receiver)
+                    && isExchangeWorthwhile(partition, arrival, originalBroker, receiver)) {
+                replicas.transfer(partition, slot, originalBroker);
+                replicas.transfer(arrival, arrivalSlot, receiver);
                 return;
             }
             // Back to the end of the queue: it may suit another replica that left this broker.
@@ -109,8 +111,8 @@ final class Detours {
     }
 
     private int findSlotOnBroker(int partition, int broker) {
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            if (slots.now(slot) == broker) {
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            if (slots.currentBroker(slot) == broker) {
                 return slot;
             }
         }
@@ -126,14 +128,14 @@ final class Detours {
      */
     private boolean isExchangeWorthwhile(int returning, int redirected, int originalBroker, int receiver) {
         double cost = 0;
-        for (Load load : objective.ofReplicas) {
+        for (Load load : objective.replicaLoads) {
             cost += load.costOfShift(receiver, originalBroker, load.amount(returning) - load.amount(redirected));
         }
-        for (Load load : objective.ofLeaders) {
+        for (Load load : objective.leaderLoads) {
             double amount = (layout.leader[returning] == receiver ? load.amount(returning) : 0)
                     - (layout.leader[redirected] == originalBroker ? load.amount(redirected) : 0);
-            cost += objective.traffic.contains(load) ? load.costOfShift(receiver, originalBroker, amount) : 0;
+            cost += objective.trafficLoads.contains(load) ? load.costOfShift(receiver, originalBroker, amount) : 0;
         }
-        return cost < COPY_PRICE * (slots.size(returning) * objective.perByte + Sweep.EMPTY_COPY);
+        return cost < COPY_PRICE * (slots.size(returning) * objective.scalePerByte + Sweep.COPY_OVERHEAD);
     }
 }

@@ -52,19 +52,21 @@ final class FailoverOrder {
         this.inheritedLoad = new double[layout.task.brokerCount()];
         long leadingBrokers =
                 Arrays.stream(layout.leaderFraction).filter(part -> part > 0).count();
-        this.overloadThreshold =
-                objective.traffic.isEmpty() ? Double.MAX_VALUE : (double) leadingBrokers / Math.max(1, leadingBrokers - 1) + OVERLOAD_MARGIN;
+        this.overloadThreshold = objective.trafficLoads.isEmpty()
+                ? Double.MAX_VALUE
+                : (double) leadingBrokers / Math.max(1, leadingBrokers - 1) + OVERLOAD_MARGIN;
     }
 
     /** Reorders the followers of these partitions in place. Each leader must already be at the front of its list. */
-    void run(int[] order) {
+    void reorderFollowers(int[] order) {
         // Group the partitions by leader with a counting sort, which keeps their order.
         int[] start = new int[inheritedLoad.length + 1];
         for (int partition : order) {
             start[layout.leader[partition] + 1]++;
             alreadyInPlan.set(
                     partition,
-                    layout.leader[partition] != layout.formerLeader(partition) || layout.isChanged(partition));
+                    layout.leader[partition] != layout.originalLeader(partition)
+                            || layout.hasChangedReplicas(partition));
         }
         for (int broker = 0; broker < inheritedLoad.length; broker++) {
             start[broker + 1] += start[broker];
@@ -84,7 +86,8 @@ final class FailoverOrder {
         Arrays.fill(inheritedLoad, 0);
         for (int partition : ledPartitions) {
             if (replicaLists.firstSlot[partition] + 1 < replicaLists.firstSlot[partition + 1]) {
-                inheritedLoad[replicaLists.slots[replicaLists.firstSlot[partition] + 1]] += outbound.amount(partition);
+                inheritedLoad[replicaLists.brokerAt[replicaLists.firstSlot[partition] + 1]] +=
+                        outbound.amount(partition);
             }
         }
         for (int pass = 0; pass < PASSES; pass++) {
@@ -100,16 +103,18 @@ final class FailoverOrder {
         int successorSlot = replicaLists.firstSlot[partition] + 1;
         double amount = outbound.amount(partition);
         for (int slot = successorSlot + 1; amount > 0 && slot < replicaLists.firstSlot[partition + 1]; slot++) {
-            int successor = replicaLists.slots[successorSlot];
-            int follower = replicaLists.slots[slot];
+            int successor = replicaLists.brokerAt[successorSlot];
+            int follower = replicaLists.brokerAt[slot];
             double successorLoad = relativeLoadAfterFailure(successor, 0);
 
-            boolean justifiesChange = successorLoad > overloadThreshold && amount > MIN_PARTITION_FRACTION * outbound.share[follower];
-            if (relativeLoadAfterFailure(follower, amount) < successorLoad && (justifiesChange || alreadyInPlan.get(partition))) {
+            boolean justifiesChange =
+                    successorLoad > overloadThreshold && amount > MIN_PARTITION_FRACTION * outbound.share[follower];
+            if (relativeLoadAfterFailure(follower, amount) < successorLoad
+                    && (justifiesChange || alreadyInPlan.get(partition))) {
                 inheritedLoad[successor] -= amount;
                 inheritedLoad[follower] += amount;
-                replicaLists.slots[successorSlot] = follower;
-                replicaLists.slots[slot] = successor;
+                replicaLists.brokerAt[successorSlot] = follower;
+                replicaLists.brokerAt[slot] = successor;
             }
         }
     }
@@ -119,7 +124,7 @@ final class FailoverOrder {
      * lead gets the highest value, so it is never preferred as a successor.
      */
     private double relativeLoadAfterFailure(int broker, double extraAmount) {
-        return layout.mayLead[broker]
+        return layout.eligibleToLead[broker]
                 ? (outbound.total[broker] + inheritedLoad[broker] + extraAmount) / outbound.share[broker]
                 : Double.MAX_VALUE;
     }

@@ -22,7 +22,7 @@ final class Imbalance {
     private static final double DECISIVE_DEFICIT_REDUCTION = 0.25;
 
     /** The number of {@link ConcentratedTopics}. */
-    final int concentrated;
+    final int concentratedTopics;
 
     /** The sum of the topics' penalties; 0 if the strategy does not spread topics. */
     private final long topicPenalty;
@@ -42,43 +42,51 @@ final class Imbalance {
     /** How far the fullest broker is above its band of disk usage, as a fraction of its share; 0 unless the request balances bytes. */
     private final double largestDiskSurplus;
 
-    private Imbalance(long topicPenalty, double totalsPenalty, List<Load> loads, double largestReplicaDeficit, double largestDiskSurplus, int concentratedTopics) {
-        this.concentrated = concentratedTopics;
+    private Imbalance(
+            long topicPenalty,
+            double totalsPenalty,
+            List<Load> loads,
+            double largestReplicaDeficit,
+            double largestDiskSurplus,
+            int concentratedTopics) {
+        this.concentratedTopics = concentratedTopics;
         this.largestDiskSurplus = largestDiskSurplus;
         this.largestReplicaDeficit = largestReplicaDeficit;
         this.topicPenalty = topicPenalty;
         this.totalsPenalty = totalsPenalty;
-        this.distancesByLoad = loads.stream().map(Load::distances).toList();
+        this.distancesByLoad = loads.stream().map(Load::relativeDistances).toList();
     }
 
     /** Measures what copies can improve. With rates, the leaders should be balanced first, so that their gain is not credited to copies. */
     static Imbalance ofReplicas(Layout layout, Objective objective) {
-        List<Load> loads = new ArrayList<>(objective.traffic);
+        List<Load> loads = new ArrayList<>(objective.trafficLoads);
         loads.add(objective.disk);
-        if (!objective.evenReplicas) {
+        if (!objective.needsExactReplicaCounts) {
             loads.add(objective.replicaCount);
         }
         return new Imbalance(
-                objective.spreadsTopics ? layout.replicaPenalty() : 0,
-                objective.evenReplicas ? objective.replicaCount.penalty() : 0,
+                objective.spreadsTopics ? layout.sumTopicReplicaPenalties() : 0,
+                objective.needsExactReplicaCounts ? objective.replicaCount.penalty() : 0,
                 loads,
                 objective.spreadsTopics
-                        ? -Arrays.stream(objective.replicaCount.distances())
+                        ? -Arrays.stream(objective.replicaCount.relativeDistances())
                                 .min()
                                 .orElse(0)
                         : 0,
                 layout.task.request.weight() == BalanceWeight.BYTES
-                        ? Arrays.stream(objective.disk.distances()).max().orElse(0)
+                        ? Arrays.stream(objective.disk.relativeDistances())
+                                .max()
+                                .orElse(0)
                         : 0,
-                ConcentratedTopics.of(layout, objective).size());
+                ConcentratedTopics.findNames(layout, objective).size());
     }
 
     /** Measures what leader changes can improve. Sizes do not count: they are only a hint of traffic, and they change all the time. */
     static Imbalance ofLeaders(Layout layout, Objective objective) {
         return new Imbalance(
-                objective.spreadsTopics ? layout.leaderPenalty() : 0,
-                objective.evenLeaders ? objective.leaderCount.penalty() : 0,
-                objective.traffic,
+                objective.spreadsTopics ? layout.sumTopicLeaderPenalties() : 0,
+                objective.needsExactLeaderCounts ? objective.leaderCount.penalty() : 0,
+                objective.trafficLoads,
                 0,
                 0,
                 0);
@@ -97,7 +105,7 @@ final class Imbalance {
         if (largestDiskSurplus > before.largestDiskSurplus + NOTICEABLE_DISTANCE) {
             return false;
         }
-        if (concentrated < before.concentrated) {
+        if (concentratedTopics < before.concentratedTopics) {
             return true;
         }
         // The search is not exact, and in a large cluster it may find a few more improvements each time that it runs.
@@ -120,8 +128,8 @@ final class Imbalance {
     }
 
     /** Whether evening out this load alone could justify a plan. */
-    static boolean isNoticeable(Load load) {
-        return euclideanNorm(load.distances()) > NOTICEABLE_DISTANCE;
+    static boolean isNoticeablyUneven(Load load) {
+        return euclideanNorm(load.relativeDistances()) > NOTICEABLE_DISTANCE;
     }
 
     /** The largest relative distance above the band in the main load. */

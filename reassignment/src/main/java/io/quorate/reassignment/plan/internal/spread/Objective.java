@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cost function of the search: what a request balances, as {@link Load}s on the replicas and on the leaders. {@link SpreadRun} builds
- * it once from the initial placement. The algorithms then keep it up to date through {@link #moved} and {@link #lead}.
+ * it once from the initial placement. The algorithms then keep it up to date through {@link #recordReplicaMove} and {@link #changeLeader}.
  *
  * <pre>
  *   load            carried by   band around the share              present
@@ -83,16 +83,17 @@ final class Objective {
     private static final double NEGLIGIBLE_BYTES = 1 << 20;
 
     /** A difference in bytes per second (1 KiB/s) that is not worth a change. */
-    static final double SLACK_RATE = 1 << 10;
+    static final double NEGLIGIBLE_RATE = 1 << 10;
 
     /** Whether the strategy is {@code SPREAD_TOPICS}. Otherwise an uneven topic costs nothing in a {@link Sweep}. */
     final boolean spreadsTopics;
 
     /** Whether each broker's replica count should end at its share rounded down or up: without rates, if the request balances counts. */
-    final boolean evenReplicas;
+    final boolean needsExactReplicaCounts;
 
     /** Whether each broker's leader count should end at its share rounded down or up: without rates. */
-    final boolean evenLeaders;
+    final boolean needsExactLeaderCounts;
+
     final Load replicaCount;
     final Load leaderCount;
     final Load disk;
@@ -106,16 +107,16 @@ final class Objective {
     /**
      * The loads that come from rates: {@link #outbound}, bytes in on leaders, and bytes in on replicas. Empty if the request has no rates.
      */
-    final List<Load> traffic = new ArrayList<>();
+    final List<Load> trafficLoads = new ArrayList<>();
 
     /** The loads that change when a replica moves. */
-    final Load[] ofReplicas;
+    final Load[] replicaLoads;
 
     /** The loads that change with the leader. Empty if the goal keeps the order of replicas. */
-    final Load[] ofLeaders;
+    final Load[] leaderLoads;
 
     /** Converts bytes to the scale of costs, on which an average partition, with all its replicas, has the size 1. */
-    final double perByte;
+    final double scalePerByte;
 
     final SizeClasses sizeClasses;
 
@@ -135,45 +136,47 @@ final class Objective {
                 Arrays.stream(layout.replicaFraction).filter(part -> part > 0).count();
         this.partitionsPerBroker = (double) partitions / Math.max(1, hostingBrokers);
         this.spreadsTopics = request.strategy() == PlacementStrategy.SPREAD_TOPICS;
-        this.evenLeaders = request.traffic().isEmpty();
-        this.evenReplicas = evenLeaders && request.weight() == BalanceWeight.COUNT;
+        this.needsExactLeaderCounts = request.traffic().isEmpty();
+        this.needsExactReplicaCounts = needsExactLeaderCounts && request.weight() == BalanceWeight.COUNT;
         double[] sizes = new double[partitions];
         Arrays.setAll(sizes, layout.slots::size);
-        this.replicaCount = newReplicaLoad(null, countWeight(evenReplicas)).rounded(evenReplicas ? 0 : COUNT_BAND);
-        this.leaderCount = newLeaderLoad(null, countWeight(evenLeaders)).rounded(evenLeaders ? 0 : COUNT_BAND);
+        this.replicaCount = newReplicaLoad(null, countWeight(needsExactReplicaCounts))
+                .roundBands(needsExactReplicaCounts ? 0 : COUNT_BAND);
+        this.leaderCount = newLeaderLoad(null, countWeight(needsExactLeaderCounts))
+                .roundBands(needsExactLeaderCounts ? 0 : COUNT_BAND);
         this.disk = newReplicaLoad(sizes, request.weight() == BalanceWeight.BYTES ? REQUESTED_DISK_WEIGHT : 1)
-                .within(
+                .widenBands(
                         DISK_BAND * request.limits().byteTolerance(),
                         request.weight() == BalanceWeight.BYTES ? 0 : NEGLIGIBLE_BYTES);
-        this.perByte = partitions / Math.max(1, Arrays.stream(disk.total).sum());
+        this.scalePerByte = partitions / Math.max(1, Arrays.stream(disk.total).sum());
         List<Load> replicaLoadList = new ArrayList<>(List.of(replicaCount, disk));
         List<Load> leaderLoadList = new ArrayList<>(List.of(leaderCount));
         if (request.traffic().isPresent()) {
             double[] bytesIn = new double[partitions];
             double[] bytesOut = new double[partitions];
             copyRatesInto(request.traffic().get(), bytesIn, bytesOut);
-            this.outbound = newLeaderLoad(bytesOut, 1).within(TRAFFIC_BAND, SLACK_RATE);
+            this.outbound = newLeaderLoad(bytesOut, 1).widenBands(TRAFFIC_BAND, NEGLIGIBLE_RATE);
             markHotTopics(bytesOut, hostingBrokers);
-            traffic.add(outbound);
-            traffic.add(newLeaderLoad(bytesIn, 1).within(TRAFFIC_BAND, SLACK_RATE));
-            traffic.add(newReplicaLoad(bytesIn, 1).within(TRAFFIC_BAND, SLACK_RATE));
-            leaderLoadList.add(traffic.get(1));
-            replicaLoadList.add(traffic.get(2));
+            trafficLoads.add(outbound);
+            trafficLoads.add(newLeaderLoad(bytesIn, 1).widenBands(TRAFFIC_BAND, NEGLIGIBLE_RATE));
+            trafficLoads.add(newReplicaLoad(bytesIn, 1).widenBands(TRAFFIC_BAND, NEGLIGIBLE_RATE));
+            leaderLoadList.add(trafficLoads.get(1));
+            replicaLoadList.add(trafficLoads.get(2));
         } else {
-            this.outbound = newLeaderLoad(sizes, 1).within(TRAFFIC_BAND, NEGLIGIBLE_BYTES);
+            this.outbound = newLeaderLoad(sizes, 1).widenBands(TRAFFIC_BAND, NEGLIGIBLE_BYTES);
         }
         leaderLoadList.add(outbound);
-        this.sizeClasses = new SizeClasses(layout, replicaCount, perByte);
-        this.ofReplicas = replicaLoadList.toArray(Load[]::new);
-        this.ofLeaders = task.keepsOrder() ? new Load[0] : leaderLoadList.toArray(Load[]::new);
+        this.sizeClasses = new SizeClasses(layout, replicaCount, scalePerByte);
+        this.replicaLoads = replicaLoadList.toArray(Load[]::new);
+        this.leaderLoads = task.keepsReplicaOrder() ? new Load[0] : leaderLoadList.toArray(Load[]::new);
         if (!spreadsTopics) {
             relaxDiskBandsToFullestBroker();
         }
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             if (spreadsTopics && task.receives[broker] && request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
-                disk.above[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;
-                disk.below[broker] *= evenReplicas ? NEW_BROKER_UNDERFILL_MULTIPLIER : 1;
-                replicaCount.above[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;
+                disk.weightAbove[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;
+                disk.weightBelow[broker] *= needsExactReplicaCounts ? NEW_BROKER_UNDERFILL_MULTIPLIER : 1;
+                replicaCount.weightAbove[broker] *= NEW_BROKER_OVERFILL_MULTIPLIER;
             }
         }
     }
@@ -192,13 +195,15 @@ final class Objective {
             TrafficRates.Rate rate = rates.rates().get(task.cluster.name(partition));
             if (rate != null) {
                 bytesIn[partition] = rate.bytesIn();
-                bytesOut[partition] = rate.bytesOut() + (task.factor[partition] - 1) * rate.bytesIn();
+                bytesOut[partition] = rate.bytesOut() + (task.targetFactor[partition] - 1) * rate.bytesIn();
             }
         }
     }
 
     private void markHotTopics(double[] bytesOut, long brokers) {
-        double limit = Math.max(SLACK_RATE, HOT_PARTITION_FRACTION * Arrays.stream(bytesOut).sum() / Math.max(1, brokers));
+        double limit = Math.max(
+                NEGLIGIBLE_RATE,
+                HOT_PARTITION_FRACTION * Arrays.stream(bytesOut).sum() / Math.max(1, brokers));
         for (int partition = 0; partition < bytesOut.length; partition++) {
             if (bytesOut[partition] > limit) {
                 layout.hotTopics.set(task.cluster.topicOf(partition));
@@ -228,14 +233,16 @@ final class Objective {
     private Load newReplicaLoad(double @Nullable [] amounts, double weight) {
         ReplicaSlots slots = layout.slots;
         double[] shares = new double[task.brokerCount()];
-        if (task.copies()) {
-            shares = amounts == null ? FairShares.of(slots).share : FairShares.of(slots, partition -> amounts[partition]);
+        if (task.mayCopyReplicas()) {
+            shares = amounts == null
+                    ? FairShares.replicaCountBands(slots).share
+                    : FairShares.weightedShares(slots, partition -> amounts[partition]);
         }
         Load load = new Load(amounts, shares, task.capacity, weight * partitionsPerBroker);
         for (int partition = 0; partition < layout.leader.length; partition++) {
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                if (slots.now(slot) != ReplicaSlots.NONE) {
-                    load.total[slots.now(slot)] += load.amount(partition);
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                if (slots.currentBroker(slot) != ReplicaSlots.NONE) {
+                    load.total[slots.currentBroker(slot)] += load.amount(partition);
                 }
             }
         }
@@ -250,8 +257,9 @@ final class Objective {
             double amount = amounts == null ? 1 : amounts[partition];
             total[layout.leader[partition]] += amount;
             // What must stay on a broker that may not lead is left out of the sum that the other brokers share.
-            boolean leaderMayChange = layout.open.get(partition) && !layout.keepsLeader(partition);
-            sum += layout.mayLead[layout.leader[partition]] || leaderMayChange ? amount : 0;
+            boolean leaderMayChange =
+                    layout.changeablePartitions.get(partition) && !layout.keepsExcludedLeader(partition);
+            sum += layout.eligibleToLead[layout.leader[partition]] || leaderMayChange ? amount : 0;
         }
         double[] shares = layout.leaderFraction.clone();
         for (int broker = 0; broker < shares.length; broker++) {
@@ -266,10 +274,10 @@ final class Objective {
      * If only new brokers receive, makes their surplus of replicas cost 100 times as much as a deficit. They then take their share, and not
      * every surplus of the old brokers. If topics are spread, the constructor has already set this weight.
      */
-    void capNewBrokers() {
+    void penalizeSurplusOnNewBrokers() {
         for (int broker = 0; broker < task.brokerCount(); broker++) {
             if (task.receives[broker] && task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY) {
-                replicaCount.above[broker] = 100 * replicaCount.below[broker];
+                replicaCount.weightAbove[broker] = 100 * replicaCount.weightBelow[broker];
             }
         }
     }
@@ -282,22 +290,24 @@ final class Objective {
         return task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY
                 && IntStream.range(0, task.brokerCount())
                         .filter(broker -> task.receives[broker])
-                        .allMatch(broker -> replicaCount.excess(broker) >= -COUNT_BAND * replicaCount.share[broker]
-                                && Arrays.stream(ofReplicas)
-                                        .allMatch(load -> load.total[broker] >= FULL_SHARE_FRACTION * load.share[broker]));
+                        .allMatch(broker ->
+                                replicaCount.distanceFromBand(broker) >= -COUNT_BAND * replicaCount.share[broker]
+                                        && Arrays.stream(replicaLoads)
+                                                .allMatch(load -> load.total[broker]
+                                                        >= FULL_SHARE_FRACTION * load.share[broker]));
     }
 
     /** Updates the replica loads and the size classes after a replica has moved. */
-    void moved(int partition, int from, int to) {
-        sizeClasses.moved(partition, from, to);
-        for (Load load : ofReplicas) {
+    void recordReplicaMove(int partition, int from, int to) {
+        sizeClasses.recordReplicaMove(partition, from, to);
+        for (Load load : replicaLoads) {
             load.move(partition, from, to);
         }
     }
 
     /** Makes a broker the leader of a partition in the layout, and updates the leader loads. */
-    void lead(int partition, int broker) {
-        for (Load load : ofLeaders) {
+    void changeLeader(int partition, int broker) {
+        for (Load load : leaderLoads) {
             load.move(partition, layout.leader[partition], broker);
         }
         layout.leader[partition] = broker;

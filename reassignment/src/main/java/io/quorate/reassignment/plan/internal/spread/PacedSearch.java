@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The search for a cluster that is too large for many passes: one with more than {@link Search#MOST_FOR_ANNEALING} partitions.
+ * The search for a cluster that is too large for many passes: one with more than {@link Search#MAX_PARTITIONS_FOR_MANY_PASSES} partitions.
  * It makes one pass for the replicas and one for the leaders, with strict spreading of topics from the start. Balancing them one after the
  * other loses little where a broker has thousands of partitions. With rates, further leader passes before and after the replica pass show
  * what the copies gain.
  *
  * <p>With fixed bands, the first topics of a single pass would have to make up for the whole imbalance. So each band starts around what its
- * broker has, and moves to its final place as the pass advances ({@link Pace}). Every part of the pass then corrects its own part of
+ * broker has, and moves to its final place as the pass advances ({@link MovingBands}). Every part of the pass then corrects its own part of
  * the imbalance.
  */
 final class PacedSearch implements Search {
-    /** The fixed {@link Sweep#price} of the replica pass. It is also the multiplier for a surplus that may stay. */
+    /** The fixed {@link Sweep#copyPrice} of the replica pass. It is also the multiplier for a surplus that may stay. */
     private static final double COPY_PRICE = 0.04;
 
     /** The number of batches into which a pass is divided, at most. The bands move before each batch. */
@@ -33,7 +33,7 @@ final class PacedSearch implements Search {
     private final Objective objective;
     private final Sweep sweep;
 
-    /** The indexes of the changeable partitions: topics in the order of {@link Search#order}, and each topic's partitions shuffled. */
+    /** The indexes of the changeable partitions: topics in the order of {@link Search#visitOrder}, and each topic's partitions shuffled. */
     private final int[] order;
 
     /** Whether a leader pass has run since the last replica pass, so that {@link #spreadLeaders} need not repeat it. */
@@ -65,14 +65,14 @@ final class PacedSearch implements Search {
 
     @Override
     public void balanceReplicas() {
-        sweep.price = COPY_PRICE;
+        sweep.copyPrice = COPY_PRICE;
         sweep.balancesLeaders = false;
-        sweep.replicaSpread = SPREAD_FIRST;
-        sweep.surplusSpread = COPY_PRICE;
-        sweepWithMovingBands(objective.ofReplicas);
-        objective.capNewBrokers();
+        sweep.replicaSpreadMultiplier = STRICT_SPREAD_MULTIPLIER;
+        sweep.allowedSurplusMultiplier = COPY_PRICE;
+        sweepWithMovingBands(objective.replicaLoads);
+        objective.penalizeSurplusOnNewBrokers();
         // The copies are judged by the traffic that they lead to, which depends on the leaders.
-        if (!objective.traffic.isEmpty()) {
+        if (!objective.trafficLoads.isEmpty()) {
             balanceLeaders();
         }
         leadersAreBalanced = false;
@@ -80,10 +80,10 @@ final class PacedSearch implements Search {
 
     @Override
     public void balanceLeaders() {
-        sweep.price = Sweep.NEVER;
+        sweep.copyPrice = Sweep.FORBIDDEN;
         sweep.balancesLeaders = true;
-        sweep.leaderSpread = SPREAD_FIRST;
-        sweepWithMovingBands(objective.ofLeaders);
+        sweep.leaderSpreadMultiplier = STRICT_SPREAD_MULTIPLIER;
+        sweepWithMovingBands(objective.leaderLoads);
         leadersAreBalanced = true;
     }
 
@@ -96,28 +96,28 @@ final class PacedSearch implements Search {
 
     /** Makes one pass in batches while the bands of these loads move, and then puts the final bands back. */
     private void sweepWithMovingBands(Load[] loads) {
-        List<Pace> movingBands = Arrays.stream(loads)
-                .map(load -> new Pace(load, order, load == objective.replicaCount ? COUNT_SLACK : 0))
+        List<MovingBands> movingBands = Arrays.stream(loads)
+                .map(load -> new MovingBands(load, order, load == objective.replicaCount ? COUNT_SLACK : 0))
                 .toList();
         for (int from = 0, to; from < order.length; from = to) {
             to = Math.min(order.length, from + order.length / BATCHES_PER_PASS + 1);
-            for (Pace bands : movingBands) {
+            for (MovingBands bands : movingBands) {
                 bands.advance(from, to);
             }
-            sweep.run(order, from, to);
+            sweep.improvePartitions(order, from, to);
         }
-        movingBands.forEach(Pace::restoreFinalBands);
+        movingBands.forEach(MovingBands::restoreFinalBands);
     }
 
     /**
      * Sweeps batches from the end of the order until the totals are even. The smallest topics are there, and disturb the other loads least.
      */
     @Override
-    public void evenTotals(Load count) {
-        count.boost = Search.boost(count, 1);
+    public void evenOutTotals(Load count) {
+        count.costMultiplier = Search.countMultiplier(count, 1);
         for (int to = order.length, from; to > 0 && count.penalty() > 0; to = from) {
             from = Math.max(0, to - order.length / BATCHES_PER_PASS - 1);
-            sweep.run(order, from, to);
+            sweep.improvePartitions(order, from, to);
         }
     }
 
@@ -125,7 +125,7 @@ final class PacedSearch implements Search {
      * Moves the bands of one load during a pass, from each broker's initial total to its share. Progress is measured in the load's own
      * unit: it is the amount of the visited partitions over the amount of all partitions of the pass.
      */
-    private static final class Pace {
+    private static final class MovingBands {
         private final Load load;
         private final int[] order;
 
@@ -140,10 +140,11 @@ final class PacedSearch implements Search {
 
         /** By broker index: the upper end of the final band. */
         private final double[] finalHigh;
+
         private double amountOfPass;
         private double amountVisited;
 
-        Pace(Load load, int[] order, double slack) {
+        MovingBands(Load load, int[] order, double slack) {
             this.load = load;
             this.order = order;
             this.slack = slack;

@@ -20,7 +20,7 @@ final class SizeClasses {
      */
     private static final int CLASS_COUNT = 12;
 
-    /** The class of the topics whose replicas have a size from 1 to 2 on the scale of {@link Objective#perByte}. */
+    /** The class of the topics whose replicas have a size from 1 to 2 on the scale of {@link Objective#scalePerByte}. */
     private static final int UNIT_SIZE_CLASS = 8;
 
     /** How far a broker may exceed its share of a class at no cost, as a fraction of that share. */
@@ -40,7 +40,8 @@ final class SizeClasses {
     SizeClasses(Layout layout, Load replicaCount, double scalePerByte) {
         this.cluster = layout.task.cluster;
         this.classOf = new int[cluster.topics().size()];
-        this.loads = new Load[layout.task.request.traffic().isEmpty() && layout.task.copies() ? CLASS_COUNT : 0];
+        this.loads =
+                new Load[layout.task.request.traffic().isEmpty() && layout.task.mayCopyReplicas() ? CLASS_COUNT : 0];
         if (loads.length == 0) {
             return;
         }
@@ -57,12 +58,13 @@ final class SizeClasses {
             }
             int exponent = Math.getExponent(bytes * scalePerByte / topic.partitionCount());
             classOf[index] = Math.max(0, Math.min(CLASS_COUNT - 1, UNIT_SIZE_CLASS + exponent));
-            for (int slot = slots.first(topic.firstPartition()); slot < slots.first(end); slot++) {
-                countReplica(currentCounts[classOf[index]], slots.now(slot));
-                countReplica(originalCounts[classOf[index]], slots.origin(slot));
+            for (int slot = slots.firstSlot(topic.firstPartition()); slot < slots.firstSlot(end); slot++) {
+                countReplica(currentCounts[classOf[index]], slots.currentBroker(slot));
+                countReplica(originalCounts[classOf[index]], slots.originalBroker(slot));
             }
         }
-        Arrays.setAll(loads, i -> newClassLoad(currentCounts[i], originalCounts[i], replicaCount, layout.task.capacity));
+        Arrays.setAll(
+                loads, i -> newClassLoad(currentCounts[i], originalCounts[i], replicaCount, layout.task.capacity));
     }
 
     private static void countReplica(double[] counts, int broker) {
@@ -72,18 +74,24 @@ final class SizeClasses {
     }
 
     /** Creates the load of one class. A broker's share of the class is in proportion to its share of all replicas. */
-    private static Load newClassLoad(double[] currentCounts, double[] originalCounts, Load allReplicas, double[] capacity) {
+    private static Load newClassLoad(
+            double[] currentCounts, double[] originalCounts, Load allReplicas, double[] capacity) {
         double replicasInClass = Arrays.stream(currentCounts).sum();
-        double classFraction = replicasInClass / Math.max(1, Arrays.stream(allReplicas.total).sum());
-        double[] shares = Arrays.stream(allReplicas.share).map(share -> share * classFraction).toArray();
+        double classFraction =
+                replicasInClass / Math.max(1, Arrays.stream(allReplicas.total).sum());
+        double[] shares = Arrays.stream(allReplicas.share)
+                .map(share -> share * classFraction)
+                .toArray();
         Load load = new Load(null, shares, capacity, WEIGHT * replicasInClass / currentCounts.length);
         System.arraycopy(currentCounts, 0, load.total, 0, currentCounts.length);
         Arrays.fill(load.low, 0);
         for (int broker = 0; broker < originalCounts.length; broker++) {
-            double freeLimit = Math.max(originalCounts[broker], Load.ceiling((1 + BAND) * shares[broker]));
+            double freeLimit = Math.max(originalCounts[broker], Load.roundShareUp((1 + BAND) * shares[broker]));
             // A broker with over 80 % of its share of replicas gets 10 % more room, because it evens out its disk usage
             // by exchanging large replicas for small ones.
-            load.high[broker] = allReplicas.total[broker] > 0.8 * allReplicas.share[broker] ? Math.ceil(1.1 * freeLimit) : freeLimit;
+            load.high[broker] = allReplicas.total[broker] > 0.8 * allReplicas.share[broker]
+                    ? Math.ceil(1.1 * freeLimit)
+                    : freeLimit;
         }
         return load;
     }
@@ -93,11 +101,13 @@ final class SizeClasses {
      *
      * @param alreadyCounted whether the broker holds the replica already
      */
-    double cost(int partition, int broker, boolean alreadyCounted) {
-        return loads.length == 0 ? 0 : loads[classOf[cluster.topicOf(partition)]].cost(broker, 1, alreadyCounted);
+    double marginalCost(int partition, int broker, boolean alreadyCounted) {
+        return loads.length == 0
+                ? 0
+                : loads[classOf[cluster.topicOf(partition)]].marginalCost(broker, 1, alreadyCounted);
     }
 
-    void moved(int partition, int from, int to) {
+    void recordReplicaMove(int partition, int from, int to) {
         if (loads.length > 0) {
             loads[classOf[cluster.topicOf(partition)]].move(partition, from, to);
         }

@@ -46,7 +46,7 @@ final class SpreadBound {
         this.originalCounts = new int[layout.task.brokerCount()];
     }
 
-    static MovementBound of(Layout layout, Objective objective, Drops drops) {
+    static MovementBound computeLowerBound(Layout layout, Objective objective, Drops drops) {
         SpreadBound bound = new SpreadBound(layout);
         if (objective.spreadsTopics) {
             layout.task.cluster.topics().forEach(bound::addTopicBound);
@@ -54,21 +54,24 @@ final class SpreadBound {
         // Under a topic cap or on full disks, a dropped replica may have had to stay, or another could have gone
         // instead. The forced moves are then no bound.
         boolean forcedIsNoBound = layout.task.topicCap != PlacementTask.NO_CAP
-                || layout.slots.moves() < drops.forced()
-                || layout.slots.bytes() < drops.forcedBytes();
-        long forcedMoves = forcedIsNoBound ? 0 : drops.forced();
+                || layout.slots.moveCount() < drops.forcedMoves()
+                || layout.slots.movedBytes() < drops.forcedBytes();
+        long forcedMoves = forcedIsNoBound ? 0 : drops.forcedMoves();
         long forcedBytes = forcedIsNoBound ? 0 : drops.forcedBytes();
         List<BrokerLoad> originalLoads = layout.task.cluster.loads();
-        long moves =
-                Math.max(forcedMoves, Math.max(bound.topicMoves, bound.boundFromTotals(objective.replicaCount, broker -> originalLoads.get(broker)
+        long moves = Math.max(
+                forcedMoves,
+                Math.max(bound.topicMoves, bound.boundFromTotals(objective.replicaCount, broker -> originalLoads
+                        .get(broker)
                         .replicas())));
-        long bytes =
-                Math.max(forcedBytes, Math.max(bound.topicBytes, bound.boundFromTotals(objective.disk, broker -> originalLoads.get(broker)
+        long bytes = Math.max(
+                forcedBytes, Math.max(bound.topicBytes, bound.boundFromTotals(objective.disk, broker -> originalLoads
+                        .get(broker)
                         .bytes())));
-        long copiedBytes = layout.slots.bytes();
+        long copiedBytes = layout.slots.movedBytes();
         boolean equalsForcedMoves = !forcedIsNoBound && moves == forcedMoves && bytes == forcedBytes;
         return new MovementBound(
-                layout.slots.moves(),
+                layout.slots.moveCount(),
                 moves,
                 copiedBytes,
                 // Sums of doubles may be a few bytes off.
@@ -78,27 +81,27 @@ final class SpreadBound {
     }
 
     private void addTopicBound(ReplicaMap.Topic topic) {
-        layout.countReplicas(topic);
-        TopicCounts after = layout.replicas;
+        layout.countTopicReplicas(topic);
+        TopicCounts after = layout.topicReplicas;
         long smallestSize = Long.MAX_VALUE;
         long growth = 0;
         for (int i = 0; i < topic.partitionCount(); i++) {
             int partition = topic.firstPartition() + i;
             smallestSize = Math.min(smallestSize, slots.size(partition));
-            growth += layout.task.factor[partition] - layout.task.cluster.replicationFactor(partition);
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                if (slots.origin(slot) != ReplicaSlots.NONE) {
-                    originalCounts[slots.origin(slot)]++;
+            growth += layout.task.targetFactor[partition] - layout.task.cluster.replicationFactor(partition);
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                if (slots.originalBroker(slot) != ReplicaSlots.NONE) {
+                    originalCounts[slots.originalBroker(slot)]++;
                     // Adding 0 lists the broker, so that the loop below visits it even if it has no replica left.
-                    after.add(slots.origin(slot), 0);
+                    after.add(slots.originalBroker(slot), 0);
                 }
             }
         }
         // The copies are the replicas that leave a broker, plus the topic's growth, which may be negative.
         long surplus = growth;
         long deficit = 0;
-        for (int i = 0; i < after.brokers(); i++) {
-            int broker = after.broker(i);
+        for (int i = 0; i < after.listedBrokerCount(); i++) {
+            int broker = after.listedBroker(i);
             int ceiling = layout.task.keeps[broker] ? after.ceiling(broker) : 0;
             surplus += Math.max(0, originalCounts[broker] - Math.max(ceiling, after.count(broker)));
             deficit += Math.max(0, Math.min(after.floor(broker), after.count(broker)) - originalCounts[broker]);
@@ -120,7 +123,9 @@ final class SpreadBound {
             double originalTotal = originalTotalOf.applyAsDouble(broker);
             double high = layout.task.keeps[broker] ? load.high[broker] : 0;
             // What must leave the broker, plus its net change. The net changes add up to the growth of the cluster.
-            surplus += Math.max(0, originalTotal - Math.max(high, load.total[broker])) + load.total[broker] - originalTotal;
+            surplus += Math.max(0, originalTotal - Math.max(high, load.total[broker]))
+                    + load.total[broker]
+                    - originalTotal;
             deficit += Math.max(0, Math.min(load.low[broker], load.total[broker]) - originalTotal);
         }
         return (long) Math.max(surplus, deficit);

@@ -26,7 +26,7 @@ import java.util.List;
  *       leader changes come before copies, and copies come in the order of their gain per byte. Above 50,000 partitions,
  *       {@link PacedSearch} makes a single pass at one price instead.
  *   <li>The cost of uneven counts then rises until each topic's spread outweighs the brokers' totals, and the totals outweigh bytes.
- *       {@link Chains} finishes what single changes cannot, and {@link Detours} saves copies that cancel each other out.
+ *       {@link ChainBalancer} finishes what single changes cannot, and {@link Detours} saves copies that cancel each other out.
  *   <li>If no move was forced and {@link Imbalance} finds the result hardly better than the cluster is, the copies are discarded. The
  *       planner then starts again from the cluster as it is, and changes leaders only.
  *   <li>The leaders are spread in the same way as the replicas in step 4, but without copies. {@link FailoverOrder} orders the followers,
@@ -66,7 +66,7 @@ public final class SpreadPlacement {
     /** Plans a task for {@code ReassignmentPlanner}. A goal that copies no replicas changes only leaders. */
     public static Placement place(PlacementTask task) {
         SpreadPlacement planner = new SpreadPlacement(task);
-        return task.copies() ? planner.placeReplicas() : planner.placeLeaders();
+        return task.mayCopyReplicas() ? planner.placeReplicas() : planner.placeLeaders();
     }
 
     /**
@@ -75,57 +75,60 @@ public final class SpreadPlacement {
      *
      * @param roomBytes the bytes that each broker may still receive, by broker index; updated as replicas move
      */
-    public static ReplicaMap spread(ReplicaSlots slots, long[] roomBytes) {
+    public static ReplicaMap spreadMovedReplicas(ReplicaSlots slots, long[] roomBytes) {
         SpreadRun run = new SpreadRun(slots, roomBytes);
         run.moveReplicas();
-        return run.finish();
+        return run.chooseLeadersAndFinish();
     }
 
     private Placement placeLeaders() {
-        Found leadersOnly = balanceLeadersOnly();
-        SpreadWarnings.add(leadersOnly.run().layout, leadersOnly.run().objective, findings);
+        PlacementAndRun leadersOnly = balanceLeadersOnly();
+        SpreadWarnings.addBalanceWarnings(leadersOnly.run().layout, leadersOnly.run().objective, findings);
         return new Placement(leadersOnly.after(), Placement.NO_MOVES, findings.warnings(), List.of());
     }
 
     /** A placement, and a run whose loads describe that placement, so that warnings can be derived from them. */
-    private record Found(ReplicaMap after, SpreadRun run) {}
+    private record PlacementAndRun(ReplicaMap after, SpreadRun run) {}
 
     /**
      * Balances the leaders of the cluster as it is. If that gains too little, returns the unchanged cluster with a fresh run, because the
      * first run's loads describe the discarded leaders.
      */
-    private Found balanceLeadersOnly() {
+    private PlacementAndRun balanceLeadersOnly() {
         SpreadRun run = new SpreadRun(new ReplicaSlots(task), null);
-        return run.reorder()
-                .map(after -> new Found(after, run))
-                .orElseGet(() -> new Found(task.cluster, new SpreadRun(new ReplicaSlots(task), null)));
+        return run.balanceLeadersOnly()
+                .map(after -> new PlacementAndRun(after, run))
+                .orElseGet(() -> new PlacementAndRun(task.cluster, new SpreadRun(new ReplicaSlots(task), null)));
     }
 
     private Placement placeReplicas() {
         ReplicaSlots slots = new ReplicaSlots(task);
         if (task.request.weight() == BalanceWeight.BYTES) {
-            findings.sizes(task.cluster);
+            findings.checkSizesAreKnown(task.cluster);
         }
         Drops drops = new Drops(slots);
         drops.run();
         BrokerHeaps emptiestBrokers = new BrokerHeaps(
                 task,
                 // Replicas per unit of capacity. A broker that has reached the cap comes last.
-                broker -> slots.count(broker) < task.brokerCap ? slots.count(broker) / task.capacity[broker] : 1e300);
-        new HoleFilling(slots, emptiestBrokers, findings).run();
-        if (findings.areFatal()) {
+                broker -> slots.replicaCount(broker) < task.brokerCap
+                        ? slots.replicaCount(broker) / task.capacity[broker]
+                        : 1e300);
+        new HoleFilling(slots, emptiestBrokers, findings).fillHoles();
+        if (findings.hasProblems()) {
             return failedPlacement();
         }
         SpreadRun run = new SpreadRun(slots, null);
-        boolean hasForcedMoves = run.layout.open.stream().anyMatch(run.layout::isChanged);
+        boolean hasForcedMoves = run.layout.changeablePartitions.stream().anyMatch(run.layout::hasChangedReplicas);
         // Traffic depends on the leaders. Balance them first, so that copies get no credit for what leader changes
         // achieve.
-        if (!run.objective.traffic.isEmpty()) {
+        if (!run.objective.trafficLoads.isEmpty()) {
             run.search.balanceLeaders();
         }
         Imbalance imbalanceBefore = Imbalance.ofReplicas(run.layout, run.objective);
         // New brokers that have about their share need no second plan, unless a topic is still concentrated.
-        boolean needsSearch = hasForcedMoves || imbalanceBefore.concentrated > 0 || !run.objective.newBrokersAreFull();
+        boolean needsSearch =
+                hasForcedMoves || imbalanceBefore.concentratedTopics > 0 || !run.objective.newBrokersAreFull();
         if (needsSearch) {
             run.moveReplicas();
         }
@@ -134,20 +137,21 @@ public final class SpreadPlacement {
         if (hasForcedMoves
                 || (needsSearch
                         && Imbalance.ofReplicas(run.layout, run.objective)
-                                .isClearlyLessThan(imbalanceBefore, run.order.length))) {
-            after = run.finish();
+                                .isClearlyLessThan(imbalanceBefore, run.visitOrder.length))) {
+            after = run.chooseLeadersAndFinish();
         } else {
-            Found leadersOnly = balanceLeadersOnly();
+            PlacementAndRun leadersOnly = balanceLeadersOnly();
             run = leadersOnly.run();
             after = leadersOnly.after();
         }
-        findings.racks(run.layout.slots);
-        findings.replicasPerBroker(run.layout.slots);
-        if (findings.areFatal()) {
+        findings.checkRackSpread(run.layout.slots);
+        findings.checkBrokerCap(run.layout.slots);
+        if (findings.hasProblems()) {
             return failedPlacement();
         }
-        SpreadWarnings.add(run.layout, run.objective, findings);
-        return new Placement(after, SpreadBound.of(run.layout, run.objective, drops), findings.warnings(), List.of());
+        SpreadWarnings.addBalanceWarnings(run.layout, run.objective, findings);
+        return new Placement(
+                after, SpreadBound.computeLowerBound(run.layout, run.objective, drops), findings.warnings(), List.of());
     }
 
     private Placement failedPlacement() {

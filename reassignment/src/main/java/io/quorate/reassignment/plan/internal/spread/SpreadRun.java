@@ -18,8 +18,9 @@ final class SpreadRun {
     final Objective objective;
     final Search search;
 
-    /** The indexes of the changeable partitions, in the order that {@link Search#order} gives them. */
-    final int[] order;
+    /** The indexes of the changeable partitions, in the order that {@link Search#visitOrder} gives them. */
+    final int[] visitOrder;
+
     private final MoveRules rules;
 
     /**
@@ -30,21 +31,22 @@ final class SpreadRun {
     SpreadRun(ReplicaSlots slots, long @Nullable [] roomBytes) {
         this.layout = new Layout(slots);
         this.objective = new Objective(layout);
-        this.order = Search.order(layout, objective);
+        this.visitOrder = Search.visitOrder(layout, objective);
         this.rules = new MoveRules(slots, roomBytes);
-        this.search = Search.of(layout, objective, rules, order);
+        this.search = Search.forClusterSize(layout, objective, rules, visitOrder);
     }
 
     /**
      * Changes leaders only. Returns empty if the gain is too small for a plan; the loads of this run then describe a discarded placement.
      * The result of {@code EvacuateLeadership} is always kept, because its purpose is not a better balance.
      */
-    Optional<ReplicaMap> reorder() {
+    Optional<ReplicaMap> balanceLeadersOnly() {
         Imbalance imbalanceBefore = Imbalance.ofLeaders(layout, objective);
         search.balanceLeaders();
-        ReplicaMap after = finish();
+        ReplicaMap after = chooseLeadersAndFinish();
         boolean isEvacuation = layout.task.request.goal() instanceof ReassignmentGoal.EvacuateLeadership;
-        return isEvacuation || Imbalance.ofLeaders(layout, objective).isClearlyLessThan(imbalanceBefore, order.length)
+        return isEvacuation
+                        || Imbalance.ofLeaders(layout, objective).isClearlyLessThan(imbalanceBefore, visitOrder.length)
                 ? Optional.of(after)
                 : Optional.empty();
     }
@@ -52,22 +54,22 @@ final class SpreadRun {
     /** The replica phase: single moves, then chains of moves, then the removal of detours. Leaders may change as well. */
     void moveReplicas() {
         search.balanceReplicas();
-        Counted replicas = new Counted.Replicas(layout, objective, rules);
-        balanceByChains(replicas, objective.evenReplicas);
-        new Detours(layout, objective, replicas).remove();
+        BalancedCount replicas = new BalancedCount.Replicas(layout, objective, rules);
+        balanceByChains(replicas, objective.needsExactReplicaCounts);
+        new Detours(layout, objective, replicas).removeDetours();
     }
 
     /**
      * Spreads each topic by chains, if the strategy asks for it. Then evens out exact totals, by single changes first and by chains after.
      */
-    private void balanceByChains(Counted balancedCount, boolean needsExactTotals) {
-        Chains chainBalancer = new Chains(layout, balancedCount);
+    private void balanceByChains(BalancedCount balancedCount, boolean needsExactTotals) {
+        ChainBalancer chainBalancer = new ChainBalancer(layout, balancedCount);
         if (objective.spreadsTopics) {
-            chainBalancer.spreadTopics(order);
+            chainBalancer.spreadTopics(visitOrder);
         }
         if (needsExactTotals) {
-            search.evenTotals(balancedCount.totals());
-            chainBalancer.evenTotals(order);
+            search.evenOutTotals(balancedCount.totals());
+            chainBalancer.evenOutTotals(visitOrder);
         }
     }
 
@@ -75,18 +77,18 @@ final class SpreadRun {
      * The leader phase: spreads the leaders, puts each at the front of its replica list, and orders the followers. Returns the resulting
      * cluster. For a goal that keeps the order of replicas, it returns the slots as they are.
      */
-    ReplicaMap finish() {
-        ReplicaMap placed = layout.slots.result();
-        if (layout.task.keepsOrder()) {
+    ReplicaMap chooseLeadersAndFinish() {
+        ReplicaMap placed = layout.slots.toReplicaMap();
+        if (layout.task.keepsReplicaOrder()) {
             return placed;
         }
         search.spreadLeaders();
-        balanceByChains(new Counted.Leaders(layout, objective), objective.evenLeaders);
+        balanceByChains(new BalancedCount.Leaders(layout, objective), objective.needsExactLeaderCounts);
         ReplicaOrder replicaLists = ReplicaOrder.of(placed);
-        for (int partition : order) {
+        for (int partition : visitOrder) {
             replicaLists.bringToFront(partition, layout.leader[partition]);
         }
-        new FailoverOrder(layout, objective, replicaLists).run(order);
-        return layout.task.with(replicaLists.firstSlot, replicaLists.slots);
+        new FailoverOrder(layout, objective, replicaLists).reorderFollowers(visitOrder);
+        return layout.task.clusterWithReplicas(replicaLists.firstSlot, replicaLists.brokerAt);
     }
 }

@@ -32,7 +32,8 @@ final class SpreadWarnings {
     /** With rates, warns that they are too low to balance, or else names the busiest broker if it is too busy. */
     private static void addTrafficWarning(Layout layout, Objective objective, PlacementFindings findings) {
         Load outbound = objective.outbound;
-        if (!objective.traffic.isEmpty() && Arrays.stream(outbound.total).allMatch(bytes -> bytes < Objective.SLACK_RATE)) {
+        if (!objective.trafficLoads.isEmpty()
+                && Arrays.stream(outbound.total).allMatch(bytes -> bytes < Objective.NEGLIGIBLE_RATE)) {
             findings.warn(
                     PlanWarning.Kind.TRAFFIC,
                     "Every broker sends less than 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
@@ -44,7 +45,7 @@ final class SpreadWarnings {
             return;
         }
         IntStream.range(0, outbound.total.length)
-                .filter(broker -> !objective.traffic.isEmpty()
+                .filter(broker -> !objective.trafficLoads.isEmpty()
                         && outbound.share[broker] > 0
                         && outbound.total[broker] > MAX_TRAFFIC_MULTIPLE * outbound.share[broker])
                 .boxed()
@@ -63,36 +64,39 @@ final class SpreadWarnings {
      * the replica count if the request balances counts. Otherwise it is bytes out. Differences of up to 1 GiB, one replica or 1 KiB/s are
      * ignored.
      */
-    private static void addOffShareWarning(Layout layout, Objective objective, int[] receivers, PlacementFindings findings) {
+    private static void addOffShareWarning(
+            Layout layout, Objective objective, int[] receivers, PlacementFindings findings) {
         Load load = objective.spreadsTopics ? objective.disk : objective.outbound;
-        double negligible = objective.spreadsTopics ? 1 << 30 : Objective.SLACK_RATE;
+        double negligible = objective.spreadsTopics ? 1 << 30 : Objective.NEGLIGIBLE_RATE;
         boolean balancesCounts = objective.spreadsTopics && layout.task.request.weight() == BalanceWeight.COUNT;
         List<Integer> offShareNodeIds = Arrays.stream(receivers)
-                .filter(broker ->
-                        isOffShare(load, broker, negligible) || (balancesCounts && isOffShare(objective.replicaCount, broker, 1)))
+                .filter(broker -> isOffShare(load, broker, negligible)
+                        || (balancesCounts && isOffShare(objective.replicaCount, broker, 1)))
                 .mapToObj(broker -> layout.task.cluster.brokers().get(broker).id())
                 .toList();
         if (!offShareNodeIds.isEmpty()) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
-                    "More than 15 % off their share of the load after this plan: " + Text.named("broker", offShareNodeIds)
+                    "More than 15 % off their share of the load after this plan: "
+                            + Text.named("broker", offShareNodeIds)
                             + ". Partitions are too large or too few, or racks, disk space or the request keep them in place.");
         }
     }
 
     private static boolean isOffShare(Load load, int broker, double negligible) {
-        return Math.abs(load.total[broker] - load.share[broker]) > Math.max(negligible, MAX_OFF_SHARE_FRACTION * load.share[broker]);
+        return Math.abs(load.total[broker] - load.share[broker])
+                > Math.max(negligible, MAX_OFF_SHARE_FRACTION * load.share[broker]);
     }
 
     /**
      * Adds the warnings about traffic, and for a goal that balances replicas also those about counts, disk usage and concentrated topics.
      */
-    static void add(Layout layout, Objective objective, PlacementFindings findings) {
+    static void addBalanceWarnings(Layout layout, Objective objective, PlacementFindings findings) {
         PlacementTask task = layout.task;
         addTrafficWarning(layout, objective, findings);
         // These goals do not promise even totals. Named topics are not expected to even out what the other topics
         // leave.
-        if (!task.copies()
+        if (!task.mayCopyReplicas()
                 || task.request.goal() instanceof ReassignmentGoal.MoveTopics
                 || task.request.movement() == MovementPolicy.FORCED_ONLY) {
             return;
@@ -102,9 +106,10 @@ final class SpreadWarnings {
                 .toArray();
         int earlierWarnings = findings.warnings().size();
         Load count = objective.replicaCount;
-        if (objective.evenReplicas && Arrays.stream(receivers).anyMatch(broker -> count.excess(broker) != 0)) {
+        if (objective.needsExactReplicaCounts
+                && Arrays.stream(receivers).anyMatch(broker -> count.distanceFromBand(broker) != 0)) {
             IntSummaryStatistics counts =
-                    Arrays.stream(receivers).map(layout.slots::count).summaryStatistics();
+                    Arrays.stream(receivers).map(layout.slots::replicaCount).summaryStatistics();
             findings.warn(
                     PlanWarning.Kind.BALANCE,
                     "Eligible brokers end up with " + counts.getMin() + " to " + counts.getMax()
@@ -134,7 +139,7 @@ final class SpreadWarnings {
         if (findings.warnings().size() == earlierWarnings) {
             addOffShareWarning(layout, objective, receivers, findings);
         }
-        List<String> concentrated = ConcentratedTopics.of(layout, objective);
+        List<String> concentrated = ConcentratedTopics.findNames(layout, objective);
         if (!concentrated.isEmpty()) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,

@@ -6,7 +6,7 @@ import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 
 /**
  * One pass of the local search over the partitions, topic by topic. The {@link Search} sets the price and the multipliers, and then calls
- * {@link #run} for each pass.
+ * {@link #improvePartitions} for each pass.
  *
  * <p>For each partition, the sweep makes the one change that lowers the cost most, if any does. A change is either another leader among the
  * replicas, or the move of one replica to another broker, together with the best leader after that move. The receivers that it tries are
@@ -25,38 +25,38 @@ import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
  */
 final class Sweep {
     /**
-     * A size that is added to every copy, so that an empty replica has a price too. It is on the scale of {@link Objective#perByte}.
+     * A size that is added to every copy, so that an empty replica has a price too. It is on the scale of {@link Objective#scalePerByte}.
      */
-    static final double EMPTY_COPY = 0.02;
+    static final double COPY_OVERHEAD = 0.02;
 
     /**
      * Up to this many replicas or leaders of a topic per broker, the topic's penalty has its full weight. See {@link #effectiveMultiplier}.
      */
     private static final double FULL_WEIGHT_SHARE = 4;
 
-    /** The cost of a leader other than the original one. {@link #price} does not multiply it. */
+    /** The cost of a leader other than the original one. {@link #copyPrice} does not multiply it. */
     private static final double LEADER_CHANGE_COST = 0.002;
 
-    /** The cost of a choice that is not allowed, and the {@link #price} that forbids all copies. */
-    static final double NEVER = Double.POSITIVE_INFINITY;
+    /** The cost of a choice that is not allowed, and the {@link #copyPrice} that forbids all copies. */
+    static final double FORBIDDEN = Double.POSITIVE_INFINITY;
 
     /**
-     * The cost of copying as many bytes as an average partition has in all its replicas; {@link #NEVER} for a pass that changes only
+     * The cost of copying as many bytes as an average partition has in all its replicas; {@link #FORBIDDEN} for a pass that changes only
      * leaders.
      */
-    double price;
+    double copyPrice;
 
-    /** Multiplies the cost of a topic whose replicas are not spread: from 1 up to {@link Search#SPREAD_FIRST}. */
-    double replicaSpread;
+    /** Multiplies the cost of a topic whose replicas are not spread: from 1 up to {@link Search#STRICT_SPREAD_MULTIPLIER}. */
+    double replicaSpreadMultiplier;
 
-    /** Multiplies the cost of a topic whose leaders are not spread: from 1 up to {@link Search#SPREAD_FIRST}. */
-    double leaderSpread;
+    /** Multiplies the cost of a topic whose leaders are not spread: from 1 up to {@link Search#STRICT_SPREAD_MULTIPLIER}. */
+    double leaderSpreadMultiplier;
 
     /**
-     * Takes the place of {@link #replicaSpread} for a surplus that may stay (see {@link Layout#mustShed}), if that makes
+     * Takes the place of {@link #replicaSpreadMultiplier} for a surplus that may stay (see {@link Layout#mustShedSurplus}), if that makes
      * it cheaper.
      */
-    double surplusSpread;
+    double allowedSurplusMultiplier;
 
     /**
      * Whether this pass balances leaders. If not, it prefers the original leader. Only the replica phase of {@link PacedSearch} clears it.
@@ -92,6 +92,7 @@ final class Sweep {
 
     /** The average size of the current topic's partitions, in bytes. */
     private double averageSize;
+
     private boolean isHotTopic;
 
     /**
@@ -113,6 +114,7 @@ final class Sweep {
 
     /** The slot whose replica moves to {@link #bestReceiver}; {@link ReplicaSlots#NONE} if no replica moves. */
     private int bestSlot;
+
     private int bestReceiver;
     private int bestLeader;
 
@@ -122,7 +124,7 @@ final class Sweep {
         this.objective = objective;
         this.rules = rules;
         this.candidates = new Candidates(layout, objective);
-        this.choosesLeaders = !layout.task.keepsOrder();
+        this.choosesLeaders = !layout.task.keepsReplicaOrder();
         this.replicaCosts = new double[layout.task.brokerCount() + 1];
         this.leaderCosts = new double[replicaCosts.length];
         this.bestOtherLeader = new int[replicaCosts.length];
@@ -132,11 +134,11 @@ final class Sweep {
      * Visits the partitions from position {@code from} of {@code order} up to, but not including, position {@code to}. Returns how many of
      * them changed. The order must keep the partitions of a topic together, because only one topic is counted at a time.
      */
-    int run(int[] order, int from, int to) {
+    int improvePartitions(int[] order, int from, int to) {
         ReplicaMap cluster = layout.task.cluster;
         int changes = 0;
         int topic = -1;
-        candidates.survey();
+        candidates.surveyLoads();
         for (int i = from; i < to; i++) {
             int nextPartition = order[i];
             partition = nextPartition;
@@ -148,7 +150,9 @@ final class Sweep {
             boolean improved = applyBestChange();
             changes += improved ? 1 : 0;
             // The paced search makes only one such pass, so each replica needs a chance to move in it.
-            for (int attempts = 1; improved && !balancesLeaders && attempts < layout.task.factor[nextPartition]; attempts++) {
+            for (int attempts = 1;
+                    improved && !balancesLeaders && attempts < layout.task.targetFactor[nextPartition];
+                    attempts++) {
                 improved = applyBestChange();
             }
         }
@@ -157,9 +161,9 @@ final class Sweep {
 
     /** Counts the topic whose partitions come next. A pass that changes only leaders needs no replica counts. */
     private void startTopic(ReplicaMap.Topic topic, boolean isHotTopic) {
-        layout.countLeaders(topic);
-        if (price < NEVER) {
-            layout.countReplicas(topic);
+        layout.countTopicLeaders(topic);
+        if (copyPrice < FORBIDDEN) {
+            layout.countTopicReplicas(topic);
             candidates.surveyTopic();
         }
         double bytes = 0;
@@ -176,13 +180,13 @@ final class Sweep {
      * two of them could undo each other's moves forever. The average is also used with rates.
      */
     private void updateSpreadWeights() {
-        double size = replicaSpread > 1 || leaderSpread > 1 || !objective.traffic.isEmpty()
+        double size = replicaSpreadMultiplier > 1 || leaderSpreadMultiplier > 1 || !objective.trafficLoads.isEmpty()
                 ? averageSize
                 : slots.size(partition);
-        double weight = objective.spreadsTopics ? 0.3 + 0.5 * objective.perByte * size : 0;
-        replicaWeight = weight * effectiveMultiplier(replicaSpread, layout.replicas);
-        allowedSurplusWeight = Math.min(replicaWeight, weight * surplusSpread);
-        leaderWeight = weight * effectiveMultiplier(leaderSpread, layout.leaders);
+        double weight = objective.spreadsTopics ? 0.3 + 0.5 * objective.scalePerByte * size : 0;
+        replicaWeight = weight * effectiveMultiplier(replicaSpreadMultiplier, layout.topicReplicas);
+        allowedSurplusWeight = Math.min(replicaWeight, weight * allowedSurplusMultiplier);
+        leaderWeight = weight * effectiveMultiplier(leaderSpreadMultiplier, layout.topicLeaders);
     }
 
     /**
@@ -190,7 +194,7 @@ final class Sweep {
      * on each broker, which leaves room to exchange large partitions for small ones. For a hot topic, spreading never becomes strict.
      */
     private double effectiveMultiplier(double multiplier, TopicCounts counts) {
-        if (multiplier >= Search.SPREAD_FIRST && !isHotTopic) {
+        if (multiplier >= Search.STRICT_SPREAD_MULTIPLIER && !isHotTopic) {
             return multiplier;
         }
         return (isHotTopic ? 1 : multiplier) / Math.max(1, counts.largestShare() / FULL_WEIGHT_SHARE);
@@ -198,16 +202,16 @@ final class Sweep {
 
     /** Finds the best change of the current partition and makes it. Returns false if no change lowers the cost. */
     private boolean applyBestChange() {
-        int firstSlot = slots.first(partition);
-        int slotCount = slots.end(partition) - firstSlot;
+        int firstSlot = slots.firstSlot(partition);
+        int slotCount = slots.endSlot(partition) - firstSlot;
         int leader = layout.leader[partition];
-        bestCost = NEVER;
+        bestCost = FORBIDDEN;
         bestSlot = ReplicaSlots.NONE;
         bestLeader = leader;
         double currentLeaderCost = 0;
         for (int i = 0; i < slotCount; i++) {
-            int broker = slots.now(firstSlot + i);
-            leaderCosts[i] = broker == ReplicaSlots.NONE ? NEVER : leaderCost(broker);
+            int broker = slots.currentBroker(firstSlot + i);
+            leaderCosts[i] = broker == ReplicaSlots.NONE ? FORBIDDEN : leaderCost(broker);
             currentLeaderCost = broker == leader ? leaderCosts[i] : currentLeaderCost;
         }
         // Every change must beat keeping the current leader. Try the other leaders first, and then the moves.
@@ -215,65 +219,68 @@ final class Sweep {
         for (int i = 0; i < slotCount; i++) {
             if (leaderCosts[i] < bestCost) {
                 bestCost = leaderCosts[i];
-                bestLeader = slots.now(firstSlot + i);
+                bestLeader = slots.currentBroker(firstSlot + i);
             }
         }
-        if (price < NEVER) {
+        if (copyPrice < FORBIDDEN) {
             findBestMove(firstSlot, slotCount);
         }
         if (bestSlot != ReplicaSlots.NONE) {
             applyBestMove();
         }
         if (bestLeader != leader) {
-            layout.leaders.add(leader, -1);
-            layout.leaders.add(bestLeader, 1);
-            objective.lead(partition, bestLeader);
+            layout.topicLeaders.add(leader, -1);
+            layout.topicLeaders.add(bestLeader, 1);
+            objective.changeLeader(partition, bestLeader);
         }
         return bestSlot != ReplicaSlots.NONE || bestLeader != leader;
     }
 
     /** Lowers a cost by a margin for rounding errors, so that two equally good placements do not replace each other forever. */
     private static double minusRoundingMargin(double cost) {
-        return cost == NEVER ? cost : cost - 1e-7 - 1e-12 * Math.abs(cost);
+        return cost == FORBIDDEN ? cost : cost - 1e-7 - 1e-12 * Math.abs(cost);
     }
 
     /** Searches for a move of the current partition that beats the best choice so far, and records it without making it. */
     private void findBestMove(int firstSlot, int slotCount) {
-        copyCost = price * (slots.size(partition) * objective.perByte + EMPTY_COPY);
+        copyCost = copyPrice * (slots.size(partition) * objective.scalePerByte + COPY_OVERHEAD);
         // Lower bounds on the cost of a replica, and of a leader, on any receiver, as of the last survey.
-        double minReplicaCost = copyCost + replicaWeight * candidates.leastReplicaCost;
-        for (Load load : objective.ofReplicas) {
-            minReplicaCost += load.leastCost(partition);
+        double minReplicaCost = copyCost + replicaWeight * candidates.minTopicReplicaCost;
+        for (Load load : objective.replicaLoads) {
+            minReplicaCost += load.minCostToReceive(partition);
         }
         double minLeaderCost = choosesLeaders && balancesLeaders ? minLeaderCostOnReceiver() : 0;
         // For each replica: what moving it saves, and which of the others would then lead.
-        minRemainingCost = NEVER;
+        minRemainingCost = FORBIDDEN;
         for (int i = 0; i < slotCount; i++) {
-            int broker = slots.now(firstSlot + i);
+            int broker = slots.currentBroker(firstSlot + i);
             replicaCosts[i] = broker == ReplicaSlots.NONE
-                    ? -NEVER
-                    : minusRoundingMargin(replicaCost(broker, true, broker == slots.origin(firstSlot + i)));
+                    ? -FORBIDDEN
+                    : minusRoundingMargin(replicaCost(broker, true, broker == slots.originalBroker(firstSlot + i)));
             bestOtherLeader[i] = bestLeaderExcept(i, slotCount);
-            minRemainingCost = Math.min(minRemainingCost, Math.min(minLeaderCost, leaderCosts[bestOtherLeader[i]]) - replicaCosts[i]);
+            minRemainingCost = Math.min(
+                    minRemainingCost, Math.min(minLeaderCost, leaderCosts[bestOtherLeader[i]]) - replicaCosts[i]);
         }
         for (int i = 0; i < slotCount; i++) {
             // Try to undo a move or a drop: a broker that had the replica takes it without a copy.
-            int origin = slots.origin(firstSlot + i);
-            if (origin != ReplicaSlots.NONE && origin != slots.now(firstSlot + i) && layout.task.keeps[origin]) {
+            int origin = slots.originalBroker(firstSlot + i);
+            if (origin != ReplicaSlots.NONE
+                    && origin != slots.currentBroker(firstSlot + i)
+                    && layout.task.keeps[origin]) {
                 considerReceiver(origin, true, firstSlot, slotCount);
             }
         }
         // Try new receivers, unless the lower bounds show that none can beat the best choice.
-        for (int i = minReplicaCost + minRemainingCost < bestCost ? candidates.next() : 0; i > 0; i--) {
-            int broker = candidates.get(i - 1);
+        for (int i = minReplicaCost + minRemainingCost < bestCost ? candidates.selectNext() : 0; i > 0; i--) {
+            int broker = candidates.selectedBroker(i - 1);
             considerReceiver(broker, false, firstSlot, slotCount);
         }
     }
 
     private double minLeaderCostOnReceiver() {
-        double least = LEADER_CHANGE_COST + leaderWeight * candidates.leastLeaderCost;
-        for (Load load : objective.ofLeaders) {
-            least += load.leastCost(partition);
+        double least = LEADER_CHANGE_COST + leaderWeight * candidates.minTopicLeaderCost;
+        for (Load load : objective.leaderLoads) {
+            least += load.minCostToReceive(partition);
         }
         return least;
     }
@@ -281,7 +288,7 @@ final class Sweep {
     /** Returns the position of the cheapest leader other than {@code position}, or {@code slotCount} if no other replica may lead. */
     private int bestLeaderExcept(int position, int slotCount) {
         int best = slotCount;
-        leaderCosts[slotCount] = NEVER;
+        leaderCosts[slotCount] = FORBIDDEN;
         for (int i = 0; i < slotCount; i++) {
             best = i != position && leaderCosts[i] < leaderCosts[best] ? i : best;
         }
@@ -300,18 +307,19 @@ final class Sweep {
         if (!heldOriginally
                 && (costAsReplica + minRemainingCost >= bestCost
                         || slots.holds(partition, broker)
-                        || slots.originSlot(partition, broker) != ReplicaSlots.NONE)) {
+                        || slots.originalSlot(partition, broker) != ReplicaSlots.NONE)) {
             return;
         }
         double costAsLeader = leaderCost(broker);
         for (int i = 0; i < slotCount; i++) {
             double otherLeaderCost = leaderCosts[bestOtherLeader[i]];
             double cost = costAsReplica - replicaCosts[i] + Math.min(costAsLeader, otherLeaderCost);
-            if (cost < bestCost && rules.allow(partition, firstSlot + i, broker)) {
+            if (cost < bestCost && rules.allowsMove(partition, firstSlot + i, broker)) {
                 bestCost = cost;
                 bestSlot = firstSlot + i;
                 bestReceiver = broker;
-                bestLeader = costAsLeader < otherLeaderCost ? broker : slots.now(firstSlot + bestOtherLeader[i]);
+                bestLeader =
+                        costAsLeader < otherLeaderCost ? broker : slots.currentBroker(firstSlot + bestOtherLeader[i]);
             }
         }
     }
@@ -323,44 +331,47 @@ final class Sweep {
      * @param heldOriginally whether the broker held it before the plan, so that it needs no copy
      */
     private double replicaCost(int broker, boolean alreadyCounted, boolean heldOriginally) {
-        int topicPenaltyChange = layout.replicas.cost(broker, alreadyCounted);
+        int topicPenaltyChange = layout.topicReplicas.marginalCost(broker, alreadyCounted);
 
         double cost = (heldOriginally ? 0 : copyCost)
-                + objective.sizeClasses.cost(partition, broker, alreadyCounted)
-                + topicPenaltyChange * (topicPenaltyChange > 0 && !layout.mustShed(broker) ? allowedSurplusWeight : replicaWeight);
-        for (Load load : objective.ofReplicas) {
-            cost += load.cost(broker, load.amount(partition), alreadyCounted);
+                + objective.sizeClasses.marginalCost(partition, broker, alreadyCounted)
+                + topicPenaltyChange
+                        * (topicPenaltyChange > 0 && !layout.mustShedSurplus(broker)
+                                ? allowedSurplusWeight
+                                : replicaWeight);
+        for (Load load : objective.replicaLoads) {
+            cost += load.marginalCost(broker, load.amount(partition), alreadyCounted);
         }
         return cost;
     }
 
-    /** The marginal cost of a broker as the leader of the current partition; {@link #NEVER} if it may not lead the partition. */
+    /** The marginal cost of a broker as the leader of the current partition; {@link #FORBIDDEN} if it may not lead the partition. */
     private double leaderCost(int broker) {
         if (!choosesLeaders) {
             return 0;
         }
         if (!layout.mayLead(partition, broker)) {
-            return NEVER;
+            return FORBIDDEN;
         }
-        if (!balancesLeaders || layout.keepsLeader(partition)) {
-            return broker == layout.formerLeader(partition) ? 0 : LEADER_CHANGE_COST;
+        if (!balancesLeaders || layout.keepsExcludedLeader(partition)) {
+            return broker == layout.originalLeader(partition) ? 0 : LEADER_CHANGE_COST;
         }
         boolean leads = layout.leader[partition] == broker;
-        double cost = (broker == layout.formerLeader(partition) ? 0 : LEADER_CHANGE_COST)
-                + leaderWeight * layout.leaders.cost(broker, leads);
-        for (Load load : objective.ofLeaders) {
-            cost += load.cost(broker, load.amount(partition), leads);
+        double cost = (broker == layout.originalLeader(partition) ? 0 : LEADER_CHANGE_COST)
+                + leaderWeight * layout.topicLeaders.marginalCost(broker, leads);
+        for (Load load : objective.leaderLoads) {
+            cost += load.marginalCost(broker, load.amount(partition), leads);
         }
         return cost;
     }
 
     /** Makes the recorded move, and updates the topic's replica counts, the replica loads and the candidates. */
     private void applyBestMove() {
-        int from = slots.now(bestSlot);
-        rules.move(partition, bestSlot, bestReceiver);
-        layout.replicas.add(from, -1);
-        layout.replicas.add(bestReceiver, 1);
-        objective.moved(partition, from, bestReceiver);
-        candidates.moved();
+        int from = slots.currentBroker(bestSlot);
+        rules.moveReplica(partition, bestSlot, bestReceiver);
+        layout.topicReplicas.add(from, -1);
+        layout.topicReplicas.add(bestReceiver, 1);
+        objective.recordReplicaMove(partition, from, bestReceiver);
+        candidates.recordMove();
     }
 }

@@ -17,6 +17,7 @@ import java.util.function.IntPredicate;
 final class TopicCounts {
     /** By broker index: the fraction of any topic that the broker should have. The fractions add up to 1. */
     private final double[] fraction;
+
     private final double largestFraction;
 
     /** By broker index: the broker's replicas, or leaders, of the current topic. */
@@ -33,6 +34,7 @@ final class TopicCounts {
 
     /** By broker index: whether the broker is in {@link #listedBrokers}. */
     private final boolean[] isListed;
+
     private int listedCount;
 
     /** The number of replicas, or leaders, that the current topic has. */
@@ -50,7 +52,7 @@ final class TopicCounts {
     }
 
     /** Forgets the previous topic, and starts one that has this many replicas or leaders, with all counts at 0. */
-    void open(int topicTotal) {
+    void startTopic(int topicTotal) {
         for (int i = 0; i < listedCount; i++) {
             int broker = listedBrokers[i];
             count[broker] = 0;
@@ -62,22 +64,22 @@ final class TopicCounts {
         total = topicTotal;
         for (int broker = 0; isWide() && broker < count.length; broker++) {
             add(broker, 0);
-            floor[broker] = (int) Load.floor(topicTotal * fraction[broker]);
-            ceiling[broker] = Math.max(1, (int) Load.ceiling(topicTotal * fraction[broker]));
+            floor[broker] = (int) Load.roundShareDown(topicTotal * fraction[broker]);
+            ceiling[broker] = Math.max(1, (int) Load.roundShareUp(topicTotal * fraction[broker]));
         }
     }
 
     /** Starts a topic, counts its replicas where the slots have them, and returns how many replicas the topic should have. */
-    int openReplicas(ReplicaSlots slots, ReplicaMap.Topic topic) {
+    int countReplicasOf(ReplicaSlots slots, ReplicaMap.Topic topic) {
         int end = topic.firstPartition() + topic.partitionCount();
         int replicaCount = 0;
         for (int partition = topic.firstPartition(); partition < end; partition++) {
-            replicaCount += slots.task.factor[partition];
+            replicaCount += slots.task.targetFactor[partition];
         }
-        open(replicaCount);
-        for (int slot = slots.first(topic.firstPartition()); slot < slots.first(end); slot++) {
-            if (slots.now(slot) != ReplicaSlots.NONE) {
-                add(slots.now(slot), 1);
+        startTopic(replicaCount);
+        for (int slot = slots.firstSlot(topic.firstPartition()); slot < slots.firstSlot(end); slot++) {
+            if (slots.currentBroker(slot) != ReplicaSlots.NONE) {
+                add(slots.currentBroker(slot), 1);
             }
         }
         return replicaCount;
@@ -114,7 +116,7 @@ final class TopicCounts {
     }
 
     /** Widens the band of a listed broker so that it includes the count {@code towards}, but by at most {@code maxWidening}. */
-    void widen(int broker, int towards, int maxWidening) {
+    void widenBand(int broker, int towards, int maxWidening) {
         floor[broker] = Math.min(floor[broker], Math.max(towards, floor[broker] - maxWidening));
         ceiling[broker] = Math.max(ceiling[broker], Math.min(towards, ceiling[broker] + maxWidening));
     }
@@ -131,12 +133,12 @@ final class TopicCounts {
         return ceiling[broker];
     }
 
-    /** How many brokers {@link #broker} lists: all whose count or lower end is above 0, and perhaps more. */
-    int brokers() {
+    /** How many brokers {@link #listedBroker} lists: all whose count or lower end is above 0, and perhaps more. */
+    int listedBrokerCount() {
         return listedCount;
     }
 
-    int broker(int index) {
+    int listedBroker(int index) {
         return listedBrokers[index];
     }
 
@@ -146,7 +148,7 @@ final class TopicCounts {
      *
      * @param alreadyCounted true for the last one that the broker has, false for one more
      */
-    int cost(int broker, boolean alreadyCounted) {
+    int marginalCost(int broker, boolean alreadyCounted) {
         return costOfNext(broker, alreadyCounted ? count[broker] - 1 : count[broker]);
     }
 

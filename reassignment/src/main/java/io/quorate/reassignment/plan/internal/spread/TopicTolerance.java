@@ -54,9 +54,10 @@ final class TopicTolerance {
 
     /** By broker index: whether the broker is below {@link #FILLING_THRESHOLD} at the start of the search. */
     private final boolean[] isFilling;
+
     private final boolean fillsNewBrokers;
 
-    /** By broker index: the replicas of the current topic before the plan. All are 0 between calls of {@link #widen}. */
+    /** By broker index: the replicas of the current topic before the plan. All are 0 between calls of {@link #widenBands}. */
     private final int[] originalCounts;
 
     /** By topic index: whether the topic gets no tolerance. */
@@ -73,14 +74,15 @@ final class TopicTolerance {
         this.originalCounts = new int[fraction.length];
         this.isFilling = new boolean[fraction.length];
         for (int broker = 0; broker < originalCounts.length; broker++) {
-            isFilling[broker] = slots.count(broker) < FILLING_THRESHOLD * fraction[broker] * slots.slotCount();
+            isFilling[broker] = slots.replicaCount(broker) < FILLING_THRESHOLD * fraction[broker] * slots.slotCount();
         }
         boolean tolerates = task.request.movement() != MovementPolicy.FORCED_ONLY
                 && !(task.request.goal() instanceof ReassignmentGoal.MoveTopics);
         this.maxWidening = tolerates ? (int) (MAX_WIDENING_FRACTION * slots.slotCount() / originalCounts.length) : 0;
         this.fillsNewBrokers = task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY
-                && IntStream.range(0, originalCounts.length).anyMatch(broker -> task.receives[broker] && isFilling[broker]);
-        if (maxWidening > 0 && task.copies() && !fillsNewBrokers) {
+                && IntStream.range(0, originalCounts.length)
+                        .anyMatch(broker -> task.receives[broker] && isFilling[broker]);
+        if (maxWidening > 0 && task.mayCopyReplicas() && !fillsNewBrokers) {
             markExactTopics(fraction);
         }
     }
@@ -106,15 +108,17 @@ final class TopicTolerance {
         for (int index = 0; index < topics.size(); index++) {
             ReplicaMap.Topic topic = topics.get(index);
             int partitions = Math.max(1, topic.partitionCount());
-            int factor = counts.openReplicas(slots, topic) / partitions;
+            int factor = counts.countReplicasOf(slots, topic) / partitions;
             int movesIfStriped = movesToSpreadStripes(partitions, factor, (int) Math.max(1, rackSizes.getSum()));
             // With few or unequal racks, Kafka's own placement is more uneven than stripes. A topic must then also
             // leave out a broker to count as too uneven.
             boolean kafkaPlacesStripes = rackSizes.getCount() == 1
                     || (rackSizes.getCount() >= factor && rackSizes.getMin() == rackSizes.getMax());
-            exactTopics.set(index, counts.movesToSpread() > movesIfStriped && (kafkaPlacesStripes || counts.skipsABroker()));
+            exactTopics.set(
+                    index, counts.movesToSpread() > movesIfStriped && (kafkaPlacesStripes || counts.skipsABroker()));
             // In a large cluster, spreading the topics that are not wide takes many moves and evens out little load.
-            worthSpreadingIfCheap.set(index, counts.isWide() || task.cluster.partitionCount() <= Search.MOST_FOR_ANNEALING);
+            worthSpreadingIfCheap.set(
+                    index, counts.isWide() || task.cluster.partitionCount() <= Search.MAX_PARTITIONS_FOR_MANY_PASSES);
             long bytes = 0;
             for (int i = 0; i < topic.partitionCount(); i++) {
                 bytes += slots.size(topic.firstPartition() + i);
@@ -131,7 +135,11 @@ final class TopicTolerance {
             costByClass[i] += costByClass[i - 1];
         }
         for (int index = 0; index < topics.size(); index++) {
-            if (worthSpreadingIfCheap.get(index) && costByClass[sizeClass[index]] <= (sizeClass[index] == 0 ? MAX_MOVES_FOR_IDLE_TOPICS : COPY_BUDGET_FRACTION * storedBytes)) {
+            if (worthSpreadingIfCheap.get(index)
+                    && costByClass[sizeClass[index]]
+                            <= (sizeClass[index] == 0
+                                    ? MAX_MOVES_FOR_IDLE_TOPICS
+                                    : COPY_BUDGET_FRACTION * storedBytes)) {
                 exactTopics.set(index);
             }
         }
@@ -164,7 +172,7 @@ final class TopicTolerance {
      *
      * @param counts the counts of this topic, with bands that have not been widened yet
      */
-    void widen(TopicCounts counts, ReplicaMap.Topic topic, int replicaCount) {
+    void widenBands(TopicCounts counts, ReplicaMap.Topic topic, int replicaCount) {
         // Wide topics keep their exact bands while new brokers are filled, so that replicas come from where there are
         // most.
         if (maxWidening == 0
@@ -173,17 +181,17 @@ final class TopicTolerance {
                 || (fillsNewBrokers && counts.isWide())) {
             return;
         }
-        int end = slots.first(topic.firstPartition() + topic.partitionCount());
-        for (int slot = slots.first(topic.firstPartition()); slot < end; slot++) {
-            if (slots.origin(slot) != ReplicaSlots.NONE) {
-                originalCounts[slots.origin(slot)]++;
-                counts.add(slots.origin(slot), 0);
+        int end = slots.firstSlot(topic.firstPartition() + topic.partitionCount());
+        for (int slot = slots.firstSlot(topic.firstPartition()); slot < end; slot++) {
+            if (slots.originalBroker(slot) != ReplicaSlots.NONE) {
+                originalCounts[slots.originalBroker(slot)]++;
+                counts.add(slots.originalBroker(slot), 0);
             }
         }
         int maxTopicWidening = Math.min(maxWidening, replicaCount / topic.partitionCount() - 1);
-        for (int i = 0; i < counts.brokers(); i++) {
-            int broker = counts.broker(i);
-            counts.widen(broker, originalCounts[broker], isFilling[broker] ? 0 : maxTopicWidening);
+        for (int i = 0; i < counts.listedBrokerCount(); i++) {
+            int broker = counts.listedBroker(i);
+            counts.widenBand(broker, originalCounts[broker], isFilling[broker] ? 0 : maxTopicWidening);
             originalCounts[broker] = 0;
         }
     }

@@ -17,8 +17,8 @@
  * <p>The strategy {@code TOTALS_ONLY} does not use this package, except for {@code RepairLogDirs}. If the limits leave no room for a
  * placement here, {@code ReassignmentPlanner} may fall back to balancing totals.
  *
- * <p>{@link SpreadRun} runs the phases. The <em>replica phase</em> is {@link Search}, {@link Chains} and {@link Detours}. The
- * <em>leader phase</em> is {@link Search}, {@link Chains} and {@link FailoverOrder}. The search is an {@link AnnealingSearch} up
+ * <p>{@link SpreadRun} runs the phases. The <em>replica phase</em> is {@link Search}, {@link ChainBalancer} and {@link Detours}. The
+ * <em>leader phase</em> is {@link Search}, {@link ChainBalancer} and {@link FailoverOrder}. The search is an {@link FallingPriceSearch} up
  * to 50,000 partitions and a {@link PacedSearch} above that. Both change partitions through {@link Sweep}.
  *
  * <h2>Where things are decided</h2>

@@ -41,7 +41,7 @@ final class Cover {
     }
 
     /** The fewest replicas that reach the required bytes, found by taking the largest first; all replicas if they are not enough. */
-    int leastCount() {
+    int countLowerBound() {
         int count = 0;
         long sum = 0;
         while (sum < requiredBytes && count < ascendingSizes.length) {
@@ -51,11 +51,13 @@ final class Cover {
     }
 
     /**
-     * A lower bound on the bytes of any sufficient choice. It has at least the required bytes, and at least {@link #leastCount} replicas,
+     * A lower bound on the bytes of any sufficient choice. It has at least the required bytes, and at least {@link #countLowerBound} replicas,
      * which cannot be smaller than that many of the smallest.
      */
-    long leastBytes() {
-        return Math.max(requiredBytes, Arrays.stream(ascendingSizes, 0, leastCount()).sum());
+    long bytesLowerBound() {
+        return Math.max(
+                requiredBytes,
+                Arrays.stream(ascendingSizes, 0, countLowerBound()).sum());
     }
 
     /** Returns, for each index of the sizes, whether that replica is chosen. Chooses all replicas if they are not enough. */
@@ -80,7 +82,9 @@ final class Cover {
         for (int i = 0; i < taken.length && (toAdd < 0 || overshoot(toAdd, toDrop, missingBytes) > 0); i++) {
             if (taken[i]) {
                 int replacement = smallestUntakenAtLeast(taken, ascendingSizes[i] + missingBytes);
-                if (replacement >= 0 && (toAdd < 0 || overshoot(replacement, i, missingBytes) < overshoot(toAdd, toDrop, missingBytes))) {
+                if (replacement >= 0
+                        && (toAdd < 0
+                                || overshoot(replacement, i, missingBytes) < overshoot(toAdd, toDrop, missingBytes))) {
                     toAdd = replacement;
                     toDrop = i;
                 }

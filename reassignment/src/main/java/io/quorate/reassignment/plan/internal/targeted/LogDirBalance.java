@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Plans the two goals that move replicas between the log dirs of a broker: {@code EvenLogDirs}, which is explained here, and
- * {@code EmptyLogDir} ({@link #empty}). No replica changes its broker, so nothing crosses the network.
+ * {@code EmptyLogDir} ({@link #emptyLogDir}). No replica changes its broker, so nothing crosses the network.
  *
  * <p>{@code EvenLogDirs} asks that no log dir holds more than its limit, which is its share of the broker's bytes plus the byte tolerance.
  * Shares are in proportion to the disk sizes if the broker reports them all, and equal otherwise. Pinned and out-of-scope partitions count
@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  * <ol>
  *   <li>On each broker ({@link LogDirShares}), each log dir above its limit gives replicas that are just enough to remove its excess
  *       ({@link Shedding}). Each replica goes to the log dir with the most room, if it fits below that limit and on that disk.
- *   <li>The plan is worthwhile if that reduces the excess of any log dir, on any broker, by {@link Shedding#negligible} or more. Otherwise
+ *   <li>The plan is worthwhile if that reduces the excess of any log dir, on any broker, by {@link Shedding#negligibleGain} or more. Otherwise
  *       it is empty.
  *   <li>Step 1 continues with slightly raised limits (the <em>slack</em>), to place replicas that nearly fitted.
  *   <li>A broker keeps its moves if they reduce the excess of one of its log dirs by half the threshold of step 2 or more.
@@ -74,7 +74,7 @@ public final class LogDirBalance {
     }
 
     /** Plans {@code EvenLogDirs} for the brokers with these node ids, or for all brokers if the set is empty. */
-    public static Placement place(ReplicaMap cluster, ReassignmentRequest request, Set<Integer> brokerIds) {
+    public static Placement evenLogDirs(ReplicaMap cluster, ReassignmentRequest request, Set<Integer> brokerIds) {
         return new LogDirBalance(cluster, request).evenOutBrokers(brokerIds);
     }
 
@@ -85,22 +85,22 @@ public final class LogDirBalance {
                 .mapToObj(broker -> sharesOfBroker(broker, slots.get(broker)))
                 .toList();
         // Steps 1 and 2: plan without slack, and judge the whole plan by these moves alone.
-        sharesByBroker.forEach(shares -> shares.even(0));
-        boolean worthwhile = sharesByBroker.stream().anyMatch(shares -> shares.gains(1));
+        sharesByBroker.forEach(shares -> shares.evenOut(0));
+        boolean worthwhile = sharesByBroker.stream().anyMatch(shares -> shares.hasGainOfAtLeast(1));
         TreeSet<Integer> unevenBrokerIds = new TreeSet<>();
         String reason = "partitions cannot be split, and pinned partitions do not move.";
         for (int index = 0; index < sharesByBroker.size(); index++) {
             PlacementBroker broker = cluster.brokers().get(index);
             LogDirShares shares = sharesByBroker.get(index);
             // Steps 3 and 4.
-            shares.even(LogDirShares.slack(request.limits().byteTolerance()));
-            if (!worthwhile || !shares.gains(0.5)) {
+            shares.evenOut(LogDirShares.slackFraction(request.limits().byteTolerance()));
+            if (!worthwhile || !shares.hasGainOfAtLeast(0.5)) {
                 shares.discardMoves();
             }
-            shares.targets().forEach((replica, to) -> addMove(replica.slot(), broker, to));
+            shares.targetDirs().forEach((replica, to) -> addMove(replica.slot(), broker, to));
             if (shares.staysUneven()) {
                 unevenBrokerIds.add(broker.id());
-                if (shares.lacksSpace()) {
+                if (shares.isBlockedByDiskSpace()) {
                     reason = "other log dirs have too little space below " + Math.round(100 * DiskSpace.HIGH_USAGE)
                             + " %. Free disk space, or plan RelieveDisks.";
                 }
@@ -110,8 +110,8 @@ public final class LogDirBalance {
                 ? List.of()
                 : List.of(new PlanWarning(
                         PlanWarning.Kind.BALANCE,
-                        "A log dir stays above its share on " + Text.plural(unevenBrokerIds.size(), "broker", "brokers") + " "
-                                + Text.and(unevenBrokerIds) + ": " + reason));
+                        "A log dir stays above its share on " + Text.plural(unevenBrokerIds.size(), "broker", "brokers")
+                                + " " + Text.and(unevenBrokerIds) + ": " + reason));
         return new Placement(cluster, movementBound(sharesByBroker), warnings, List.of(), moves);
     }
 
@@ -119,7 +119,8 @@ public final class LogDirBalance {
         return new LogDirShares(
                 cluster.brokers().get(broker).logDirs(),
                 slots.stream()
-                        .map(slot -> new LogDirShares.Replica(slot, cluster.logDirAt(slot), replicaSize(slot), mayMove(slot)))
+                        .map(slot -> new LogDirShares.Replica(
+                                slot, cluster.logDirAt(slot), replicaSize(slot), mayMove(slot)))
                         .toList(),
                 request.limits().byteTolerance());
     }
@@ -127,12 +128,12 @@ public final class LogDirBalance {
     private MovementBound movementBound(List<LogDirShares> sharesByBroker) {
         return new MovementBound(
                 moves.size(),
-                sharesByBroker.stream().mapToLong(LogDirShares::leastMoves).sum(),
+                sharesByBroker.stream().mapToLong(LogDirShares::movesLowerBound).sum(),
                 sharesByBroker.stream()
-                        .flatMap(shares -> shares.targets().keySet().stream())
+                        .flatMap(shares -> shares.targetDirs().keySet().stream())
                         .mapToLong(LogDirShares.Replica::size)
                         .sum(),
-                sharesByBroker.stream().mapToLong(LogDirShares::leastBytes).sum(),
+                sharesByBroker.stream().mapToLong(LogDirShares::bytesLowerBound).sum(),
                 MovementBound.Proof.OVERFLOW,
                 moves.stream().map(LogDirMove::broker).distinct().sorted().toList());
     }
@@ -144,7 +145,8 @@ public final class LogDirBalance {
      * <p>The plan fails if the broker is offline, does not have this log dir and another one, or has no room for one of the replicas. It
      * only warns if pinned or out-of-scope replicas stay behind, or if it fills a disk beyond {@link DiskSpace#HIGH_USAGE}.
      */
-    public static Placement empty(ReplicaMap cluster, ReassignmentRequest request, ReassignmentGoal.EmptyLogDir goal) {
+    public static Placement emptyLogDir(
+            ReplicaMap cluster, ReassignmentRequest request, ReassignmentGoal.EmptyLogDir goal) {
         int brokerIndex = cluster.brokerIndex(goal.broker());
         PlacementBroker broker = cluster.brokers().get(brokerIndex);
         List<String> paths = broker.logDirs().stream().map(LogDirRoom::path).toList();
@@ -167,7 +169,9 @@ public final class LogDirBalance {
                 .orElse(0);
         // By log dir: the bytes that it can still take, or -1 if it may not receive at all.
         long[] room = broker.logDirs().stream()
-                .mapToLong(other -> other.cordoned() || other.path().equals(goal.logDir()) ? -1 : roomForMoves(other, largestReplica))
+                .mapToLong(other -> other.cordoned() || other.path().equals(goal.logDir())
+                        ? -1
+                        : roomForMoves(other, largestReplica))
                 .toArray();
         long movedBytes = 0;
         for (int slot : slotsInDir.stream().filter(balance::mayMove).toList()) {
@@ -191,20 +195,21 @@ public final class LogDirBalance {
             // The initial room less the remaining room is what the log dir receives.
             if (room[other] >= 0
                     && roomForMoves(disk, largestReplica) - room[other]
-                            > IncomingBytes.space(disk).spare()) {
+                            > IncomingBytes.diskSpaceOf(disk).spare()) {
                 warnings.add(new PlanWarning(
                         PlanWarning.Kind.SIZES,
                         "The plan fills " + disk.path() + " beyond " + Math.round(100 * DiskSpace.HIGH_USAGE)
                                 + " %. Move replicas to other brokers first."));
             }
         }
-        MovementBound bound = new MovementBound(moved, moved, movedBytes, movedBytes, MovementBound.Proof.FORCED, List.of());
+        MovementBound bound =
+                new MovementBound(moved, moved, movedBytes, movedBytes, MovementBound.Proof.FORCED, List.of());
         return new Placement(cluster, bound, warnings, List.of(), balance.moves);
     }
 
     /** The bytes that a log dir can take from the broker's other log dirs. Never negative, so that an empty replica always fits. */
     private static long roomForMoves(LogDirRoom dir, long largestReplica) {
-        return Math.max(0, IncomingBytes.space(dir).betweenLogDirs().room(largestReplica));
+        return Math.max(0, IncomingBytes.diskSpaceOf(dir).betweenLogDirs().room(largestReplica));
     }
 
     /**
@@ -232,7 +237,7 @@ public final class LogDirBalance {
     }
 
     /** Returns the index of the largest element; the first one if several are equal. */
-    static int roomiest(long[] room) {
+    static int dirWithMostRoom(long[] room) {
         int to = 0;
         for (int dir = 1; dir < room.length; dir++) {
             to = room[dir] > room[to] ? dir : to;
@@ -242,7 +247,7 @@ public final class LogDirBalance {
 
     /** Adds a move and subtracts its size from {@code room}. Returns false if the replica fits into no log dir. */
     private boolean tryMoveToDirWithMostRoom(int slot, PlacementBroker broker, long[] room) {
-        int to = roomiest(room);
+        int to = dirWithMostRoom(room);
         if (room[to] < replicaSize(slot)) {
             return false;
         }
@@ -254,7 +259,7 @@ public final class LogDirBalance {
     }
 
     private void addMove(int slot, PlacementBroker broker, int to) {
-        TopicPartition name = cluster.name(PlacementTask.partitionAt(cluster, slot));
+        TopicPartition name = cluster.name(PlacementTask.partitionOfSlot(cluster, slot));
         moves.add(new LogDirMove(
                 name.topic(),
                 name.partition(),
@@ -264,11 +269,11 @@ public final class LogDirBalance {
 
     /** The size in bytes; 0 if it is unknown. */
     private long replicaSize(int slot) {
-        return Math.max(0, cluster.size(PlacementTask.partitionAt(cluster, slot)));
+        return Math.max(0, cluster.size(PlacementTask.partitionOfSlot(cluster, slot)));
     }
 
     private boolean mayMove(int slot) {
-        int partition = PlacementTask.partitionAt(cluster, slot);
+        int partition = PlacementTask.partitionOfSlot(cluster, slot);
         ReplicaMap.Topic topic = cluster.topics().get(cluster.topicOf(partition));
         return request.inScope(topic.name()) && !request.isPinned(topic.name(), partition - topic.firstPartition());
     }

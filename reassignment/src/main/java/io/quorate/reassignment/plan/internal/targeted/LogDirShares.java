@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * Plans the moves between the log dirs of one broker, for the goal {@code EvenLogDirs}. {@link LogDirBalance} explains the algorithm. It
- * creates an instance for each broker, calls {@link #even} twice, and then keeps or discards the moves.
+ * creates an instance for each broker, calls {@link #evenOut} twice, and then keeps or discards the moves.
  *
  * <p>A log dir's <em>limit</em> is its share of the broker's bytes plus the tolerance, its <em>excess</em> is what it holds above the
  * limit, and its <em>gain</em> is the part of the excess that the planned moves remove. A cordoned log dir counts as empty and has a limit
@@ -55,20 +55,25 @@ final class LogDirShares {
                 .filter(replica -> replica.mayMove() && replica.size() > 0)
                 .sorted(Comparator.comparing(Replica::size))
                 .toList();
-        boolean allDiskSizesKnown = dirs.stream().allMatch(dir -> dir.totalBytes().isPresent());
+        boolean allDiskSizesKnown =
+                dirs.stream().allMatch(dir -> dir.totalBytes().isPresent());
         double[] weight = dirs.stream()
-                .mapToDouble(
-                        dir -> dir.cordoned() ? 0 : allDiskSizesKnown ? dir.totalBytes().orElse(0) : 1)
+                .mapToDouble(dir -> dir.cordoned()
+                        ? 0
+                        : allDiskSizesKnown ? dir.totalBytes().orElse(0) : 1)
                 .toArray();
         bytesBefore = new long[dirs.size()];
         replicas.stream()
                 .filter(replica -> weight[replica.dir()] > 0)
                 .forEach(replica -> bytesBefore[replica.dir()] += replica.size());
-        double limitPerWeight = Arrays.stream(bytesBefore).sum() / Arrays.stream(weight).sum() * (1 + tolerance);
-        limitBytes = Arrays.stream(weight).mapToLong(dirWeight -> (long) (limitPerWeight * dirWeight)).toArray();
+        double limitPerWeight =
+                Arrays.stream(bytesBefore).sum() / Arrays.stream(weight).sum() * (1 + tolerance);
+        limitBytes = Arrays.stream(weight)
+                .mapToLong(dirWeight -> (long) (limitPerWeight * dirWeight))
+                .toArray();
         plannedBytes = bytesBefore.clone();
         disks = dirs.stream()
-                .map(dir -> IncomingBytes.space(dir).betweenLogDirs())
+                .map(dir -> IncomingBytes.diskSpaceOf(dir).betweenLogDirs())
                 .toList();
         receivedBytes = new long[dirs.size()];
     }
@@ -79,14 +84,15 @@ final class LogDirShares {
      *
      * @param slack the fraction by which every limit is raised for this call
      */
-    void even(double slack) {
+    void evenOut(double slack) {
         long[] maxBytes = Arrays.stream(limitBytes)
                 .map(limit -> limit + (long) (slack * (double) limit))
                 .toArray();
         int movesBeforeRound = -1;
         while (movesBeforeRound < targetDirs.size()) {
             movesBeforeRound = targetDirs.size();
-            dirIndexes().filter(dir -> plannedBytes[dir] > maxBytes[dir])
+            dirIndexes()
+                    .filter(dir -> plannedBytes[dir] > maxBytes[dir])
                     .boxed()
                     .sorted(Comparator.comparing(dir -> maxBytes[dir] - plannedBytes[dir]))
                     .toList()
@@ -98,7 +104,7 @@ final class LogDirShares {
         List<Replica> unmoved = movable.stream()
                 .filter(replica -> replica.dir() == dir && !targetDirs.containsKey(replica))
                 .toList();
-        var unused = Shedding.shed(
+        var unused = Shedding.shedBytes(
                 IntStream.range(0, unmoved.size()).toArray(),
                 unmoved.stream().mapToLong(Replica::size).toArray(),
                 plannedBytes[dir] - maxBytes[dir],
@@ -110,10 +116,12 @@ final class LogDirShares {
      * the space on the disk limit the room.
      */
     private boolean tryMove(Replica replica, long[] maxBytes) {
-        long[] room = dirIndexes().mapToLong(
-                        dir -> dir == replica.dir() ? 0 : Math.min(maxBytes[dir] - plannedBytes[dir], diskSpaceFor(dir, replica)))
+        long[] room = dirIndexes()
+                .mapToLong(dir -> dir == replica.dir()
+                        ? 0
+                        : Math.min(maxBytes[dir] - plannedBytes[dir], diskSpaceFor(dir, replica)))
                 .toArray();
-        int to = LogDirBalance.roomiest(room);
+        int to = LogDirBalance.dirWithMostRoom(room);
         if (room[to] < replica.size()) {
             return false;
         }
@@ -142,15 +150,17 @@ final class LogDirShares {
      * Whether a replica stays in a log dir with an excess although it would fit within another log dir's limit, because that log dir's disk
      * has too little space.
      */
-    boolean lacksSpace() {
+    boolean isBlockedByDiskSpace() {
         return movable.stream()
-                .filter(replica -> plannedBytes[replica.dir()] > limitBytes[replica.dir()] && !targetDirs.containsKey(replica))
-                .anyMatch(replica -> dirIndexes().anyMatch(dir ->
-                        replica.size() <= limitBytes[dir] - plannedBytes[dir] && replica.size() > diskSpaceFor(dir, replica)));
+                .filter(replica ->
+                        plannedBytes[replica.dir()] > limitBytes[replica.dir()] && !targetDirs.containsKey(replica))
+                .anyMatch(replica -> dirIndexes()
+                        .anyMatch(dir -> replica.size() <= limitBytes[dir] - plannedBytes[dir]
+                                && replica.size() > diskSpaceFor(dir, replica)));
     }
 
     /** The index of the new log dir of each replica that moves. */
-    Map<Replica, Integer> targets() {
+    Map<Replica, Integer> targetDirs() {
         return targetDirs;
     }
 
@@ -160,25 +170,31 @@ final class LogDirShares {
         System.arraycopy(bytesBefore, 0, plannedBytes, 0, plannedBytes.length);
     }
 
-    /** Whether any log dir has a gain, and that gain is at least this multiple of {@link Shedding#negligible}. */
-    boolean gains(double multipleOfNegligible) {
-        return dirIndexes().anyMatch(dir -> gain(dir) > 0 && gain(dir) >= multipleOfNegligible * Shedding.negligible(movableSizes(dir), tolerance));
+    /** Whether any log dir has a gain, and that gain is at least this multiple of {@link Shedding#negligibleGain}. */
+    boolean hasGainOfAtLeast(double multipleOfNegligible) {
+        return dirIndexes()
+                .anyMatch(dir -> gain(dir) > 0
+                        && gain(dir) >= multipleOfNegligible * Shedding.negligibleGain(movableSizes(dir), tolerance));
     }
 
     /** Whether any log dir keeps an excess that deserves a warning: one that is neither negligible nor within the slack. */
     boolean staysUneven() {
-        return dirIndexes().anyMatch(dir -> plannedBytes[dir] - limitBytes[dir]
-                > Math.max(Shedding.negligible(movableSizes(dir), tolerance), slack(tolerance) * (double) limitBytes[dir]));
+        return dirIndexes()
+                .anyMatch(dir -> plannedBytes[dir] - limitBytes[dir]
+                        > Math.max(
+                                Shedding.negligibleGain(movableSizes(dir), tolerance),
+                                slackFraction(tolerance) * (double) limitBytes[dir]));
     }
 
     /** The fraction by which a log dir may exceed its limit to take a replica that nearly fits; 1 % with the default tolerance. */
-    static double slack(double tolerance) {
-        return Shedding.NEGLIGIBLE * tolerance / 2;
+    static double slackFraction(double tolerance) {
+        return Shedding.NEGLIGIBLE_PART_OF_TOLERANCE * tolerance / 2;
     }
 
     /** A lower bound on the replicas that any plan with the same gains moves. */
-    long leastMoves() {
-        return dirIndexes().mapToLong(dir -> new Cover(movableSizes(dir), gain(dir)).leastCount())
+    long movesLowerBound() {
+        return dirIndexes()
+                .mapToLong(dir -> new Cover(movableSizes(dir), gain(dir)).countLowerBound())
                 .sum();
     }
 
@@ -186,9 +202,12 @@ final class LogDirShares {
      * A lower bound on the bytes that any plan with the same gains copies. Each log dir's part is capped at its net loss of bytes, because
      * that is what the verifier can confirm.
      */
-    long leastBytes() {
-        return dirIndexes().filter(dir -> gain(dir) > 0)
-                .mapToLong(dir -> Math.min(new Cover(movableSizes(dir), gain(dir)).leastBytes(), bytesBefore[dir] - plannedBytes[dir]))
+    long bytesLowerBound() {
+        return dirIndexes()
+                .filter(dir -> gain(dir) > 0)
+                .mapToLong(dir -> Math.min(
+                        new Cover(movableSizes(dir), gain(dir)).bytesLowerBound(),
+                        bytesBefore[dir] - plannedBytes[dir]))
                 .sum();
     }
 

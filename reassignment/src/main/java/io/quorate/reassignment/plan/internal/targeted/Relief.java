@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
  *   <li>Each unit, the largest excess first, gives replicas that are just enough to remove its excess ({@link Shedding}). Each replica goes
  *       to the broker with the most room that the placement rules allow ({@link #tryMove}).
  *   <li>For {@code RelieveBrokers} only: a broker that gave more than its excess now has room, so step 2 is repeated for the others. At the
- *       end, all moves are discarded if no broker's excess shrank by more than {@link Shedding#negligible}.
+ *       end, all moves are discarded if no broker's excess shrank by more than {@link Shedding#negligibleGain}.
  *   <li>Unless the strategy is {@code TOTALS_ONLY}, {@link SpreadPlacement} may choose other receivers and leaders for the same replicas,
  *       so that their topics are spread better.
  * </ol>
@@ -87,7 +87,8 @@ public final class Relief {
         this.firstUnit = new int[task.brokerCount() + 1];
         this.relievesDisks = task.request.goal() instanceof ReassignmentGoal.RelieveDisks;
         for (int broker = 0; broker < roomBytes.length; broker++) {
-            firstUnit[broker + 1] = firstUnit[broker] + (relievesDisks ? logDirsOf(broker).size() : 1);
+            firstUnit[broker + 1] =
+                    firstUnit[broker] + (relievesDisks ? logDirsOf(broker).size() : 1);
         }
         this.excessBytes = new long[firstUnit[roomBytes.length]];
     }
@@ -109,8 +110,8 @@ public final class Relief {
         for (int broker = 0; broker < roomBytes.length; broker++) {
             for (int dir = 0; dir < logDirsOf(broker).size(); dir++) {
                 LogDirRoom disk = logDirsOf(broker).get(dir);
-                long roomToLimit = IncomingBytes.space(disk).roomUpTo(maxDiskUsage);
-                anyDiskSizeKnown |= IncomingBytes.space(disk).isKnown();
+                long roomToLimit = IncomingBytes.diskSpaceOf(disk).roomUpTo(maxDiskUsage);
+                anyDiskSizeKnown |= IncomingBytes.diskSpaceOf(disk).isKnown();
                 excessBytes[firstUnit[broker] + dir] = Math.max(0, -roomToLimit);
                 // The room is a sum over the disks. IncomingBytes checks that the replicas also fit each single disk.
                 roomBytes[broker] += disk.cordoned() ? 0 : Math.max(0, roomToLimit);
@@ -131,12 +132,13 @@ public final class Relief {
         double totalBytes = 0;
         double onlineCapacity = 0;
         for (int broker = 0; broker < roomBytes.length; broker++) {
-            totalBytes += slots.bytes(broker);
+            totalBytes += slots.storedBytes(broker);
             onlineCapacity += task.isOnline(broker) ? task.capacity[broker] : 0;
         }
         for (int broker = 0; broker < roomBytes.length; broker++) {
             long roomToLimit = task.isOnline(broker)
-                    ? (long) (maxShare * totalBytes * task.capacity[broker] / onlineCapacity) - slots.bytes(broker)
+                    ? (long) (maxShare * totalBytes * task.capacity[broker] / onlineCapacity)
+                            - slots.storedBytes(broker)
                     : 0;
             excessBytes[broker] = Math.max(0, -roomToLimit);
             roomBytes[broker] = Math.max(0, roomToLimit);
@@ -160,7 +162,7 @@ public final class Relief {
         boolean worthwhile = relievesDisks;
         for (int unit : fullestFirst) {
             worthwhile |= excessBytes[unit] - remainingExcess[unit]
-                    > Shedding.negligible(
+                    > Shedding.negligibleGain(
                             sizesOf(movableSlots[unit]), task.request.limits().byteTolerance());
             (remainingExcess[unit] > 0 ? stillAboveLimit : overloadedBrokerIds)
                     .add(task.cluster.brokers().get(brokerOf(unit)).id());
@@ -174,7 +176,7 @@ public final class Relief {
                             + " brokers, or raise the limit.");
         }
         overloadedBrokerIds.addAll(stillAboveLimit);
-        if (!worthwhile && slots.moves() > 0) {
+        if (!worthwhile && slots.moveCount() > 0) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
                     "Moves would barely relieve " + Text.named("broker", overloadedBrokerIds)
@@ -185,9 +187,9 @@ public final class Relief {
                     new MovementBound(0, 0, 0, 0, MovementBound.Proof.OVERFLOW, List.copyOf(overloadedBrokerIds)));
         }
         MovementBound bound = movementBound(movableSlots, remainingExcess, List.copyOf(overloadedBrokerIds));
-        ReplicaMap after = task.request.strategy() == PlacementStrategy.TOTALS_ONLY || slots.moves() == 0
-                ? slots.result()
-                : SpreadPlacement.spread(slots, roomBytes);
+        ReplicaMap after = task.request.strategy() == PlacementStrategy.TOTALS_ONLY || slots.moveCount() == 0
+                ? slots.toReplicaMap()
+                : SpreadPlacement.spreadMovedReplicas(slots, roomBytes);
         return checkRacksAndFinish(slots, after, bound);
     }
 
@@ -199,23 +201,25 @@ public final class Relief {
         // The heaps prefer the lowest load, so the load is the negated room. A broker that has reached the limit on
         // replicas gets a load that no search accepts.
         BrokerHeaps receivers = new BrokerHeaps(
-                task, broker -> slots.count(broker) < task.brokerCap ? -(double) roomBytes[broker] : Double.MAX_VALUE);
+                task,
+                broker -> slots.replicaCount(broker) < task.brokerCap ? -(double) roomBytes[broker] : Double.MAX_VALUE);
         long[] remainingExcess = excessBytes.clone();
         boolean madeRoom = true;
         while (madeRoom) {
             for (int unit : units) {
                 int broker = brokerOf(unit);
                 int[] unmoved = Arrays.stream(movableSlots[unit])
-                        .filter(slot -> slots.now(slot) == broker)
+                        .filter(slot -> slots.currentBroker(slot) == broker)
                         .toArray();
-                remainingExcess[unit] = Shedding.shed(unmoved, sizesOf(unmoved), remainingExcess[unit], slot -> tryMove(slot, receivers));
+                remainingExcess[unit] = Shedding.shedBytes(
+                        unmoved, sizesOf(unmoved), remainingExcess[unit], slot -> tryMove(slot, receivers));
             }
             madeRoom = false;
             for (int unit : units) {
                 // A disk gains no room, because its space is free only after Kafka has deleted the replica.
                 if (remainingExcess[unit] < 0 && !relievesDisks) {
                     roomBytes[unit] = -remainingExcess[unit];
-                    receivers.changed(unit);
+                    receivers.updateLoad(unit);
                     madeRoom = true;
                 }
                 remainingExcess[unit] = Math.max(0, remainingExcess[unit]);
@@ -233,7 +237,8 @@ public final class Relief {
      * {@code RelieveBrokers}, a broker may also have received replicas. Its part is therefore capped at its net loss, which is all that the
      * verifier can confirm.
      */
-    private MovementBound movementBound(int[][] movableSlots, long[] remainingExcess, List<Integer> overloadedBrokerIds) {
+    private MovementBound movementBound(
+            int[][] movableSlots, long[] remainingExcess, List<Integer> overloadedBrokerIds) {
         ReplicaSlots before = new ReplicaSlots(task);
         LongSummaryStatistics moved = new LongSummaryStatistics();
         long movesLowerBound = 0;
@@ -242,18 +247,26 @@ public final class Relief {
             if (excessBytes[unit] > 0) {
                 int broker = brokerOf(unit);
                 Arrays.stream(movableSlots[unit])
-                        .filter(slot -> slots.now(slot) != broker)
+                        .filter(slot -> slots.currentBroker(slot) != broker)
                         .forEach(slot -> moved.accept(slots.size(partitionOf(slot))));
                 Cover cover = new Cover(sizesOf(movableSlots[unit]), excessBytes[unit] - remainingExcess[unit]);
                 movesLowerBound += Math.min(
-                        cover.leastCount(),
-                        relievesDisks ? Integer.MAX_VALUE : Math.max(0, before.count(broker) - slots.count(broker)));
+                        cover.countLowerBound(),
+                        relievesDisks
+                                ? Integer.MAX_VALUE
+                                : Math.max(0, before.replicaCount(broker) - slots.replicaCount(broker)));
                 bytesLowerBound += Math.min(
-                        cover.leastBytes(), relievesDisks ? Long.MAX_VALUE : before.bytes(broker) - slots.bytes(broker));
+                        cover.bytesLowerBound(),
+                        relievesDisks ? Long.MAX_VALUE : before.storedBytes(broker) - slots.storedBytes(broker));
             }
         }
         return new MovementBound(
-                moved.getCount(), movesLowerBound, moved.getSum(), bytesLowerBound, MovementBound.Proof.OVERFLOW, overloadedBrokerIds);
+                moved.getCount(),
+                movesLowerBound,
+                moved.getSum(),
+                bytesLowerBound,
+                MovementBound.Proof.OVERFLOW,
+                overloadedBrokerIds);
     }
 
     private long[] sizesOf(int[] replicaSlots) {
@@ -264,8 +277,8 @@ public final class Relief {
 
     /** Returns the placement, or a failure if {@code placed} breaks a strict rack rule. A relief makes no move to repair racks. */
     private Placement checkRacksAndFinish(ReplicaSlots placed, ReplicaMap after, MovementBound bound) {
-        findings.racks(placed);
-        return findings.areFatal()
+        findings.checkRackSpread(placed);
+        return findings.hasProblems()
                 ? failed(findings.problems())
                 : new Placement(after, bound, findings.warnings(), List.of());
     }
@@ -280,7 +293,7 @@ public final class Relief {
             slotsByUnit.add(excess > 0 ? new ArrayList<>() : List.of());
         }
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
                 int unit = unitOf(slot);
                 if (unit >= 0 && excessBytes[unit] > 0 && slots.size(partition) > 0 && !task.frozen.get(partition)) {
                     slotsByUnit.get(unit).add(slot);
@@ -297,7 +310,7 @@ public final class Relief {
 
     /** The unit that holds the replica of a slot, or -1 if its log dir is needed and not known. Valid only before any move. */
     private int unitOf(int slot) {
-        int broker = slots.now(slot);
+        int broker = slots.currentBroker(slot);
         int unitCount = firstUnit[broker + 1] - firstUnit[broker];
         // A relief changes no replication factor, so ReplicaSlots and the cluster number their slots alike.
         int dir = unitCount == 1 ? 0 : task.cluster.logDirAt(slot);
@@ -313,7 +326,7 @@ public final class Relief {
     }
 
     private int partitionOf(int slot) {
-        return PlacementTask.partitionAt(task.cluster, slot);
+        return PlacementTask.partitionOfSlot(task.cluster, slot);
     }
 
     /**
@@ -321,28 +334,29 @@ public final class Relief {
      *
      * <ul>
      *   <li>have room for the replica, and be below the request's limit on replicas (both are part of its load in {@code receivers});
-     *   <li>be in the same rack, or in one that holds fewer replicas of the partition ({@link BrokerHeaps#inPlaceOf});
+     *   <li>be in the same rack, or in one that holds fewer replicas of the partition ({@link BrokerHeaps#leastLoadedTarget});
      *   <li>not have held a replica of the partition before the plan;
      *   <li>pass the rules that all algorithms share ({@link ReplicaSlots#mayTake}).
      * </ul>
      */
     private boolean tryMove(int slot, BrokerHeaps receivers) {
         int partition = partitionOf(slot);
-        int from = slots.now(slot);
+        int from = slots.currentBroker(slot);
         long size = slots.size(partition);
         // The load must be strictly below the given value, so nextUp(-size) asks for room >= size.
-        int to = receivers.inPlaceOf(
+        int to = receivers.leastLoadedTarget(
                 from,
                 partition,
                 slots,
                 Math.nextUp(-(double) size),
-                broker -> slots.originSlot(partition, broker) == ReplicaSlots.NONE && slots.mayTake(partition, broker));
+                broker ->
+                        slots.originalSlot(partition, broker) == ReplicaSlots.NONE && slots.mayTake(partition, broker));
         if (to < 0) {
             return false;
         }
         slots.put(partition, slot, to);
         roomBytes[to] -= size;
-        receivers.changed(to);
+        receivers.updateLoad(to);
         return true;
     }
 

@@ -9,14 +9,14 @@ import java.util.stream.IntStream;
  * Moves a number of bytes off one broker or log dir, and tries to copy little more than that. {@link Relief} and {@link LogDirShares} call
  * it for each source that is above its limit. This class decides which replicas leave, and the caller decides where each one goes.
  *
- * <p>It also defines the gain below which {@code RelieveBrokers} and {@code EvenLogDirs} plan nothing ({@link #negligible}).
+ * <p>It also defines the gain below which {@code RelieveBrokers} and {@code EvenLogDirs} plan nothing ({@link #negligibleGain}).
  */
 final class Shedding {
     /**
      * The part of the byte tolerance that is negligible. With the default tolerance of 5 %, that is 2 % of a source's movable bytes. The
      * Javadoc of {@code ReassignmentGoal} states this value to users.
      */
-    static final double NEGLIGIBLE = 0.4;
+    static final double NEGLIGIBLE_PART_OF_TOLERANCE = 0.4;
 
     /** How often one call asks {@link Cover} for a choice, before it falls back to trying the replicas one by one. */
     private static final int MAX_COVER_ATTEMPTS = 16;
@@ -35,11 +35,13 @@ final class Shedding {
      * @param tryMove moves the replica with the given id if there is a place for it, and returns whether it did
      * @return the excess that remains; negative if more bytes left than had to
      */
-    static long shed(int[] replicas, long[] sizes, long excessBytes, IntPredicate tryMove) {
+    static long shedBytes(int[] replicas, long[] sizes, long excessBytes, IntPredicate tryMove) {
         // Indexes into replicas and sizes.
         int[] untried = IntStream.range(0, replicas.length).toArray();
         long movedBytes = 0;
-        for (int attempt = 0; attempt < MAX_COVER_ATTEMPTS && movedBytes < excessBytes && untried.length > 0; attempt++) {
+        for (int attempt = 0;
+                attempt < MAX_COVER_ATTEMPTS && movedBytes < excessBytes && untried.length > 0;
+                attempt++) {
             boolean[] chosen = new Cover(sizesAt(sizes, untried), excessBytes - movedBytes).choose();
             // Offer the largest replica of the choice first.
             for (int i = chosen.length - 1; i >= 0; i--) {
@@ -65,8 +67,8 @@ final class Shedding {
      * @param sizes the sizes of the source's movable replicas
      * @param tolerance the request's byte tolerance, as a fraction
      */
-    static double negligible(long[] sizes, double tolerance) {
-        return NEGLIGIBLE * tolerance * Arrays.stream(sizes).sum();
+    static double negligibleGain(long[] sizes, double tolerance) {
+        return NEGLIGIBLE_PART_OF_TOLERANCE * tolerance * Arrays.stream(sizes).sum();
     }
 
     private static long[] sizesAt(long[] sizes, int[] indexes) {

@@ -71,7 +71,8 @@ public final class TargetPlacement {
         placement.addDiskSpaceProblems();
         ReplicaMap after = placement.problems.isEmpty() ? placement.buildClusterAfter() : cluster;
         placement.addBrokerCapAndRackProblems(after);
-        List<PlanWarning> warnings = target.placements() instanceof BeforeProposal ? placement.reportIgnoredProposal() : List.of();
+        List<PlanWarning> warnings =
+                target.placements() instanceof AssignmentBeforeProposal ? placement.reportIgnoredProposal() : List.of();
         return new Placement(
                 after,
                 new MovementBound(
@@ -161,7 +162,8 @@ public final class TargetPlacement {
      * must have the named log dir if its log dirs are known. Only a broker that receives a new replica must also be available and not
      * excluded.
      */
-    private void checkAndRecordReplica(TargetReplicas target, int position, List<Integer> currentReplicas, int partition) {
+    private void checkAndRecordReplica(
+            TargetReplicas target, int position, List<Integer> currentReplicas, int partition) {
         long size = cluster.size(partition);
         int nodeId = target.replicas().get(position);
         int brokerIndex = cluster.brokerIndex(nodeId);
@@ -202,14 +204,16 @@ public final class TargetPlacement {
         if (!alreadyHosts) {
             newReplicaCount++;
             newReplicaBytes += Math.max(0, size);
-            disks.receive(brokerIndex, Math.max(0, size));
-            incomingSizes.computeIfAbsent(brokerIndex, any -> new HashMap<>())
+            disks.addIncoming(brokerIndex, Math.max(0, size));
+            incomingSizes
+                    .computeIfAbsent(brokerIndex, any -> new HashMap<>())
                     .computeIfAbsent(dir, any -> new LongSummaryStatistics())
                     .accept(Math.max(0, size));
         } else if (!dir.equals(TargetReplicas.ANY_LOG_DIR) && broker.logDirs().size() > 1) {
             // The replica stays on its broker, but may change its log dir.
             int currentDir = cluster.logDirAt(cluster.firstSlot(partition) + currentReplicas.indexOf(nodeId));
-            changesAnything |= currentDir >= 0 && !broker.logDirs().get(currentDir).path().equals(dir);
+            changesAnything |=
+                    currentDir >= 0 && !broker.logDirs().get(currentDir).path().equals(dir);
         }
     }
 
@@ -220,11 +224,11 @@ public final class TargetPlacement {
     /** Adds a problem for each broker whose new replicas fit neither if it chooses the log dirs, nor in those that the target names. */
     private void addDiskSpaceProblems() {
         for (int broker = 0; broker < cluster.brokers().size(); broker++) {
-            if (disks.received(broker) > 0 && !disks.fits(broker, 0) && !fitsNamedLogDirs(broker)) {
+            if (disks.receivedBytes(broker) > 0 && !disks.fits(broker, 0) && !fitsNamedLogDirs(broker)) {
                 problems.add(new PlanProblem.NoRoom(
                         cluster.brokers().get(broker).id(),
-                        "it would receive " + Text.bytes(disks.received(broker)) + ", but its fullest log dir has "
-                                + Text.bytes(disks.usable(broker))
+                        "it would receive " + Text.bytes(disks.receivedBytes(broker)) + ", but its fullest log dir has "
+                                + Text.bytes(disks.minLogDirFreeBytes(broker))
                                 + " free (required: " + DiskSpace.REQUIRED + "). Move fewer replicas,"
                                 + " or free disk space."));
             }
@@ -237,11 +241,11 @@ public final class TargetPlacement {
         for (LogDirRoom dir : cluster.brokers().get(broker).logDirs()) {
             LongSummaryStatistics sizes =
                     incomingSizes.getOrDefault(broker, Map.of()).get(dir.path());
-            if (sizes != null && !dir.cordoned() && sizes.getSum() <= disks.room(dir, sizes.getMax())) {
+            if (sizes != null && !dir.cordoned() && sizes.getSum() <= disks.roomInLogDir(dir, sizes.getMax())) {
                 fittingBytes += sizes.getSum();
             }
         }
-        return fittingBytes == disks.received(broker);
+        return fittingBytes == disks.receivedBytes(broker);
     }
 
     private ReplicaMap buildClusterAfter() {

@@ -20,7 +20,7 @@ final class ByteBands {
     final double[] high;
 
     /**
-     * Whether the finished placement spreads its partitions evenly over the racks; set by {@link #widen}. Only then may the bound assume
+     * Whether the finished placement spreads its partitions evenly over the racks; set by {@link #widenToCurrentLoads}. Only then may the bound assume
      * how much each rack must hold.
      */
     boolean racksEven;
@@ -33,18 +33,19 @@ final class ByteBands {
 
     static ByteBands of(ReplicaSlots slots) {
         return new ByteBands(
-                FairShares.of(slots, slots::size), slots.task.request.limits().byteTolerance());
+                FairShares.weightedShares(slots, slots::size),
+                slots.task.request.limits().byteTolerance());
     }
 
     /**
      * Widens each band to include the broker's current bytes, and sets {@link #racksEven}. Partitions cannot be split, so a band may be
      * unreachable, and the bound must refer to the balance that was reached.
      */
-    void widen(ReplicaSlots slots) {
+    void widenToCurrentLoads(ReplicaSlots slots) {
         racksEven = slots.racksAreEven();
         for (int broker = 0; broker < share.length; broker++) {
-            low[broker] = Math.min(low[broker], (double) slots.bytes(broker));
-            high[broker] = Math.max(high[broker], (double) slots.bytes(broker));
+            low[broker] = Math.min(low[broker], (double) slots.storedBytes(broker));
+            high[broker] = Math.max(high[broker], (double) slots.storedBytes(broker));
         }
     }
 }

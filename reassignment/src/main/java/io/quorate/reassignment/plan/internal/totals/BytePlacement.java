@@ -64,32 +64,36 @@ public final class BytePlacement {
     }
 
     private Placement place() {
-        findings.sizes(task.cluster);
-        if (findings.areFatal()) {
+        findings.checkSizesAreKnown(task.cluster);
+        if (findings.hasProblems()) {
             return failedPlacement(findings.problems());
         }
-        Drops drops = new Drops(slots, broker -> slots.bytes(broker) / task.capacity[broker]);
+        Drops drops = new Drops(slots, broker -> slots.storedBytes(broker) / task.capacity[broker]);
         drops.run();
         // The bound reads the slots as the drops left them, so it is created before any hole is filled.
         EvenBytesBound bound = new EvenBytesBound(slots, drops.forcedBytes());
         ByteBands bands = ByteBands.of(slots);
-        int[] smallFirst = SizeOrder.of(task.cluster);
-        new HoleFilling(slots, new BrokerHeaps(task, broker -> loadForHoleFilling(broker, bands)), findings).runBackwards(smallFirst);
-        if (findings.areFatal()) {
+        int[] smallFirst = SizeOrder.smallestFirst(task.cluster);
+        new HoleFilling(slots, new BrokerHeaps(task, broker -> loadForHoleFilling(broker, bands)), findings)
+                .fillHolesInReverse(smallFirst);
+        if (findings.hasProblems()) {
             return failedPlacement(findings.problems());
         }
         if (task.request.movement() != MovementPolicy.FORCED_ONLY) {
-            new ByteShift(slots, bands, smallFirst).run();
+            new ByteShift(slots, bands, smallFirst).shiftIntoBands();
             warnIfOutsideBands(bands);
         }
-        findings.racks(slots);
-        findings.replicasPerBroker(slots);
-        if (findings.areFatal()) {
+        findings.checkRackSpread(slots);
+        findings.checkBrokerCap(slots);
+        if (findings.hasProblems()) {
             return failedPlacement(findings.problems());
         }
-        bands.widen(slots);
+        bands.widenToCurrentLoads(slots);
         return new Placement(
-                slots.result(), bound.of(slots, bands, drops.forced()), findings.warnings(), findings.problems());
+                slots.toReplicaMap(),
+                bound.toMovementBound(slots, bands, drops.forcedMoves()),
+                findings.warnings(),
+                findings.problems());
     }
 
     private Placement failedPlacement(List<PlanProblem> problems) {
@@ -101,12 +105,12 @@ public final class BytePlacement {
      * bytes above the share. {@code Double.MAX_VALUE} excludes a broker that has reached the broker cap.
      */
     private double loadForHoleFilling(int broker, ByteBands bands) {
-        if (slots.count(broker) >= task.brokerCap) {
+        if (slots.replicaCount(broker) >= task.brokerCap) {
             return Double.MAX_VALUE;
         }
         return task.request.movement() == MovementPolicy.FORCED_ONLY
-                ? slots.bytes(broker) / task.capacity[broker]
-                : slots.bytes(broker) - bands.share[broker];
+                ? slots.storedBytes(broker) / task.capacity[broker]
+                : slots.storedBytes(broker) - bands.share[broker];
     }
 
     /** Warns if a receiving broker ends below its band or, with {@code FULL_BALANCE} only, above it. */
@@ -117,18 +121,19 @@ public final class BytePlacement {
         double maxShareRatio = 0;
         for (int broker = 0; broker < bands.share.length; broker++) {
             if (task.receives[broker]) {
-                double shareRatio = slots.bytes(broker) / Math.max(1, bands.share[broker]);
+                double shareRatio = slots.storedBytes(broker) / Math.max(1, bands.share[broker]);
                 minShareRatio = Math.min(minShareRatio, shareRatio);
                 maxShareRatio = Math.max(maxShareRatio, shareRatio);
-                boolean isAboveBand = isFullBalance && slots.bytes(broker) > bands.high[broker];
-                brokersOutside += isAboveBand || slots.bytes(broker) < bands.low[broker] ? 1 : 0;
+                boolean isAboveBand = isFullBalance && slots.storedBytes(broker) > bands.high[broker];
+                brokersOutside += isAboveBand || slots.storedBytes(broker) < bands.low[broker] ? 1 : 0;
             }
         }
         if (brokersOutside > 0) {
             findings.warn(
                     PlanWarning.Kind.BALANCE,
                     Text.count(brokersOutside, "broker ends", "brokers end") + " up outside the tolerance, with "
-                            + Math.round(minShareRatio * 1000) / 10.0 + " % to " + Math.round(maxShareRatio * 1000) / 10.0
+                            + Math.round(minShareRatio * 1000) / 10.0 + " % to "
+                            + Math.round(maxShareRatio * 1000) / 10.0
                             + " % of their share of bytes: partitions cannot be split, and pins and limits keep some in place.");
         }
     }

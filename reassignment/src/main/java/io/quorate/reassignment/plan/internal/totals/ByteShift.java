@@ -68,7 +68,7 @@ final class ByteShift {
         this.heaps = new BrokerHeaps(task, this::loadRelativeToCeiling);
     }
 
-    void run() {
+    void shiftIntoBands() {
         double deficit = totalDeficit();
         for (int round = 0; round < MAX_ROUNDS && deficit >= 1; round++) {
             double aboveFloors = bytesAbove(donorFloor);
@@ -107,18 +107,18 @@ final class ByteShift {
         for (int i = 0; i < smallFirst.length; i++) {
             partition = smallFirst[i];
             size = slots.size(partition);
-            for (int slot = slots.end(partition) - 1; size > 0 && slot >= slots.first(partition); slot--) {
-                int from = slots.now(slot);
-                if (from == ReplicaSlots.NONE || slots.bytes(from) - size < bands.low[from]) {
+            for (int slot = slots.endSlot(partition) - 1; size > 0 && slot >= slots.firstSlot(partition); slot--) {
+                int from = slots.currentBroker(slot);
+                if (from == ReplicaSlots.NONE || slots.storedBytes(from) - size < bands.low[from]) {
                     continue;
                 }
                 boolean bringsDonorIntoBand = task.request.movement() == MovementPolicy.FULL_BALANCE
-                        && slots.bytes(from) > bands.high[from]
-                        && slots.bytes(from) - size <= bands.high[from];
+                        && slots.storedBytes(from) > bands.high[from]
+                        && slots.storedBytes(from) - size <= bands.high[from];
                 for (int to : bringsDonorIntoBand ? receivers : belowLow) {
-                    long receiverBytesAfter = slots.bytes(to) + size;
+                    long receiverBytesAfter = slots.storedBytes(to) + size;
                     if (receiverBytesAfter <= bands.high[to]
-                            && slots.count(to) < task.brokerCap
+                            && slots.replicaCount(to) < task.brokerCap
                             && slots.mayMove(partition, slot, to)) {
                         slots.put(partition, slot, to);
                         belowLow = brokersBelowLow(receivers);
@@ -131,7 +131,7 @@ final class ByteShift {
 
     private int[] brokersBelowLow(int[] receivers) {
         return Arrays.stream(receivers)
-                .filter(broker -> slots.bytes(broker) < bands.low[broker])
+                .filter(broker -> slots.storedBytes(broker) < bands.low[broker])
                 .toArray();
     }
 
@@ -140,14 +140,16 @@ final class ByteShift {
      * cap.
      */
     private double loadRelativeToCeiling(int broker) {
-        return slots.count(broker) >= task.brokerCap ? Double.MAX_VALUE : slots.bytes(broker) - receiverCeiling[broker];
+        return slots.replicaCount(broker) >= task.brokerCap
+                ? Double.MAX_VALUE
+                : slots.storedBytes(broker) - receiverCeiling[broker];
     }
 
     private double totalDeficit() {
         double deficit = 0;
         for (int broker = 0; broker < donorFloor.length; broker++) {
             if (task.receives[broker]) {
-                deficit += Math.max(0, bands.low[broker] - slots.bytes(broker));
+                deficit += Math.max(0, bands.low[broker] - slots.storedBytes(broker));
             }
         }
         return deficit;
@@ -179,7 +181,7 @@ final class ByteShift {
     private double bytesAbove(double[] level) {
         double above = 0;
         for (int broker = 0; broker < level.length; broker++) {
-            above += Math.max(0, slots.bytes(broker) - level[broker]);
+            above += Math.max(0, slots.storedBytes(broker) - level[broker]);
         }
         return above;
     }
@@ -198,11 +200,11 @@ final class ByteShift {
             }
             if (!task.frozen.get(partition)) {
                 // The preferred leader comes last, because moving a follower disturbs less.
-                for (int slot = slots.end(partition) - 1; slot >= slots.first(partition); slot--) {
-                    int from = slots.now(slot);
+                for (int slot = slots.endSlot(partition) - 1; slot >= slots.firstSlot(partition); slot--) {
+                    int from = slots.currentBroker(slot);
                     if (from != ReplicaSlots.NONE
-                            && slots.bytes(from) - size >= donorFloor[from]
-                            && (slots.origin(slot) != from) == alreadyMoved
+                            && slots.storedBytes(from) - size >= donorFloor[from]
+                            && (slots.originalBroker(slot) != from) == alreadyMoved
                             && !slots.isLocked(partition, slot)) {
                         moveToBrokerWithMostRoom(slot, from);
                     }
@@ -217,11 +219,11 @@ final class ByteShift {
      */
     private void moveToBrokerWithMostRoom(int slot, int from) {
         // The heaps compare strictly, so nextUp also admits a broker that has exactly enough room.
-        int to = heaps.inPlaceOf(from, partition, slots, Math.nextUp(-(double) size), takesCurrentPartition);
+        int to = heaps.leastLoadedTarget(from, partition, slots, Math.nextUp(-(double) size), takesCurrentPartition);
         if (to >= 0) {
             slots.put(partition, slot, to);
-            heaps.changed(from);
-            heaps.changed(to);
+            heaps.updateLoad(from);
+            heaps.updateLoad(to);
         }
     }
 

@@ -28,7 +28,7 @@ import java.util.List;
  * </ol>
  *
  * <p>The sums know which brokers keep and receive replicas, and the even spread over racks. They do not know the topic cap or the disks:
- * see {@link #loosen}.
+ * see {@link #loosenForLimits}.
  */
 final class ClosedFormBound {
     private final PlacementTask task;
@@ -79,26 +79,26 @@ final class ClosedFormBound {
         long total = 0;
         int lastFactor = 0;
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            total += task.factor[partition];
+            total += task.targetFactor[partition];
             int keepableReplicas = addKeepableReplicas(slots, partition);
             boolean frozen = task.frozen.get(partition);
-            unavoidableMoves += Math.max(0, task.factor[partition] - keepableReplicas);
-            if (keepableReplicas > slots.filled(partition) && !frozen) {
-                keptByConflicted += slots.filled(partition);
+            unavoidableMoves += Math.max(0, task.targetFactor[partition] - keepableReplicas);
+            if (keepableReplicas > slots.filledSlotCount(partition) && !frozen) {
+                keptByConflicted += slots.filledSlotCount(partition);
             } else {
                 addCurrentReplicas(slots, partition, unconflicted);
             }
             if (frozen) {
-                for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    rackMin[task.rackOf[slots.now(slot)]]++;
-                    rackMax[task.rackOf[slots.now(slot)]]++;
+                for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                    rackMin[task.rackOf[slots.currentBroker(slot)]]++;
+                    rackMax[task.rackOf[slots.currentBroker(slot)]]++;
                 }
             } else {
-                if (task.factor[partition] != lastFactor) {
-                    lastFactor = task.factor[partition];
-                    spread.of(receiversPerRack, lastFactor);
+                if (task.targetFactor[partition] != lastFactor) {
+                    lastFactor = task.targetFactor[partition];
+                    spread.computeForFactor(receiversPerRack, lastFactor);
                 }
-                int extraReplica = spread.above() > 0 ? 1 : 0;
+                int extraReplica = spread.extraReplicas() > 0 ? 1 : 0;
                 for (int rack = 0; rack < task.rackCount; rack++) {
                     rackMin[rack] += Math.min(receiversPerRack[rack], spread.level());
                     rackMax[rack] += Math.min(receiversPerRack[rack], spread.level() + extraReplica);
@@ -111,8 +111,8 @@ final class ClosedFormBound {
     /** Adds the keepable replicas of a partition to {@link #keepable}, and returns their number. */
     private int addKeepableReplicas(ReplicaSlots slots, int partition) {
         int added = 0;
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            int broker = slots.origin(slot);
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            int broker = slots.originalBroker(slot);
             if (broker != ReplicaSlots.NONE && (task.keeps[broker] || task.frozen.get(partition))) {
                 keepable[broker]++;
                 added++;
@@ -122,20 +122,20 @@ final class ClosedFormBound {
     }
 
     private void addCurrentReplicas(ReplicaSlots slots, int partition, long[] counts) {
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            if (slots.now(slot) != ReplicaSlots.NONE) {
-                counts[slots.now(slot)]++;
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            if (slots.currentBroker(slot) != ReplicaSlots.NONE) {
+                counts[slots.currentBroker(slot)]++;
             }
         }
     }
 
     /** The number of keepable replicas on a broker. */
-    long kept(int broker) {
+    long keepableOn(int broker) {
         return keepable[broker];
     }
 
     /** The number of replicas in the finished placement minus the keepable ones. It can be negative if replication factors fall. */
-    long missing() {
+    long netMissingReplicas() {
         long missing = totalReplicas;
         for (long each : keepable) {
             missing -= each;
@@ -143,7 +143,7 @@ final class ClosedFormBound {
         return missing;
     }
 
-    long forced() {
+    long forcedBound() {
         return loosened ? unavoidableMoves : forcedMoves;
     }
 
@@ -151,12 +151,12 @@ final class ClosedFormBound {
      * Stops relying on the drops and on the racks' limits; called once the topic cap or a disk has blocked a move. Racks may then have to
      * hold more than their even share, so a replica that was dropped to make them even was not a forced move.
      */
-    void loosen() {
+    void loosenForLimits() {
         loosened = true;
     }
 
     /** The <em>sums</em> bound. The racks' limits count only if the placement spreads its partitions evenly over the racks. */
-    long sums(Bands bands, boolean racksEven) {
+    long sumsBound(Bands bands, boolean racksEven) {
         return underflowBound(bands) + movesBeyondUnderflow(bands, racksEven);
     }
 
@@ -207,13 +207,13 @@ final class ClosedFormBound {
      * Returns the given number of moves with the largest of the three bounds, the kind of its proof, and the ids of the brokers that cause
      * it. The figures for bytes are 0.
      */
-    MovementBound of(long moves, Bands bands, boolean racksEven) {
+    MovementBound toMovementBound(long moves, Bands bands, boolean racksEven) {
         long overflow = overflowBound(bands);
-        long sums = sums(bands, racksEven);
-        long bound = Math.max(forced(), Math.max(overflow, sums));
+        long sums = sumsBound(bands, racksEven);
+        long bound = Math.max(forcedBound(), Math.max(overflow, sums));
         MovementBound.Proof proof = MovementBound.Proof.POOLS;
         List<Integer> cut = new ArrayList<>();
-        if (bound == forced()) {
+        if (bound == forcedBound()) {
             proof = MovementBound.Proof.FORCED;
         } else if (bound == overflow || movesBeyondUnderflow(bands, racksEven) == 0) {
             proof = bound == overflow ? MovementBound.Proof.OVERFLOW : MovementBound.Proof.UNDERFLOW;

@@ -32,7 +32,7 @@ import java.util.List;
  *       out.
  *   <li>{@link ClosedFormBound} usually proves that no plan needs fewer moves. If it does not, or if a broker is still outside its band,
  *       {@link FlowRepair} searches for the optimum.
- *   <li>{@link ByteBound} computes a lower bound on the bytes. The bytes are kept low, but not minimized.
+ *   <li>{@link CountPlanByteBound} computes a lower bound on the bytes. The bytes are kept low, but not minimized.
  * </ol>
  *
  * <p>Each step keeps the rules of {@link ReplicaSlots} for racks, the topic cap, disks, and frozen or locked replicas. The number of moves
@@ -83,35 +83,37 @@ public final class CountPlacement {
     private Placement place() {
         Drops drops = new Drops(slots);
         drops.run();
-        ClosedFormBound closedForm = new ClosedFormBound(slots, drops.forced());
+        ClosedFormBound closedForm = new ClosedFormBound(slots, drops.forcedMoves());
         MovementPolicy policy = task.request.movement();
-        Bands bands = policy == MovementPolicy.FORCED_ONLY ? Bands.open(slots) : FairShares.of(slots);
+        Bands bands =
+                policy == MovementPolicy.FORCED_ONLY ? Bands.upToBrokerCap(slots) : FairShares.replicaCountBands(slots);
         BrokerHeaps heaps = new BrokerHeaps(
                 task,
                 policy == MovementPolicy.FORCED_ONLY
-                        ? broker -> slots.count(broker) < task.brokerCap
-                                ? slots.count(broker) / task.capacity[broker]
+                        ? broker -> slots.replicaCount(broker) < task.brokerCap
+                                ? slots.replicaCount(broker) / task.capacity[broker]
                                 : LOAD_AT_CAP
-                        : broker -> slots.count(broker) - bands.share[broker]);
+                        : broker -> slots.replicaCount(broker) - bands.share[broker]);
         HoleFilling holes = new HoleFilling(slots, heaps, findings);
-        holes.run();
-        if (findings.areFatal()) {
+        holes.fillHoles();
+        if (findings.hasProblems()) {
             return failedPlacement();
         }
         if (policy == MovementPolicy.FORCED_ONLY) {
-            holes.even();
+            holes.evenOutNewReplicas();
         }
-        int[] smallFirst = SizeOrder.of(task.cluster);
+        int[] smallFirst = SizeOrder.smallestFirst(task.cluster);
         if (policy == MovementPolicy.FULL_BALANCE) {
-            moveIntoBands(bands, bands.low, drops.forced(), smallFirst);
+            moveIntoBands(bands, bands.low, drops.forcedMoves(), smallFirst);
         } else if (policy == MovementPolicy.NEW_BROKERS_ONLY) {
-            moveIntoBands(bands, NewBrokerBands.narrow(slots, bands), drops.forced(), smallFirst);
+            moveIntoBands(
+                    bands, NewBrokerBands.widenBandsAndGetKeepCounts(slots, bands), drops.forcedMoves(), smallFirst);
         }
         MovementBound bound = repairAndComputeBound(closedForm, bands, drops.forcedBytes(), smallFirst);
-        if (findings.areFatal()) {
+        if (findings.hasProblems()) {
             return failedPlacement();
         }
-        return new Placement(slots.result(), bound, findings.warnings(), List.of());
+        return new Placement(slots.toReplicaMap(), bound, findings.warnings(), List.of());
     }
 
     /**
@@ -123,13 +125,13 @@ public final class CountPlacement {
      */
     private void moveIntoBands(Bands bands, int[] keepCounts, long forcedMoves, int[] smallFirst) {
         SurplusShedding shedding = new SurplusShedding(slots, bands, keepCounts);
-        shedding.runFree(smallFirst);
+        shedding.shedWithoutExtraMoves(smallFirst);
         // While only forced moves exist, a chain of several of them may still improve the balance at no cost.
-        if (slots.moves() > 0 && slots.moves() == forcedMoves && !bands.hold(slots)) {
+        if (slots.moveCount() > 0 && slots.moveCount() == forcedMoves && !bands.areMetBy(slots)) {
             // The budget for finding such chains is one step for each slot.
-            new FlowRepair(slots, bands, Math.min(stepBudget(), slots.slotCount())).runFree();
+            new FlowRepair(slots, bands, Math.min(stepBudget(), slots.slotCount())).augmentAlongFreePaths();
         }
-        shedding.run(smallFirst);
+        shedding.shedAnyReplicas(smallFirst);
     }
 
     private Placement failedPlacement() {
@@ -141,47 +143,50 @@ public final class CountPlacement {
      * the findings, and returns the moves and bytes with their lower bounds. The search changes the slots, and bands that were not reached
      * are widened.
      */
-    private MovementBound repairAndComputeBound(ClosedFormBound closedForm, Bands bands, long forcedBytes, int[] smallFirst) {
+    private MovementBound repairAndComputeBound(
+            ClosedFormBound closedForm, Bands bands, long forcedBytes, int[] smallFirst) {
         boolean racksEven = slots.racksAreEven();
         boolean provenOptimal = false;
-        if (slots.limited()) {
-            closedForm.loosen();
+        if (slots.hasHitLimit()) {
+            closedForm.loosenForLimits();
         }
-        MovementBound bound = closedForm.of(slots.moves(), bands, racksEven);
-        boolean bandsReached = bands.hold(slots);
+        MovementBound bound = closedForm.toMovementBound(slots.moveCount(), bands, racksEven);
+        boolean bandsReached = bands.areMetBy(slots);
         if (!bandsReached || bound.gap() > 0) {
             FlowRepair repair = new FlowRepair(slots, bands, stepBudget());
             // The search proves nothing once the topic cap or a disk has blocked a move.
-            provenOptimal = repair.run() && !slots.limited();
-            bandsReached = bands.hold(slots) && !repair.widened();
+            provenOptimal = repair.repairToOptimum() && !slots.hasHitLimit();
+            bandsReached = bands.areMetBy(slots) && !repair.hasWidenedBands();
             // The bound must refer to the balance that was reached.
-            bands.widen(slots);
+            bands.widenToCurrentCounts(slots);
             // The search itself may have been the first to run into such a limit.
-            if (slots.limited()) {
-                closedForm.loosen();
+            if (slots.hasHitLimit()) {
+                closedForm.loosenForLimits();
             }
-            bound = closedForm.of(slots.moves(), bands, racksEven);
-            if (!provenOptimal && repair.outOfBudget() && bound.gap() > 0) {
+            bound = closedForm.toMovementBound(slots.moveCount(), bands, racksEven);
+            if (!provenOptimal && repair.isOutOfBudget() && bound.gap() > 0) {
                 findings.warn(
                         PlanWarning.Kind.BUDGET,
-                        "The exact search stopped after " + Text.count(repair.steps(), "step") + "; at most "
+                        "The exact search stopped after " + Text.count(repair.stepsTaken(), "step") + "; at most "
                                 + bound.gap() + " of " + Text.count(bound.moves(), "move")
                                 + " could be saved. Increase searchSteps to continue.");
             }
         }
-        findings.racks(slots);
-        findings.replicasPerBroker(slots);
+        findings.checkRackSpread(slots);
+        findings.checkBrokerCap(slots);
         if (!bandsReached) {
-            findings.balance(slots, bands);
+            findings.warnOfUnevenCounts(slots, bands);
         }
         long minMoves = provenOptimal ? bound.moves() : bound.movesLowerBound();
         boolean provenOnlyByFlow = provenOptimal && bound.gap() > 0;
         // Under those limits, the drops may have removed more than was necessary, so their bytes are no bound.
-        long minBytes = Math.max(slots.limited() ? 0 : forcedBytes, ByteBound.of(slots, bands, closedForm, minMoves, smallFirst));
+        long minBytes = Math.max(
+                slots.hasHitLimit() ? 0 : forcedBytes,
+                CountPlanByteBound.minBytesToCopy(slots, bands, closedForm, minMoves, smallFirst));
         return new MovementBound(
                 bound.moves(),
                 minMoves,
-                slots.bytes(),
+                slots.movedBytes(),
                 minBytes,
                 provenOnlyByFlow ? MovementBound.Proof.FLOW_DUAL : bound.proof(),
                 provenOnlyByFlow ? List.of() : bound.cut());

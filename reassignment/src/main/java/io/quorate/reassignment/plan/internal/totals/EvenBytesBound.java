@@ -71,10 +71,11 @@ final class EvenBytesBound {
         // By target replication factor: the summed sizes of the partitions that are not frozen, one replica each.
         double[] bytesByFactor = new double[1 + task.rackOf.length];
         for (int partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            totalBytes += (double) task.factor[partition] * slots.size(partition);
+            totalBytes += (double) task.targetFactor[partition] * slots.size(partition);
             addKeepableBytes(slots, partition);
             if (!task.frozen.get(partition)) {
-                bytesByFactor[Math.min(task.factor[partition], bytesByFactor.length - 1)] += slots.size(partition);
+                bytesByFactor[Math.min(task.targetFactor[partition], bytesByFactor.length - 1)] +=
+                        slots.size(partition);
             }
         }
         addRackLimits(receiversPerRack, bytesByFactor);
@@ -88,8 +89,8 @@ final class EvenBytesBound {
         long size = slots.size(partition);
         boolean frozen = task.frozen.get(partition);
         int keepableReplicas = 0;
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            int broker = slots.origin(slot);
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            int broker = slots.originalBroker(slot);
             if (broker != ReplicaSlots.NONE && (task.keeps[broker] || frozen)) {
                 keepable[broker] += size;
                 rackMin[task.rackOf[broker]] += frozen ? size : 0;
@@ -97,13 +98,13 @@ final class EvenBytesBound {
                 keepableReplicas++;
             }
         }
-        if (keepableReplicas > slots.filled(partition)) {
-            keptByConflicted += (double) size * slots.filled(partition);
+        if (keepableReplicas > slots.filledSlotCount(partition)) {
+            keptByConflicted += (double) size * slots.filledSlotCount(partition);
             return;
         }
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            if (slots.now(slot) != ReplicaSlots.NONE) {
-                unconflicted[slots.now(slot)] += size;
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            if (slots.currentBroker(slot) != ReplicaSlots.NONE) {
+                unconflicted[slots.currentBroker(slot)] += size;
             }
         }
     }
@@ -112,11 +113,12 @@ final class EvenBytesBound {
         RackSpread spread = new RackSpread(task);
         for (int factor = 1; factor < bytesByFactor.length; factor++) {
             if (bytesByFactor[factor] > 0) {
-                spread.of(receiversPerRack, factor);
-                int extraReplica = spread.above() > 0 ? 1 : 0;
+                spread.computeForFactor(receiversPerRack, factor);
+                int extraReplica = spread.extraReplicas() > 0 ? 1 : 0;
                 for (int rack = 0; rack < receiversPerRack.length; rack++) {
                     rackMin[rack] += bytesByFactor[factor] * Math.min(receiversPerRack[rack], spread.level());
-                    rackMax[rack] += bytesByFactor[factor] * Math.min(receiversPerRack[rack], spread.level() + extraReplica);
+                    rackMax[rack] +=
+                            bytesByFactor[factor] * Math.min(receiversPerRack[rack], spread.level() + extraReplica);
                 }
             }
         }
@@ -126,9 +128,9 @@ final class EvenBytesBound {
      * Returns the moves and bytes of the finished placement with their lower bounds. The bound on moves counts only the forced ones. The
      * bands must have been widened to the placement.
      */
-    MovementBound of(ReplicaSlots slots, ByteBands bands, long forcedMoves) {
+    MovementBound toMovementBound(ReplicaSlots slots, ByteBands bands, long forcedMoves) {
         // The sums do not know what the caps and the disks allow.
-        boolean limited = slots.limited() || task.brokerCap != PlacementTask.NO_CAP;
+        boolean limited = slots.hasHitLimit() || task.brokerCap != PlacementTask.NO_CAP;
         long bound = limited ? 0 : forcedBytes;
         MovementBound.Proof proof = MovementBound.Proof.FORCED;
         if (task.request.movement() == MovementPolicy.FULL_BALANCE) {
@@ -148,7 +150,12 @@ final class EvenBytesBound {
             proof = MovementBound.Proof.UNDERFLOW;
         }
         return new MovementBound(
-                slots.moves(), limited ? 0 : forcedMoves, slots.bytes(), bound, proof, brokersCausingBound(proof, bands));
+                slots.moveCount(),
+                limited ? 0 : forcedMoves,
+                slots.movedBytes(),
+                bound,
+                proof,
+                brokersCausingBound(proof, bands));
     }
 
     private long overflowBound(ByteBands bands) {

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * Changes a complete placement into one with the fewest moves among all placements within the bands. This is a minimum-cost flow problem,
- * whose graph {@link ResidualGraph} describes. {@link CountPlacement} calls {@link #run} if the greedy placement misses a band or exceeds
- * the closed-form bound. It may call {@link #runFree} earlier, on another instance.
+ * whose graph {@link ResidualGraph} describes. {@link CountPlacement} calls {@link #repairToOptimum} if the greedy placement misses a band or exceeds
+ * the closed-form bound. It may call {@link #augmentAlongFreePaths} earlier, on another instance.
  *
  * <p>A broker's <em>surplus</em> is what it holds above its high, and its <em>deficit</em> is what it lacks below its low. Along a path,
  * each broker gives one replica to the next, so only the counts of the first and the last broker change. The cost of a path is the change
@@ -48,7 +48,7 @@ import java.util.List;
  */
 final class FlowRepair {
     private final ReplicaSlots slots;
-    private final ReplicaLists lists;
+    private final BrokerSlotLists lists;
     private final Bands bands;
     private final ResidualGraph graph;
 
@@ -63,7 +63,7 @@ final class FlowRepair {
     FlowRepair(ReplicaSlots slots, Bands bands, long stepBudget) {
         this.slots = slots;
         this.bands = bands;
-        this.lists = new ReplicaLists(slots);
+        this.lists = new BrokerSlotLists(slots);
         this.graph = new ResidualGraph(slots, lists, bands);
         this.stepBudget = stepBudget;
     }
@@ -73,14 +73,14 @@ final class FlowRepair {
      *
      * @return whether the repair finished without giving up
      */
-    boolean run() {
+    boolean repairToOptimum() {
         cancelNegativeCycles();
         augmentAlongShortestPaths();
-        if (canProveOptimum && !bands.hold(slots)) {
+        if (canProveOptimum && !bands.areMetBy(slots)) {
             // Not every band can be reached. Get as close as possible, and prove the optimum for that balance.
             widenStuckSideOfBands();
             augmentAlongShortestPaths();
-            bands.widen(slots);
+            bands.widenToCurrentCounts(slots);
             widenedBands = true;
             cancelNegativeCycles();
         }
@@ -95,10 +95,10 @@ final class FlowRepair {
      * and the highs are raised. Otherwise the deficits are stuck, and the lows are lowered.
      */
     private void widenStuckSideOfBands() {
-        if (graph.distance(graph.pool()) == ResidualGraph.FAR) {
-            bands.raiseHighs(slots);
+        if (graph.distance(graph.slackNode()) == ResidualGraph.UNREACHED) {
+            bands.raiseHighsToCurrentCounts(slots);
         } else {
-            bands.lowerLows(slots);
+            bands.lowerLowsToCurrentCounts(slots);
         }
     }
 
@@ -107,39 +107,39 @@ final class FlowRepair {
      * only while all moves are forced. No path then has a negative cost, so the first path of cost 0 is a shortest one and each search can
      * stop there.
      */
-    void runFree() {
-        while (!bands.hold(slots) && !outOfBudget()) {
+    void augmentAlongFreePaths() {
+        while (!bands.areMetBy(slots) && !isOutOfBudget()) {
             long netSurplus = netSurplus();
             resetSourcesToSurpluses(netSurplus);
-            int target = graph.search(0, node -> node < graph.pool() && isTarget(node, netSurplus));
+            int target = graph.findTargetWithin(0, node -> node < graph.slackNode() && isTarget(node, netSurplus));
             if (target < 0 || !tryMoveAlong(pathTo(target), false)) {
                 return;
             }
         }
     }
 
-    /** Whether {@link #run} widened the bands because some could not be reached. */
-    boolean widened() {
+    /** Whether {@link #repairToOptimum} widened the bands because some could not be reached. */
+    boolean hasWidenedBands() {
         return widenedBands;
     }
 
-    long steps() {
-        return graph.steps();
+    long stepsTaken() {
+        return graph.stepsTaken();
     }
 
-    boolean outOfBudget() {
-        return graph.steps() > stepBudget;
+    boolean isOutOfBudget() {
+        return graph.stepsTaken() > stepBudget;
     }
 
     /** Cancels cycles until none is left. Every node is a source, so the search finds a negative cycle anywhere in the graph. */
     private void cancelNegativeCycles() {
         while (canProveOptimum) {
             graph.clear();
-            for (int node = 0; node <= graph.pool(); node++) {
-                graph.start(node);
+            for (int node = 0; node <= graph.slackNode(); node++) {
+                graph.addSource(node);
             }
-            graph.search();
-            if (graph.cycle() < 0) {
+            graph.findShortestPaths();
+            if (graph.nodeOnCycle() < 0) {
                 return;
             }
             cancelFoundCycle();
@@ -147,24 +147,24 @@ final class FlowRepair {
     }
 
     private void cancelFoundCycle() {
-        canProveOptimum = !outOfBudget() && tryMoveAlong(arcsOfFoundCycle(), true);
+        canProveOptimum = !isOutOfBudget() && tryMoveAlong(arcsOfFoundCycle(), true);
     }
 
     /** Moves replicas along shortest paths until the bands are reached, no target is reachable, or the repair gives up. */
     private void augmentAlongShortestPaths() {
-        while (canProveOptimum && !bands.hold(slots)) {
+        while (canProveOptimum && !bands.areMetBy(slots)) {
             long netSurplus = netSurplus();
             resetSourcesToSurpluses(netSurplus);
-            graph.search();
-            if (graph.cycle() >= 0) {
+            graph.findShortestPaths();
+            if (graph.nodeOnCycle() >= 0) {
                 cancelFoundCycle();
                 continue;
             }
             int nearestDistance = distanceToNearestTarget(netSurplus);
-            if (nearestDistance == ResidualGraph.FAR) {
+            if (nearestDistance == ResidualGraph.UNREACHED) {
                 return;
             }
-            canProveOptimum = !outOfBudget() && augmentToTargetsAt(nearestDistance);
+            canProveOptimum = !isOutOfBudget() && augmentToTargetsAt(nearestDistance);
         }
     }
 
@@ -174,34 +174,35 @@ final class FlowRepair {
      */
     private void resetSourcesToSurpluses(long netSurplus) {
         graph.clear();
-        for (int broker = 0; broker < graph.pool(); broker++) {
-            if (slots.count(broker) > bands.high[broker]) {
-                graph.start(broker);
+        for (int broker = 0; broker < graph.slackNode(); broker++) {
+            if (slots.replicaCount(broker) > bands.high[broker]) {
+                graph.addSource(broker);
             }
         }
         if (netSurplus < 0) {
-            graph.start(graph.pool());
+            graph.addSource(graph.slackNode());
         }
     }
 
     /** The sum of all surpluses minus the sum of all deficits, in replicas. Brokers within their bands must make up this difference. */
     private long netSurplus() {
         long netSurplus = 0;
-        for (int broker = 0; broker < graph.pool(); broker++) {
-            netSurplus += Math.max(0, slots.count(broker) - bands.high[broker]);
-            netSurplus -= Math.max(0, bands.low[broker] - slots.count(broker));
+        for (int broker = 0; broker < graph.slackNode(); broker++) {
+            netSurplus += Math.max(0, slots.replicaCount(broker) - bands.high[broker]);
+            netSurplus -= Math.max(0, bands.low[broker] - slots.replicaCount(broker));
         }
         return netSurplus;
     }
 
     /** Whether a path may end at a broker: it has a deficit, or the surpluses exceed the deficits and it is below its high. */
     private boolean isTarget(int broker, long netSurplus) {
-        return slots.count(broker) < bands.low[broker] || (netSurplus > 0 && slots.count(broker) < bands.high[broker]);
+        return slots.replicaCount(broker) < bands.low[broker]
+                || (netSurplus > 0 && slots.replicaCount(broker) < bands.high[broker]);
     }
 
     private int distanceToNearestTarget(long netSurplus) {
-        int nearestDistance = ResidualGraph.FAR;
-        for (int broker = 0; broker < graph.pool(); broker++) {
+        int nearestDistance = ResidualGraph.UNREACHED;
+        for (int broker = 0; broker < graph.slackNode(); broker++) {
             if (isTarget(broker, netSurplus)) {
                 nearestDistance = Math.min(nearestDistance, graph.distance(broker));
             }
@@ -215,7 +216,7 @@ final class FlowRepair {
      */
     private boolean augmentToTargetsAt(int nearestDistance) {
         boolean augmented = false;
-        for (int target = 0; target < graph.pool(); target++) {
+        for (int target = 0; target < graph.slackNode(); target++) {
             while (graph.distance(target) == nearestDistance && isTarget(target, netSurplus())) {
                 List<ReplicaArc> path = pathTo(target);
                 if (path.isEmpty() || !hasSurplus(path.get(0).from()) || !tryMoveAlong(path, false)) {
@@ -228,7 +229,7 @@ final class FlowRepair {
     }
 
     private boolean hasSurplus(int source) {
-        return source == graph.pool() ? netSurplus() < 0 : slots.count(source) > bands.high[source];
+        return source == graph.slackNode() ? netSurplus() < 0 : slots.replicaCount(source) > bands.high[source];
     }
 
     /**
@@ -238,11 +239,11 @@ final class FlowRepair {
     private List<ReplicaArc> pathTo(int target) {
         List<ReplicaArc> arcs = new ArrayList<>();
         for (int node = target; graph.parent(node) >= 0; node = graph.parent(node)) {
-            ReplicaArc arc = new ReplicaArc(graph.parent(node), graph.via(node), node);
-            int slot = arc.isPooled()
+            ReplicaArc arc = new ReplicaArc(graph.parent(node), graph.reachedThroughSlot(node), node);
+            int slot = arc.isSlackArc()
                     ? ReplicaSlots.NONE
                     : findUsableSlot(arc, graph.distance(node) - graph.distance(graph.parent(node)));
-            if (!arc.isPooled() && slot == ReplicaSlots.NONE) {
+            if (!arc.isSlackArc() && slot == ReplicaSlots.NONE) {
                 return List.of();
             }
             arcs.add(0, new ReplicaArc(arc.from(), slot, node));
@@ -252,11 +253,11 @@ final class FlowRepair {
 
     private List<ReplicaArc> arcsOfFoundCycle() {
         List<ReplicaArc> arcs = new ArrayList<>();
-        int node = graph.cycle();
+        int node = graph.nodeOnCycle();
         do {
-            arcs.add(0, new ReplicaArc(graph.parent(node), graph.via(node), node));
+            arcs.add(0, new ReplicaArc(graph.parent(node), graph.reachedThroughSlot(node), node));
             node = graph.parent(node);
-        } while (node != graph.cycle());
+        } while (node != graph.nodeOnCycle());
         return arcs;
     }
 
@@ -265,21 +266,21 @@ final class FlowRepair {
      * arcs and returns false.
      */
     private boolean tryMoveAlong(List<ReplicaArc> foundArcs, boolean isCycle) {
-        List<ReplicaArc> arcs = ReplicaArc.uncross(foundArcs, isCycle, slots, lists);
+        List<ReplicaArc> arcs = ReplicaArc.removeDetours(foundArcs, isCycle, slots, lists);
         int[] costs = arcs.stream().mapToInt(arc -> arc.cost(slots, lists)).toArray();
         List<ReplicaArc> applied = new ArrayList<>();
         for (int next = 0; next < arcs.size(); next++) {
             ReplicaArc arc = arcs.get(next);
-            int slot = arc.isPooled() ? ReplicaSlots.NONE : findUsableSlot(arc, costs[next]);
+            int slot = arc.isSlackArc() ? ReplicaSlots.NONE : findUsableSlot(arc, costs[next]);
             // A cycle comes straight from the search, and takes from the slack node what it gives to it. So only the
             // slack arcs of a path need a check.
-            if (arc.isPooled() ? !isCycle && !isSlackArcUsable(arc) : slot == ReplicaSlots.NONE) {
+            if (arc.isSlackArc() ? !isCycle && !isSlackArcUsable(arc) : slot == ReplicaSlots.NONE) {
                 for (int i = applied.size() - 1; i >= 0; i--) {
                     lists.move(applied.get(i).slot(), applied.get(i).from());
                 }
                 return false;
             }
-            if (!arc.isPooled()) {
+            if (!arc.isSlackArc()) {
                 applied.add(new ReplicaArc(arc.from(), lists.move(slot, arc.to()), arc.to()));
             }
         }
@@ -291,9 +292,9 @@ final class FlowRepair {
      * its replica, so it may be at its high. On an arc out of it, the broker is about to give a replica, so it must be above its low.
      */
     private boolean isSlackArcUsable(ReplicaArc arc) {
-        return arc.to() == graph.pool()
-                ? slots.count(arc.from()) <= bands.high[arc.from()]
-                : slots.count(arc.to()) > bands.low[arc.to()];
+        return arc.to() == graph.slackNode()
+                ? slots.replicaCount(arc.from()) <= bands.high[arc.from()]
+                : slots.replicaCount(arc.to()) > bands.low[arc.to()];
     }
 
     /**
@@ -304,7 +305,7 @@ final class FlowRepair {
         if (isUsableSlot(arc.slot(), arc, maxCost)) {
             return arc.slot();
         }
-        for (int slot = lists.head(arc.from()); slot != ReplicaSlots.NONE; slot = lists.next(slot)) {
+        for (int slot = lists.firstSlotOn(arc.from()); slot != ReplicaSlots.NONE; slot = lists.nextSlot(slot)) {
             if (isUsableSlot(slot, arc, maxCost)) {
                 return slot;
             }
@@ -313,7 +314,7 @@ final class FlowRepair {
     }
 
     private boolean isUsableSlot(int slot, ReplicaArc arc, int maxCost) {
-        return slots.now(slot) == arc.from()
+        return slots.currentBroker(slot) == arc.from()
                 && slots.mayMove(lists.partitionOf(slot), slot, arc.to())
                 && new ReplicaArc(arc.from(), slot, arc.to()).cost(slots, lists) <= maxCost;
     }

@@ -20,13 +20,13 @@ final class NewBrokerBands {
      * broker gives only down to its original high if the surplus of the old brokers covers the deficit of the new ones, and otherwise down
      * to its low.
      */
-    static int[] narrow(ReplicaSlots slots, Bands bands) {
+    static int[] widenBandsAndGetKeepCounts(ReplicaSlots slots, Bands bands) {
         boolean[] isNew = slots.task.receives;
         long oldSurplus = 0;
         long newDeficit = 0;
         long newRoom = 0;
         for (int broker = 0; broker < isNew.length; broker++) {
-            int count = slots.count(broker);
+            int count = slots.replicaCount(broker);
             if (isNew[broker]) {
                 newDeficit += Math.max(0, bands.low[broker] - count);
                 newRoom += Math.max(0, bands.high[broker] - count);
@@ -36,7 +36,7 @@ final class NewBrokerBands {
         }
         int[] keepCounts = new int[isNew.length];
         for (int broker = 0; broker < isNew.length; broker++) {
-            int count = slots.count(broker);
+            int count = slots.replicaCount(broker);
             keepCounts[broker] = bands.low[broker];
             if (!isNew[broker]) {
                 keepCounts[broker] = Math.min(count, oldSurplus >= newDeficit ? bands.high[broker] : bands.low[broker]);

@@ -14,17 +14,17 @@ import java.util.List;
  * @param to the broker that receives the replica, or the slack node
  */
 record ReplicaArc(int from, int slot, int to) {
-    boolean isPooled() {
+    boolean isSlackArc() {
         return slot < 0;
     }
 
     /** The change in the number of moves if this arc is applied to the current slots: -1, 0 or 1. */
-    int cost(ReplicaSlots slots, ReplicaLists lists) {
-        if (isPooled()) {
+    int cost(ReplicaSlots slots, BrokerSlotLists lists) {
+        if (isSlackArc()) {
             return 0;
         }
-        int costOfLeaving = slots.origin(slot) == from ? 0 : -1;
-        return slots.originSlot(lists.partitionOf(slot), to) == ReplicaSlots.NONE ? costOfLeaving + 1 : costOfLeaving;
+        int costOfLeaving = slots.originalBroker(slot) == from ? 0 : -1;
+        return slots.originalSlot(lists.partitionOf(slot), to) == ReplicaSlots.NONE ? costOfLeaving + 1 : costOfLeaving;
     }
 
     private boolean changesRack(ReplicaSlots slots) {
@@ -39,7 +39,8 @@ record ReplicaArc(int from, int slot, int to) {
      * an inner cycle. A shortest path keeps the outer part: the inner cycle has no negative cost, so nothing is lost. Of a negative cycle,
      * at least one part has a negative cost, and that part is kept.
      */
-    static List<ReplicaArc> uncross(List<ReplicaArc> arcs, boolean isCycle, ReplicaSlots slots, ReplicaLists lists) {
+    static List<ReplicaArc> removeDetours(
+            List<ReplicaArc> arcs, boolean isCycle, ReplicaSlots slots, BrokerSlotLists lists) {
         for (int i = 0; i < arcs.size(); i++) {
             for (int j = i + 1; j < arcs.size(); j++) {
                 ReplicaArc first = arcs.get(i);
@@ -51,23 +52,23 @@ record ReplicaArc(int from, int slot, int to) {
                     List<ReplicaArc> inner = new ArrayList<>(arcs.subList(i + 1, j));
                     inner.add(new ReplicaArc(last.from, last.slot, first.to));
                     boolean useOuter = !isCycle || totalCost(outer, slots, lists) < 0;
-                    return uncross(useOuter ? outer : inner, isCycle, slots, lists);
+                    return removeDetours(useOuter ? outer : inner, isCycle, slots, lists);
                 }
             }
         }
         return arcs;
     }
 
-    private static boolean formDetour(ReplicaArc first, ReplicaArc last, ReplicaSlots slots, ReplicaLists lists) {
-        return !first.isPooled()
-                && !last.isPooled()
+    private static boolean formDetour(ReplicaArc first, ReplicaArc last, ReplicaSlots slots, BrokerSlotLists lists) {
+        return !first.isSlackArc()
+                && !last.isSlackArc()
                 && lists.partitionOf(first.slot) == lists.partitionOf(last.slot)
                 && first.changesRack(slots)
                 && last.changesRack(slots)
                 && slots.mayMove(lists.partitionOf(first.slot), first.slot, last.to);
     }
 
-    private static int totalCost(List<ReplicaArc> arcs, ReplicaSlots slots, ReplicaLists lists) {
+    private static int totalCost(List<ReplicaArc> arcs, ReplicaSlots slots, BrokerSlotLists lists) {
         return arcs.stream().mapToInt(arc -> arc.cost(slots, lists)).sum();
     }
 }

@@ -31,12 +31,12 @@ import java.util.function.IntPredicate;
  */
 final class ResidualGraph {
     /** The distance of a node that the search has not reached. */
-    static final int FAR = Integer.MAX_VALUE / 2;
+    static final int UNREACHED = Integer.MAX_VALUE / 2;
 
     private static final int NONE = -1;
 
     private final ReplicaSlots slots;
-    private final ReplicaLists lists;
+    private final BrokerSlotLists lists;
     private final PlacementTask task;
     private final Bands bands;
 
@@ -58,11 +58,11 @@ final class ResidualGraph {
     private final NodeQueue queue;
     private int nodeOnCycle = NONE;
     private int foundTarget = NONE;
-    private int acceptableCost = FAR;
+    private int acceptableCost = UNREACHED;
     private IntPredicate isTarget = node -> false;
     private long steps;
 
-    ResidualGraph(ReplicaSlots slots, ReplicaLists lists, Bands bands) {
+    ResidualGraph(ReplicaSlots slots, BrokerSlotLists lists, Bands bands) {
         this.slots = slots;
         this.lists = lists;
         this.task = slots.task;
@@ -84,7 +84,7 @@ final class ResidualGraph {
     }
 
     /** The index of the slack node. It follows the brokers' indexes, so it also equals the number of brokers. */
-    int pool() {
+    int slackNode() {
         return task.brokerCount();
     }
 
@@ -97,46 +97,46 @@ final class ResidualGraph {
     }
 
     /** The slot whose replica a node gets from its parent, or -1 if either of the two is the slack node. */
-    int via(int node) {
+    int reachedThroughSlot(int node) {
         return reachedThroughSlot[node];
     }
 
     /** A node on the negative cycle that the search found, or -1. Following {@link #parent} from it leads around the cycle. */
-    int cycle() {
+    int nodeOnCycle() {
         return nodeOnCycle;
     }
 
     /** The number of replicas that all searches so far have examined. */
-    long steps() {
+    long stepsTaken() {
         return steps;
     }
 
     /** Forgets the sources, paths and cycle of the last search. The count of steps remains. */
     void clear() {
-        Arrays.fill(distance, FAR);
+        Arrays.fill(distance, UNREACHED);
         Arrays.fill(parent, NONE);
         Arrays.fill(reachedThroughSlot, NONE);
         queue.clear();
         nodeOnCycle = NONE;
     }
 
-    void start(int node) {
+    void addSource(int node) {
         distance[node] = 0;
         queue.put(node, 0);
     }
 
     /** Finds the shortest paths from the sources to all nodes, or stops at a negative cycle. */
-    void search() {
-        search(FAR, node -> false);
+    void findShortestPaths() {
+        findTargetWithin(UNREACHED, node -> false);
     }
 
     /**
-     * Searches like {@link #search()}, but stops as soon as a target is reached for at most {@code acceptableCost}, or the nearest queued
+     * Searches like {@link #findShortestPaths()}, but stops as soon as a target is reached for at most {@code acceptableCost}, or the nearest queued
      * node is further away than that.
      *
      * @return the target that was reached, or -1
      */
-    int search(int acceptableCost, IntPredicate isTarget) {
+    int findTargetWithin(int acceptableCost, IntPredicate isTarget) {
         this.acceptableCost = acceptableCost;
         this.isTarget = isTarget;
         foundTarget = NONE;
@@ -147,9 +147,9 @@ final class ResidualGraph {
             if (distance[node] > acceptableCost || foundTarget != NONE) {
                 return foundTarget;
             }
-            if (node == pool()) {
-                for (int broker = 0; broker < pool(); broker++) {
-                    if (slots.count(broker) > bands.low[broker]) {
+            if (node == slackNode()) {
+                for (int broker = 0; broker < slackNode(); broker++) {
+                    if (slots.replicaCount(broker) > bands.low[broker]) {
                         relax(node, NONE, broker, distance[node]);
                     }
                 }
@@ -161,7 +161,7 @@ final class ResidualGraph {
     }
 
     private int computeMaxDistance(int rack) {
-        int max = -FAR;
+        int max = -UNREACHED;
         for (int broker : receiversByRack[rack]) {
             max = Math.max(max, distance[broker]);
         }
@@ -170,13 +170,15 @@ final class ResidualGraph {
 
     /** Relaxes the arc from a broker to the slack node, and the arcs of each replica that the broker may give. */
     private void relaxArcsFrom(int broker) {
-        if (slots.count(broker) < bands.high[broker]) {
-            relax(broker, NONE, pool(), distance[broker]);
+        if (slots.replicaCount(broker) < bands.high[broker]) {
+            relax(broker, NONE, slackNode(), distance[broker]);
         }
-        for (int slot = lists.head(broker); slot != NONE && nodeOnCycle == NONE && foundTarget == NONE; slot = lists.next(slot)) {
+        for (int slot = lists.firstSlotOn(broker);
+                slot != NONE && nodeOnCycle == NONE && foundTarget == NONE;
+                slot = lists.nextSlot(slot)) {
             steps++;
             // Giving away a replica that is new on this broker saves its move.
-            int costAfterLeaving = distance[broker] - (slots.origin(slot) == broker ? 0 : 1);
+            int costAfterLeaving = distance[broker] - (slots.originalBroker(slot) == broker ? 0 : 1);
             relaxArcsToOriginalBrokers(broker, slot, costAfterLeaving);
             relaxArcsToNewBrokers(broker, slot, costAfterLeaving + 1);
         }
@@ -185,10 +187,10 @@ final class ResidualGraph {
     /** Relaxes the arcs that return a replica to a broker that had the partition originally and has lost it. That needs no copy. */
     private void relaxArcsToOriginalBrokers(int broker, int slot, int pathCost) {
         int partition = lists.partitionOf(slot);
-        for (int other = slots.first(partition); other < slots.end(partition); other++) {
-            int origin = slots.origin(other);
+        for (int other = slots.firstSlot(partition); other < slots.endSlot(partition); other++) {
+            int origin = slots.originalBroker(other);
             if (origin != NONE
-                    && origin != slots.now(other)
+                    && origin != slots.currentBroker(other)
                     && pathCost < distance[origin]
                     && task.keeps[origin]
                     && slots.mayMove(partition, slot, origin)) {
@@ -214,7 +216,8 @@ final class ResidualGraph {
 
     /** The rack rule of {@link ReplicaSlots#mayMove}, repeated here to skip a whole rack at once. */
     private boolean keepsRackSpread(int partition, int fromRack, int toRack) {
-        return fromRack == toRack || slots.inRack(partition, toRack) < slots.inRack(partition, fromRack);
+        return fromRack == toRack
+                || slots.replicasInRack(partition, toRack) < slots.replicasInRack(partition, fromRack);
     }
 
     /**

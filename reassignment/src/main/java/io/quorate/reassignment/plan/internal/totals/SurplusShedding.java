@@ -54,22 +54,22 @@ final class SurplusShedding {
 
     /** Returns heaps in which a broker's load is its replica count minus its limit, so that exactly the brokers with room are below 0. */
     private BrokerHeaps heapsRelativeTo(int[] limit) {
-        return new BrokerHeaps(task, broker -> slots.count(broker) - limit[broker]);
+        return new BrokerHeaps(task, broker -> slots.replicaCount(broker) - limit[broker]);
     }
 
     /**
      * Improves the balance without adding a move. It changes which replica a partition drops, and it redirects replicas that have to be
      * copied anyway.
      */
-    void runFree(int[] smallFirst) {
+    void shedWithoutExtraMoves(int[] smallFirst) {
         reconsiderDroppedReplicas();
-        if (slots.moves() > 0) {
-            fillDeficitsThenShedSurplus(smallFirst, slot -> slots.now(slot) != slots.origin(slot));
+        if (slots.moveCount() > 0) {
+            fillDeficitsThenShedSurplus(smallFirst, slot -> slots.currentBroker(slot) != slots.originalBroker(slot));
         }
     }
 
     /** Improves the balance by moving any replica that is not frozen or locked, which usually adds a move. */
-    void run(int[] smallFirst) {
+    void shedAnyReplicas(int[] smallFirst) {
         fillDeficitsThenShedSurplus(smallFirst, slot -> true);
     }
 
@@ -85,7 +85,7 @@ final class SurplusShedding {
     private long totalDeficit() {
         long deficit = 0;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
-            deficit += Math.max(0, bands.low[broker] - slots.count(broker));
+            deficit += Math.max(0, bands.low[broker] - slots.replicaCount(broker));
         }
         return deficit;
     }
@@ -93,7 +93,7 @@ final class SurplusShedding {
     private long totalSurplus() {
         long surplus = 0;
         for (int broker = 0; broker < task.brokerCount(); broker++) {
-            surplus += Math.max(0, slots.count(broker) - bands.high[broker]);
+            surplus += Math.max(0, slots.replicaCount(broker) - bands.high[broker]);
         }
         return surplus;
     }
@@ -109,11 +109,11 @@ final class SurplusShedding {
         long[] deficit = new long[extraDonations.length];
         long[] surplus = new long[extraDonations.length];
         for (int broker = 0; broker < task.brokerCount(); broker++) {
-            int pool = bands.pool[broker];
+            int pool = bands.poolOf[broker];
             target[pool] += bands.share[broker];
-            held[pool] += slots.count(broker);
-            deficit[pool] += Math.max(0, bands.low[broker] - slots.count(broker));
-            surplus[pool] += Math.max(0, slots.count(broker) - bands.high[broker]);
+            held[pool] += slots.replicaCount(broker);
+            deficit[pool] += Math.max(0, bands.low[broker] - slots.replicaCount(broker));
+            surplus[pool] += Math.max(0, slots.replicaCount(broker) - bands.high[broker]);
         }
         for (int pool = 0; pool < extraDonations.length; pool++) {
             long netInflow = Math.round(target[pool]) - held[pool];
@@ -129,9 +129,9 @@ final class SurplusShedding {
             return;
         }
         for (partition = 0; partition < task.cluster.partitionCount(); partition++) {
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                int droppedBroker = slots.origin(slot);
-                if (droppedBroker != ReplicaSlots.NONE && slots.now(slot) == ReplicaSlots.NONE) {
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                int droppedBroker = slots.originalBroker(slot);
+                if (droppedBroker != ReplicaSlots.NONE && slots.currentBroker(slot) == ReplicaSlots.NONE) {
                     dropFromFullerBrokerInstead(droppedBroker);
                 }
             }
@@ -143,11 +143,13 @@ final class SurplusShedding {
      * or the returning broker's deficit, and must cause no new surplus or deficit.
      */
     private void dropFromFullerBrokerInstead(int droppedBroker) {
-        for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-            int broker = slots.now(slot);
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            int broker = slots.currentBroker(slot);
             if (broker != ReplicaSlots.NONE
-                    && ((slots.count(broker) > bands.high[broker] && slots.count(droppedBroker) < bands.high[droppedBroker])
-                            || (slots.count(broker) > bands.low[broker] && slots.count(droppedBroker) < bands.low[droppedBroker]))
+                    && ((slots.replicaCount(broker) > bands.high[broker]
+                                    && slots.replicaCount(droppedBroker) < bands.high[droppedBroker])
+                            || (slots.replicaCount(broker) > bands.low[broker]
+                                    && slots.replicaCount(droppedBroker) < bands.low[droppedBroker]))
                     && slots.mayMove(partition, slot, droppedBroker)) {
                 move(slot, droppedBroker);
                 return;
@@ -166,8 +168,8 @@ final class SurplusShedding {
                 continue;
             }
             // The preferred leader comes last, because moving a follower disturbs less.
-            for (int slot = slots.end(partition) - 1; slot >= slots.first(partition) && movesLeft > 0; slot--) {
-                int broker = slots.now(slot);
+            for (int slot = slots.endSlot(partition) - 1; slot >= slots.firstSlot(partition) && movesLeft > 0; slot--) {
+                int broker = slots.currentBroker(slot);
                 if (broker != ReplicaSlots.NONE
                         && isDonor(broker)
                         && isEligibleSlot.test(slot)
@@ -180,8 +182,8 @@ final class SurplusShedding {
     }
 
     private boolean isDonor(int broker) {
-        return slots.count(broker) > bands.high[broker]
-                || (slots.count(broker) > keepCounts[broker] && extraDonations[bands.pool[broker]] > 0);
+        return slots.replicaCount(broker) > bands.high[broker]
+                || (slots.replicaCount(broker) > keepCounts[broker] && extraDonations[bands.poolOf[broker]] > 0);
     }
 
     /**
@@ -189,32 +191,32 @@ final class SurplusShedding {
      * rack is tried first. To keep the spread over racks, the only other candidates are in racks with fewer replicas of the partition.
      */
     private boolean tryMoveToBrokerWithMostRoom(int slot) {
-        int from = slots.now(slot);
+        int from = slots.currentBroker(slot);
         int ownRack = task.rackOf[from];
-        int to = heaps.least(ownRack, 0, takesCurrentPartition);
+        int to = heaps.leastLoadedInRack(ownRack, 0, takesCurrentPartition);
         if (to < 0) {
-            int replicasInOwnRack = slots.inRack(partition, ownRack);
+            int replicasInOwnRack = slots.replicasInRack(partition, ownRack);
             for (int rack = 0; rack < task.rackCount; rack++) {
-                if (rack != ownRack && slots.inRack(partition, rack) < replicasInOwnRack) {
-                    to = heaps.lesser(to, heaps.least(rack, 0, takesCurrentPartition));
+                if (rack != ownRack && slots.replicasInRack(partition, rack) < replicasInOwnRack) {
+                    to = heaps.lessLoaded(to, heaps.leastLoadedInRack(rack, 0, takesCurrentPartition));
                 }
             }
         }
         if (to < 0) {
             return false;
         }
-        if (slots.count(from) <= bands.high[from]) {
-            extraDonations[bands.pool[from]]--;
+        if (slots.replicaCount(from) <= bands.high[from]) {
+            extraDonations[bands.poolOf[from]]--;
         }
         move(slot, to);
         return true;
     }
 
     private void move(int slot, int to) {
-        int from = slots.now(slot);
+        int from = slots.currentBroker(slot);
         slots.put(partition, slot, to);
-        heaps.changed(from);
-        heaps.changed(to);
+        heaps.updateLoad(from);
+        heaps.updateLoad(to);
     }
 
     private boolean mayTakeCurrentPartition(int broker) {

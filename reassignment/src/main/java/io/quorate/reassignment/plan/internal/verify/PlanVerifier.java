@@ -40,12 +40,12 @@ public final class PlanVerifier {
             if (plan.request().goal() instanceof ReassignmentGoal.EvenLogDirs
                     || plan.request().goal() instanceof ReassignmentGoal.EmptyLogDir) {
                 MovementBound found = new VerifierLogDirs(plan, findings).check();
-                return new PlanVerification(findings.all(), VerifierDrift.of(plan, state), found);
+                return new PlanVerification(findings.toList(), VerifierDrift.findDrift(plan, state), found);
             }
             new VerifierRules(plan, findings).check();
             recomputed = new VerifierFigures(plan).check(findings);
         }
-        return new PlanVerification(findings.all(), VerifierDrift.of(plan, state), recomputed);
+        return new PlanVerification(findings.toList(), VerifierDrift.findDrift(plan, state), recomputed);
     }
 
     /** Checks that the plan has one move and one reason for each changed partition, and says why it is empty exactly when it is. */

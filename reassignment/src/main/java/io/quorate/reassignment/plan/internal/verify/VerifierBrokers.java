@@ -24,6 +24,7 @@ final class VerifierBrokers {
     private final Map<String, Integer> receiverCountByRack = new TreeMap<>();
     /** The brokers that the goal takes all replicas in scope off. */
     private final Set<Integer> leaving = new HashSet<>();
+
     private final Set<Integer> receiving = new HashSet<>();
     private final boolean offlineReplicasStay;
     private final boolean hasRacks;
@@ -55,7 +56,9 @@ final class VerifierBrokers {
             boolean receives = isAvailable(broker.id())
                     && !leaving.contains(broker.id())
                     && !(request.excluded().contains(broker.id()) && !(goal instanceof ReassignmentGoal.ExplicitTarget))
-                    && (!newBrokersOnly || goal instanceof ReassignmentGoal.ExplicitTarget || arriving.contains(broker.id()));
+                    && (!newBrokersOnly
+                            || goal instanceof ReassignmentGoal.ExplicitTarget
+                            || arriving.contains(broker.id()));
             if (receives) {
                 receiving.add(broker.id());
                 receiverCountByRack.merge(rackOf(broker.id()), 1, Integer::sum);
@@ -74,21 +77,21 @@ final class VerifierBrokers {
         return broker != null && broker.status() != PlacementBroker.Status.OFFLINE;
     }
 
-    boolean leaves(int node) {
+    boolean isLeaving(int node) {
         return leaving.contains(node);
     }
 
-    boolean receives(int node) {
+    boolean mayReceive(int node) {
         return receiving.contains(node);
     }
 
     /** Whether the broker may keep no replica that can move: the goal empties it, or it is offline and the request moves such replicas. */
-    boolean mustGo(int node) {
-        return leaves(node) || (!isLive(node) && !offlineReplicasStay);
+    boolean mustGiveUpReplicas(int node) {
+        return isLeaving(node) || (!isLive(node) && !offlineReplicasStay);
     }
 
     /** The free bytes of the broker's uncordoned log dirs together; {@code Long.MAX_VALUE} if no log dir reports its free space. */
-    long room(int node) {
+    long usableBytes(int node) {
         PlacementBroker broker = brokersById.get(node);
         if (broker == null
                 || broker.logDirs().stream().noneMatch(dir -> dir.usableBytes().isPresent())) {
@@ -101,8 +104,8 @@ final class VerifierBrokers {
     }
 
     /** How many of a partition's replicas must change their rack for an even spread; 0 if they are spread as evenly as possible. */
-    int crowd(List<Integer> replicas) {
-        return crowd(replicas, replicas.size());
+    int rackExcess(List<Integer> replicas) {
+        return rackExcess(replicas, replicas.size());
     }
 
     /**
@@ -117,12 +120,12 @@ final class VerifierBrokers {
      * and nothing remains, so the excess is 1. With only a and b, the level is 1 and one rack may hold a second replica, so the excess is
      * 0. {@code VerifierExamplesTest} runs both cases.
      */
-    int crowd(List<Integer> replicas, int replicationFactor) {
+    int rackExcess(List<Integer> replicas, int replicationFactor) {
         Map<String, Integer> replicasByRack = new TreeMap<>();
         Map<String, Integer> maxReplicasByRack = new TreeMap<>(receiverCountByRack);
         for (int node : replicas) {
             replicasByRack.merge(rackOf(node), 1, Integer::sum);
-            maxReplicasByRack.merge(rackOf(node), receives(node) ? 0 : 1, Integer::sum);
+            maxReplicasByRack.merge(rackOf(node), mayReceive(node) ? 0 : 1, Integer::sum);
         }
         int level = 0;
         while (level < replicationFactor && replicasUpToLevel(maxReplicasByRack, level + 1) <= replicationFactor) {
@@ -140,7 +143,7 @@ final class VerifierBrokers {
         return Math.max(0, Math.min(replicas.size(), replicationFactor) - staying);
     }
 
-    List<String> racks(List<Integer> replicas) {
+    List<String> racksOf(List<Integer> replicas) {
         return replicas.stream().map(this::rackOf).toList();
     }
 
@@ -157,7 +160,8 @@ final class VerifierBrokers {
      */
     private String rackOf(int node) {
         PlacementBroker broker = brokersById.get(node);
-        String fallbackRack = hasRacks && !isLive(node) && !mustGo(node) ? "the unknown rack of " + node : NO_RACK;
+        String fallbackRack =
+                hasRacks && !isLive(node) && !mustGiveUpReplicas(node) ? "the unknown rack of " + node : NO_RACK;
         return broker == null || broker.rack() == null ? fallbackRack : broker.rack();
     }
 }

@@ -29,14 +29,14 @@ final class VerifierDrift {
         current.topics().forEach(topic -> unmatchedTopics.put(topic.name(), topic));
     }
 
-    static List<String> of(ReassignmentPlan plan, ReplicaMap current) {
+    static List<String> findDrift(ReassignmentPlan plan, ReplicaMap current) {
         if (plan.before() == current) {
             return List.of();
         }
         VerifierDrift comparison = new VerifierDrift(plan, current);
         comparison.compareTopics();
         comparison.checkReceiversAvailable();
-        return comparison.drift.all();
+        return comparison.drift.toList();
     }
 
     private void compareTopics() {
@@ -47,8 +47,8 @@ final class VerifierDrift {
             } else if (!plannedTopic.id().equals(currentTopic.id())
                     && !plannedTopic.id().equals(Uuid.ZERO_UUID)
                     && !currentTopic.id().equals(Uuid.ZERO_UUID)) {
-                drift.add("Topic " + plannedTopic.name() + " was deleted and recreated: expected id " + plannedTopic.id() + ", found "
-                        + currentTopic.id() + ".");
+                drift.add("Topic " + plannedTopic.name() + " was deleted and recreated: expected id "
+                        + plannedTopic.id() + ", found " + currentTopic.id() + ".");
             } else {
                 comparePartitions(plannedTopic, currentTopic);
             }
@@ -58,14 +58,18 @@ final class VerifierDrift {
 
     private void comparePartitions(ReplicaMap.Topic plannedTopic, ReplicaMap.Topic currentTopic) {
         if (plannedTopic.partitionCount() != currentTopic.partitionCount()) {
-            drift.add("Topic " + plannedTopic.name() + ": expected " + Text.count(plannedTopic.partitionCount(), "partition") + ", found "
+            drift.add("Topic " + plannedTopic.name() + ": expected "
+                    + Text.count(plannedTopic.partitionCount(), "partition") + ", found "
                     + currentTopic.partitionCount() + ".");
         }
-        for (int number = 0; number < Math.min(plannedTopic.partitionCount(), currentTopic.partitionCount()); number++) {
+        for (int number = 0;
+                number < Math.min(plannedTopic.partitionCount(), currentTopic.partitionCount());
+                number++) {
             List<Integer> currentReplicas = current.replicas(currentTopic.firstPartition() + number);
             List<Integer> originalReplicas = plan.before().replicas(plannedTopic.firstPartition() + number);
             if (!currentReplicas.equals(originalReplicas)) {
-                boolean isAtTarget = currentReplicas.equals(plan.after().replicas(plannedTopic.firstPartition() + number));
+                boolean isAtTarget =
+                        currentReplicas.equals(plan.after().replicas(plannedTopic.firstPartition() + number));
                 drift.add(plannedTopic.name() + "-" + number + " has replicas " + currentReplicas
                         + (isAtTarget ? ", which is the plan's target." : ", expected " + originalReplicas + "."));
             }

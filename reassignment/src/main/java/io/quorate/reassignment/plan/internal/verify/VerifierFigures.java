@@ -56,7 +56,8 @@ final class VerifierFigures {
         checkLowerBound(findings, "bytes", claimed.bytes(), claimed.bytesLowerBound(), bytes);
         long movesLowerBound = replicas.supportedLowerBound(claimed);
         long bytesLowerBound = bytes.supportedLowerBound(claimed);
-        return new MovementBound(replicas.moved, movesLowerBound, bytes.moved, bytesLowerBound, claimed.proof(), claimed.cut());
+        return new MovementBound(
+                replicas.moved, movesLowerBound, bytes.moved, bytesLowerBound, claimed.proof(), claimed.cut());
     }
 
     private static void checkTotal(VerifierNotes findings, String unit, long claimed, long recounted) {
@@ -67,14 +68,16 @@ final class VerifierFigures {
 
     private void checkLowerBound(VerifierNotes findings, String unit, long moved, long claimedBound, Sums sums) {
         if (moved < claimedBound) {
-            findings.add(
-                    "The plan's total of " + unit + " is " + moved + ", below its own lower bound of " + claimedBound + ".");
+            findings.add("The plan's total of " + unit + " is " + moved + ", below its own lower bound of "
+                    + claimedBound + ".");
         }
         // The proof is about the request's weight, replicas or bytes. In the other unit, only the total limits the
         // bound.
         boolean proofUsesThisUnit = sums.inBytes == (plan.request().weight() == BalanceWeight.BYTES);
         long highestSupportedBound = proofUsesThisUnit ? sums.supportedLowerBound(plan.bound()) : sums.moved;
-        if (!sums.hasCapacityLimits && claimedBound < sums.forced && plan.problems().isEmpty()) {
+        if (!sums.hasCapacityLimits
+                && claimedBound < sums.forced
+                && plan.problems().isEmpty()) {
             findings.add("The plan's lower bound on " + unit + " is " + claimedBound + ", but the forced moves give "
                     + sums.forced + ".");
         }
@@ -148,6 +151,7 @@ final class VerifierFigures {
         private final long[] keepableWithoutConflict = new long[keepable.length];
         /** By broker index: what it holds after the plan. */
         private final long[] loadAfter = new long[keepable.length];
+
         private long totalAfter;
         /** What can stay of the partitions that have a conflict. It is not known on which brokers. */
         private long stayingDespiteConflict;
@@ -174,16 +178,18 @@ final class VerifierFigures {
                     || (plan.request().goal() instanceof ReassignmentGoal.RepairLogDirs && from.equals(to));
             List<Integer> kept = new ArrayList<>(from);
             if (!isFixed && !goalForcesNoReplicaOff()) {
-                kept.removeIf(brokers::mustGo);
+                kept.removeIf(brokers::mustGiveUpReplicas);
                 int firstSlot = before.firstSlot(partition);
                 // The replacement of a replica in a failed log dir is forced only if there is an in-sync replica.
-                if (replacesReplicasInFailedLogDirs() && from.stream().anyMatch(node -> before.isInSync(firstSlot + from.indexOf(node)))) {
-                    kept.removeIf(node -> before.isInFailedLogDir(firstSlot + from.indexOf(node)) && !to.contains(node));
+                if (replacesReplicasInFailedLogDirs()
+                        && from.stream().anyMatch(node -> before.isInSync(firstSlot + from.indexOf(node)))) {
+                    kept.removeIf(
+                            node -> before.isInFailedLogDir(firstSlot + from.indexOf(node)) && !to.contains(node));
                 }
                 dropOfflineAndOutOfSync(partition, kept, to.size());
             }
             boolean racksApply = !isFixed && racksForceMoves() && !(maySkipRackRepairs() && to.containsAll(kept));
-            int staying = Math.min(kept.size(), to.size()) - (racksApply ? brokers.crowd(kept, to.size()) : 0);
+            int staying = Math.min(kept.size(), to.size()) - (racksApply ? brokers.rackExcess(kept, to.size()) : 0);
             totalAfter += weight * to.size();
             forced += weight * (to.size() - staying);
             for (int node : to) {
@@ -229,7 +235,7 @@ final class VerifierFigures {
         private int rackExcessWithout(List<Integer> kept, Integer node, int replicationFactor) {
             List<Integer> remaining = new ArrayList<>(kept);
             remaining.remove(node);
-            return brokers.crowd(remaining, replicationFactor);
+            return brokers.rackExcess(remaining, replicationFactor);
         }
 
         /** The highest lower bound that the plan's proof supports; the amount moved if the proof is not recomputed. */
@@ -252,7 +258,9 @@ final class VerifierFigures {
             long stayingByBrokers = 0;
             for (int broker = 0; broker < keepable.length; broker++) {
                 boolean isInCut = cut.contains(before.brokers().get(broker).id());
-                stayingByPartitions += isInCut ? Math.min(keepableWithoutConflict[broker], loadAfter[broker]) : keepableWithoutConflict[broker];
+                stayingByPartitions += isInCut
+                        ? Math.min(keepableWithoutConflict[broker], loadAfter[broker])
+                        : keepableWithoutConflict[broker];
                 stayingByBrokers += isInCut ? Math.min(keepable[broker], loadAfter[broker]) : keepable[broker];
             }
             return totalAfter - Math.min(stayingByPartitions, stayingByBrokers);

@@ -69,7 +69,8 @@ final class VerifierLogDirs {
         }
         bytesIn.forEach((broker, dirs) -> checkFreeSpace(before.brokers().get(broker), dirs));
         long bytesLowerBound = bytesOut.entrySet().stream()
-                .mapToLong(entry -> netBytesRemoved(entry.getValue(), bytesIn.getOrDefault(entry.getKey(), new long[0])))
+                .mapToLong(
+                        entry -> netBytesRemoved(entry.getValue(), bytesIn.getOrDefault(entry.getKey(), new long[0])))
                 .sum();
         MovementBound claimed = plan.bound();
         if (claimed.moves() != plan.logDirMoves().size() || claimed.bytes() != bytes) {
@@ -81,7 +82,13 @@ final class VerifierLogDirs {
             findings.add("The plan's lower bound on bytes is " + claimed.bytesLowerBound()
                     + ", but its log dirs need at most " + bytesLowerBound + ".");
         }
-        return new MovementBound(movedReplicas.size(), claimed.movesLowerBound(), bytes, bytesLowerBound, claimed.proof(), claimed.cut());
+        return new MovementBound(
+                movedReplicas.size(),
+                claimed.movesLowerBound(),
+                bytes,
+                bytesLowerBound,
+                claimed.proof(),
+                claimed.cut());
     }
 
     /** The slot of the partition's replica on the broker with this index, or -1. */

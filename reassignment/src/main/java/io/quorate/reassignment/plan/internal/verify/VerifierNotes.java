@@ -20,7 +20,7 @@ final class VerifierNotes {
         }
     }
 
-    List<String> all() {
+    List<String> toList() {
         List<String> all = new ArrayList<>(notes);
         if (omittedCount > 0) {
             all.add(Text.more(omittedCount, "... "));

@@ -103,13 +103,14 @@ final class VerifierRules {
         }
         List<Integer> adding = without(to, from);
         adding.stream()
-                .filter(node -> !brokers.receives(node))
+                .filter(node -> !brokers.mayReceive(node))
                 .forEach(node -> findings.add(name + " would get a replica on broker " + node
                         + ", which cannot receive replicas: " + from + " -> " + to));
         checkFinalReplicas(name, to, inFailedLogDir, false);
         checkReplicationFactor(topic, name, from, to, inFailedLogDir);
         // RepairLogDirs has to remove the replicas in failed log dirs, so they do not count as needless moves.
-        checkMovementPolicy(name, goal instanceof ReassignmentGoal.RepairLogDirs ? without(from, inFailedLogDir) : from, to);
+        checkMovementPolicy(
+                name, goal instanceof ReassignmentGoal.RepairLogDirs ? without(from, inFailedLogDir) : from, to);
     }
 
     /**
@@ -118,19 +119,23 @@ final class VerifierRules {
      *
      * @param skipsRackCheck true for a partition that {@code ChangeReplicationFactor} or {@code RepairLogDirs} leaves unchanged
      */
-    private void checkFinalReplicas(String name, List<Integer> to, List<Integer> inFailedLogDir, boolean skipsRackCheck) {
-        if (to.stream().anyMatch(brokers::leaves)) {
+    private void checkFinalReplicas(
+            String name, List<Integer> to, List<Integer> inFailedLogDir, boolean skipsRackCheck) {
+        if (to.stream().anyMatch(brokers::isLeaving)) {
             findings.add(name + " still has a replica on a broker that is being removed: " + to);
         }
         if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate
                 && evacuate.brokers().contains(to.get(0))
                 && without(to, inFailedLogDir).stream()
                         .anyMatch(node ->
-                                brokers.receives(node) && !evacuate.brokers().contains(node))) {
+                                brokers.mayReceive(node) && !evacuate.brokers().contains(node))) {
             findings.add(name + " is still led by broker " + to.get(0) + ": " + to);
         }
-        if (request.racks() == RackRule.STRICT && !isExemptFromRackRule && !skipsRackCheck && brokers.crowd(to) > 0) {
-            findings.add(name + " is not spread over racks: " + to + " is " + brokers.racks(to));
+        if (request.racks() == RackRule.STRICT
+                && !isExemptFromRackRule
+                && !skipsRackCheck
+                && brokers.rackExcess(to) > 0) {
+            findings.add(name + " is not spread over racks: " + to + " is " + brokers.racksOf(to));
         }
     }
 
@@ -181,15 +186,18 @@ final class VerifierRules {
             return;
         }
         List<Integer> kept = new ArrayList<>(from);
-        kept.removeIf(brokers::mustGo);
+        kept.removeIf(brokers::mustGiveUpReplicas);
         long surplusReplicas = Math.max(0, kept.size() - to.size());
-        long removedByChoice = removing.stream().filter(node -> !brokers.mustGo(node)).count();
-        if (removedByChoice > Math.max(surplusReplicas, brokers.crowd(kept, to.size()))) {
+        long removedByChoice = removing.stream()
+                .filter(node -> !brokers.mustGiveUpReplicas(node))
+                .count();
+        if (removedByChoice > Math.max(surplusReplicas, brokers.rackExcess(kept, to.size()))) {
             findings.add(name + " loses replicas that need not move: " + from + " -> " + to);
         }
     }
 
-    private void checkTopicLimit(ReplicaMap.Topic topic, Map<Integer, Integer> topicReplicasByNode, Set<Integer> receivers) {
+    private void checkTopicLimit(
+            ReplicaMap.Topic topic, Map<Integer, Integer> topicReplicasByNode, Set<Integer> receivers) {
         int limit = request.limits().replicasPerTopicAndBroker().orElse(Integer.MAX_VALUE);
         for (int node : receivers) {
             if (topicReplicasByNode.getOrDefault(node, 0) > limit) {
@@ -209,7 +217,7 @@ final class VerifierRules {
             }
         }
         incomingBytesByNode.forEach((node, bytes) -> {
-            long room = brokers.room(node);
+            long room = brokers.usableBytes(node);
             if (bytes > room) {
                 findings.add("Broker " + node + " would receive " + bytes + " bytes, but has room for " + room + ".");
             }

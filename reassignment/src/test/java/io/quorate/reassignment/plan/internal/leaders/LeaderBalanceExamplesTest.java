@@ -24,15 +24,16 @@ class LeaderBalanceExamplesTest {
         double[] weight = {1, 1, 1};
         int[] initialCounts = {6, 0, 0};
         LeaderBands bands = new LeaderBands(weight, initialCounts);
-        LeadCells handovers = new LeadCells(order, IntStream.range(0, 6).toArray(), weight);
-        LeaderFlow flow = new LeaderFlow(handovers, bands, initialCounts, LeaderFlow.Search.FEWEST_CHANGES);
+        HandoverMatrix handovers =
+                new HandoverMatrix(order, IntStream.range(0, 6).toArray(), weight);
+        LeaderFlow flow = new LeaderFlow(handovers, bands, initialCounts, LeaderFlow.PathRule.FEWEST_CHANGES);
 
-        assertThat(flow.run()).isFalse();
-        int[] counts = IntStream.range(0, 3).map(flow::led).toArray();
+        assertThat(flow.tryReachBands()).isFalse();
+        int[] counts = IntStream.range(0, 3).map(flow::leaderCount).toArray();
         assertThat(counts).containsExactly(3, 2, 1);
         assertThat(IntStream.range(0, 3).filter(flow::isStuck).toArray()).containsExactly(0, 1);
 
-        bands.divide(flow::isStuck, counts);
+        bands.splitPools(flow::isStuck, counts);
 
         assertThat(IntStream.range(0, 3).map(bands::low).toArray()).containsExactly(2, 2, 1);
         assertThat(IntStream.range(0, 3).map(bands::width).toArray()).containsExactly(1, 1, 0);

@@ -58,14 +58,14 @@ final class Orders {
     }
 
     int spread(int[] movable, double... share) {
-        return LeaderBalance.spread(new ReplicaOrder(firstSlot, slots), movable, share);
+        return LeaderBalance.spreadLeaders(new ReplicaOrder(firstSlot, slots), movable, share);
     }
 
     /** The same for partitions of which some have lost their leaders. */
     int spread(BitSet uprooted, int[] movable, double... share) {
         ReplicaOrder order = new ReplicaOrder(firstSlot, slots);
-        uprooted.stream().forEach(order::uproot);
-        return LeaderBalance.spread(order, movable, share);
+        uprooted.stream().forEach(order::clearHomeLeader);
+        return LeaderBalance.spreadLeaders(order, movable, share);
     }
 
     int[] led(int brokers) {

@@ -52,9 +52,9 @@ class PlacementExamplesTest {
         assertThat(task.keeps).containsExactly(true, true, true, true, false);
         assertThat(task.receives).containsExactly(true, true, true, true, false);
         assertThat(task.frozen.stream().toArray()).containsExactly(0);
-        assertThat(IntStream.range(0, 5).map(slots::first).toArray()).containsExactly(0, 2, 4, 6, 8);
+        assertThat(IntStream.range(0, 5).map(slots::firstSlot).toArray()).containsExactly(0, 2, 4, 6, 8);
         assertThat(brokersInSlots(slots)).containsExactly(0, 3, 0, 3, 4, 0, 0, 3, 1, 4);
-        assertThat(IntStream.range(0, 5).map(slots::count).toArray()).containsExactly(4, 1, 0, 3, 2);
+        assertThat(IntStream.range(0, 5).map(slots::replicaCount).toArray()).containsExactly(4, 1, 0, 3, 2);
     }
 
     @Test
@@ -66,14 +66,14 @@ class PlacementExamplesTest {
         drops.run();
 
         assertThat(brokersInSlots(slots)).containsExactly(0, 3, 0, 3, -1, 0, 0, 3, 1, -1);
-        assertThat(drops.forced()).isEqualTo(2);
+        assertThat(drops.forcedMoves()).isEqualTo(2);
 
-        Bands bands = FairShares.of(slots);
-        BrokerHeaps heaps = new BrokerHeaps(task, broker -> slots.count(broker) - bands.share[broker]);
-        new HoleFilling(slots, heaps, new PlacementFindings()).run();
+        Bands bands = FairShares.replicaCountBands(slots);
+        BrokerHeaps heaps = new BrokerHeaps(task, broker -> slots.replicaCount(broker) - bands.share[broker]);
+        new HoleFilling(slots, heaps, new PlacementFindings()).fillHoles();
 
         assertThat(brokersInSlots(slots)).containsExactly(0, 3, 0, 3, 3, 0, 0, 3, 1, 3);
-        assertThat(IntStream.range(0, 5).map(slots::count).toArray()).containsExactly(4, 1, 0, 5, 0);
+        assertThat(IntStream.range(0, 5).map(slots::replicaCount).toArray()).containsExactly(4, 1, 0, 5, 0);
     }
 
     @Test
@@ -81,12 +81,12 @@ class PlacementExamplesTest {
         ReplicaSlots slots = new ReplicaSlots(task(CLUSTER, REQUEST));
         new Drops(slots).run();
 
-        Bands bands = FairShares.of(slots);
+        Bands bands = FairShares.replicaCountBands(slots);
 
         assertThat(bands.share).containsExactly(new double[] {5 / 3.0, 5 / 3.0, 5 / 3.0, 5, 0}, within(1e-5));
         assertThat(bands.low).containsExactly(1, 1, 1, 5, 0);
         assertThat(bands.high).containsExactly(2, 2, 2, 5, 0);
-        assertThat(bands.pool).containsExactly(0, 0, 0, 1, 2);
+        assertThat(bands.poolOf).containsExactly(0, 0, 0, 1, 2);
     }
 
     @Test
@@ -103,26 +103,26 @@ class PlacementExamplesTest {
     void aRackWithOneBrokerHoldsOneReplicaAndTheOthersShareTheRest() {
         RackSpread spread = new RackSpread(emptyTask("a", "b", "b", "b", "c", "c", "c"));
 
-        spread.of(new int[] {1, 3, 3}, 6);
+        spread.computeForFactor(new int[] {1, 3, 3}, 6);
 
         assertThat(spread.level()).isEqualTo(2);
-        assertThat(spread.above()).isEqualTo(1);
+        assertThat(spread.extraReplicas()).isEqualTo(1);
     }
 
     @Test
     void oneOfTwoRacksHoldsAtMostTwoOfThreeReplicas() {
-        RackRank limits =
-                new RackRank(emptyTask("a", "a", "a", "b", "b", "b"), new double[] {0, 0, 0, 6}, new int[] {3, 3});
+        BrokerSetLimits limits = new BrokerSetLimits(
+                emptyTask("a", "a", "a", "b", "b", "b"), new double[] {0, 0, 0, 6}, new int[] {3, 3});
 
-        assertThat(limits.excess(new double[] {7, 0, 0, 0, 0, 0})).isEqualTo(7.0 - 6);
-        assertThat(limits.excess(new double[] {5, 5, 0, 5, 5, 0})).isEqualTo(20.0 - 18);
-        assertThat(limits.excess(new double[] {5, 5, 5, 1, 1, 1})).isEqualTo(15.0 - 12);
-        assertThat(IntStream.range(0, 6).filter(limits::isInSet).toArray()).containsExactly(0, 1, 2);
+        assertThat(limits.findMaxExcess(new double[] {7, 0, 0, 0, 0, 0})).isEqualTo(7.0 - 6);
+        assertThat(limits.findMaxExcess(new double[] {5, 5, 0, 5, 5, 0})).isEqualTo(20.0 - 18);
+        assertThat(limits.findMaxExcess(new double[] {5, 5, 5, 1, 1, 1})).isEqualTo(15.0 - 12);
+        assertThat(IntStream.range(0, 6).filter(limits::isInWorstSet).toArray()).containsExactly(0, 1, 2);
     }
 
     @Test
     void factorsFourAndFiveOnThreeRacksGiveThreeCases() {
-        List<boolean[]> cases = SpareRacks.of(new int[] {1, 1}, new int[] {1, 2}, new int[] {2, 2, 2});
+        List<boolean[]> cases = ExtraReplicaCases.listCases(new int[] {1, 1}, new int[] {1, 2}, new int[] {2, 2, 2});
 
         assertThat(cases.stream().map(Arrays::toString))
                 .containsExactly("[true, true]", "[true, false]", "[false, false]");
@@ -147,14 +147,14 @@ class PlacementExamplesTest {
     private static int replicasThatFit(IncomingBytes disks) {
         int replicas = 0;
         while (replicas < 100 && disks.fits(0, 50 * GB)) {
-            disks.receive(0, 50 * GB);
+            disks.addIncoming(0, 50 * GB);
             replicas++;
         }
         return replicas;
     }
 
     private static int[] brokersInSlots(ReplicaSlots slots) {
-        return IntStream.range(0, slots.slotCount()).map(slots::now).toArray();
+        return IntStream.range(0, slots.slotCount()).map(slots::currentBroker).toArray();
     }
 
     /** Returns one broker for each rack name, with node ids from 11. */

@@ -58,14 +58,14 @@ class SpreadExamplesTest {
     void eachMoveToTheNewBrokerGainsLessAndTheFourthLoses() {
         ReplicaMap cluster = ordersAndIdle();
         Layout layout = new Layout(slotsOf(cluster, ReassignmentGoal.addBrokers(4)));
-        layout.countReplicas(topicNamed(cluster, "orders"));
+        layout.countTopicReplicas(topicNamed(cluster, "orders"));
         List<Long> gains = new ArrayList<>();
 
         for (int oldBroker : new int[] {0, 1, 2, 0}) {
-            long before = layout.replicas.penalty();
-            layout.replicas.add(oldBroker, -1);
-            layout.replicas.add(3, 1);
-            gains.add(before - layout.replicas.penalty());
+            long before = layout.topicReplicas.penalty();
+            layout.topicReplicas.add(oldBroker, -1);
+            layout.topicReplicas.add(3, 1);
+            gains.add(before - layout.topicReplicas.penalty());
         }
 
         assertThat(gains).containsExactly(6L, 4L, 2L, -2L);
@@ -75,20 +75,20 @@ class SpreadExamplesTest {
     void aChainEvensOutLeadersWhereNoSingleChangeHelps() {
         ReplicaMap cluster = clusterThatNeedsAChain();
         SpreadRun run = new SpreadRun(slotsOf(cluster, ReassignmentGoal.balanceLeaders()), null);
-        Counted leaders = new Counted.Leaders(run.layout, run.objective);
+        BalancedCount leaders = new BalancedCount.Leaders(run.layout, run.objective);
 
-        new Chains(run.layout, leaders).spreadTopics(run.order);
+        new ChainBalancer(run.layout, leaders).spreadTopics(run.visitOrder);
 
         assertThat(leaderCounts(cluster, "orders")).containsExactly(2, 1, 0);
         assertThat(nodeIds(run.layout.leader)).containsExactly(1, 2, 3);
-        assertThat(run.layout.leaderPenalty()).isZero();
+        assertThat(run.layout.sumTopicLeaderPenalties()).isZero();
     }
 
     @Test
     void singleLeaderChangesDoNotLowerThePenaltyOfTheChainExample() {
         ReplicaMap cluster = clusterThatNeedsAChain();
         SpreadRun run = new SpreadRun(slotsOf(cluster, ReassignmentGoal.balanceLeaders()), null);
-        assertThat(run.layout.leaderPenalty()).isEqualTo(2);
+        assertThat(run.layout.sumTopicLeaderPenalties()).isEqualTo(2);
 
         run.search.spreadLeaders();
 
@@ -98,12 +98,12 @@ class SpreadExamplesTest {
     @Test
     void aDetourIsRemovedIfThePartitionsHaveTheSameSize() {
         ReplicaSlots slots = slotsWithDetour(10 * GIB);
-        assertThat(slots.bytes()).isEqualTo(20 * GIB);
+        assertThat(slots.movedBytes()).isEqualTo(20 * GIB);
 
         removeDetours(slots);
 
-        assertThat(nodeIds(slots.now(0), slots.now(1))).containsExactly(1, 2);
-        assertThat(slots.bytes()).isEqualTo(10 * GIB);
+        assertThat(nodeIds(slots.currentBroker(0), slots.currentBroker(1))).containsExactly(1, 2);
+        assertThat(slots.movedBytes()).isEqualTo(10 * GIB);
     }
 
     @Test
@@ -112,8 +112,9 @@ class SpreadExamplesTest {
 
         removeDetours(slots);
 
-        assertThat(nodeIds(slots.now(0), slots.now(1))).containsExactly(2, 1);
-        assertThat(IntStream.range(0, 3).mapToLong(slots::bytes).toArray()).containsOnly(10 * GIB);
+        assertThat(nodeIds(slots.currentBroker(0), slots.currentBroker(1))).containsExactly(2, 1);
+        assertThat(IntStream.range(0, 3).mapToLong(slots::storedBytes).toArray())
+                .containsOnly(10 * GIB);
     }
 
     @Test
@@ -125,15 +126,15 @@ class SpreadExamplesTest {
                 .build();
         SpreadRun run = new SpreadRun(slotsOf(cluster, ReassignmentGoal.balanceLeaders()), null);
         ReplicaOrder lists = ReplicaOrder.of(cluster);
-        for (int partition : run.order) {
-            run.objective.lead(partition, 0);
+        for (int partition : run.visitOrder) {
+            run.objective.changeLeader(partition, 0);
             lists.bringToFront(partition, 0);
         }
-        assertThat(nodeIds(lists.slots)).containsExactly(1, 2, 3, 1, 2, 3);
+        assertThat(nodeIds(lists.brokerAt)).containsExactly(1, 2, 3, 1, 2, 3);
 
-        new FailoverOrder(run.layout, run.objective, lists).run(run.order);
+        new FailoverOrder(run.layout, run.objective, lists).reorderFollowers(run.visitOrder);
 
-        assertThat(nodeIds(lists.slots)).containsExactly(1, 2, 3, 1, 3, 2);
+        assertThat(nodeIds(lists.brokerAt)).containsExactly(1, 2, 3, 1, 3, 2);
     }
 
     private static ReplicaMap ordersAndIdle() {
@@ -179,7 +180,8 @@ class SpreadExamplesTest {
     private static void removeDetours(ReplicaSlots slots) {
         Layout layout = new Layout(slots);
         Objective objective = new Objective(layout);
-        new Detours(layout, objective, new Counted.Replicas(layout, objective, new MoveRules(slots, null))).remove();
+        new Detours(layout, objective, new BalancedCount.Replicas(layout, objective, new MoveRules(slots, null)))
+                .removeDetours();
     }
 
     private static ReplicaMapBuilder brokers(int count) {

@@ -37,8 +37,8 @@ class CoverProperties {
             bytes += chosen[i] ? sizes[i] : 0;
         }
         assertThat(bytes).isGreaterThanOrEqualTo(wanted).isGreaterThanOrEqualTo(least);
-        assertThat(cover.leastBytes()).isBetween(wanted, least);
-        assertThat(cover.leastCount()).isEqualTo(fewest);
+        assertThat(cover.bytesLowerBound()).isBetween(wanted, least);
+        assertThat(cover.countLowerBound()).isEqualTo(fewest);
         assertThat(bytes - least)
                 .as("never further off than the smallest")
                 .isLessThanOrEqualTo(sizes[sizes.length - 1]);
@@ -59,7 +59,7 @@ class CoverProperties {
             bytes += chosen[i] ? sizes[i] : 0;
         }
 
-        assertThat((double) bytes / cover.leastBytes()).isLessThan(1.001);
+        assertThat((double) bytes / cover.bytesLowerBound()).isLessThan(1.001);
     }
 
     private static long sum(long[] sizes, int choice) {

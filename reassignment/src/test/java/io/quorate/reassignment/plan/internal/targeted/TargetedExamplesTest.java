@@ -31,8 +31,8 @@ class TargetedExamplesTest {
         Cover cover = new Cover(new long[] {20, 25, 40, 70}, 63);
 
         assertThat(cover.choose()).containsExactly(false, true, true, false);
-        assertThat(cover.leastBytes()).isEqualTo(63);
-        assertThat(cover.leastCount()).isEqualTo(1);
+        assertThat(cover.bytesLowerBound()).isEqualTo(63);
+        assertThat(cover.countLowerBound()).isEqualTo(1);
     }
 
     @Test

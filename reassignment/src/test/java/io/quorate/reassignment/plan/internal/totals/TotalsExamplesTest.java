@@ -45,32 +45,34 @@ class TotalsExamplesTest {
     @Test
     void flowRepairPassesASurplusAlongAPathThatAddsNoMove() {
         ReplicaSlots slots = slotsWithoutBroker3();
-        Bands bands = FairShares.of(slots);
+        Bands bands = FairShares.replicaCountBands(slots);
         slots.put(0, 1, 1);
         slots.put(1, 3, 0);
-        assertThat(text(slots.result())).isEqualTo("0,1 / 2,0 / 0,1");
-        assertThat(slots.moves()).isEqualTo(2);
+        assertThat(text(slots.toReplicaMap())).isEqualTo("0,1 / 2,0 / 0,1");
+        assertThat(slots.moveCount()).isEqualTo(2);
 
-        assertThat(new FlowRepair(slots, bands, Long.MAX_VALUE).run()).isTrue();
+        assertThat(new FlowRepair(slots, bands, Long.MAX_VALUE).repairToOptimum())
+                .isTrue();
 
-        assertThat(text(slots.result())).isEqualTo("0,2 / 2,1 / 0,1");
-        assertThat(slots.moves()).isEqualTo(2);
+        assertThat(text(slots.toReplicaMap())).isEqualTo("0,2 / 2,1 / 0,1");
+        assertThat(slots.moveCount()).isEqualTo(2);
     }
 
     @Test
     void flowRepairSavesAMoveByCancellingANegativeCycle() {
         ReplicaSlots slots = slotsWithoutBroker3();
-        Bands bands = FairShares.of(slots);
+        Bands bands = FairShares.replicaCountBands(slots);
         slots.put(0, 1, 1);
         slots.put(1, 3, 0);
         slots.put(2, 4, 2);
-        assertThat(text(slots.result())).isEqualTo("0,1 / 2,0 / 2,1");
-        assertThat(slots.moves()).isEqualTo(3);
+        assertThat(text(slots.toReplicaMap())).isEqualTo("0,1 / 2,0 / 2,1");
+        assertThat(slots.moveCount()).isEqualTo(3);
 
-        assertThat(new FlowRepair(slots, bands, Long.MAX_VALUE).run()).isTrue();
+        assertThat(new FlowRepair(slots, bands, Long.MAX_VALUE).repairToOptimum())
+                .isTrue();
 
-        assertThat(text(slots.result())).isEqualTo("0,2 / 2,1 / 0,1");
-        assertThat(slots.moves()).isEqualTo(2);
+        assertThat(text(slots.toReplicaMap())).isEqualTo("0,2 / 2,1 / 0,1");
+        assertThat(slots.moveCount()).isEqualTo(2);
     }
 
     @Test

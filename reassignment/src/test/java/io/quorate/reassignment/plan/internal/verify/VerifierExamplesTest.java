@@ -19,14 +19,14 @@ class VerifierExamplesTest {
     void aSecondReplicaInOneRackIsExcessIfAnotherRackHasNone() {
         VerifierBrokers brokers = brokersInRacks("a", "a", "b", "b", "c", "c");
 
-        assertThat(brokers.crowd(IN_RACKS_A_A_B)).isEqualTo(1);
+        assertThat(brokers.rackExcess(IN_RACKS_A_A_B)).isEqualTo(1);
     }
 
     @Test
     void oneOfTwoRacksMayHoldTwoOfThreeReplicas() {
         VerifierBrokers brokers = brokersInRacks("a", "a", "b", "b");
 
-        assertThat(brokers.crowd(IN_RACKS_A_A_B)).isZero();
+        assertThat(brokers.rackExcess(IN_RACKS_A_A_B)).isZero();
     }
 
     private static VerifierBrokers brokersInRacks(String... racks) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Lists the cases that {@link RackRank} must try in its search for an overfull set of brokers. It runs once, when that class is created.
+ * Lists the cases that {@link BrokerSetLimits} must try in its search for an overfull set of brokers. It runs once, when that class is created.
  *
  * <p>For a replication factor with level L and E extra replicas, a set holds min(E, R) extra replicas of each partition. R is the number of
  * racks in which the set has more than L brokers. A <em>case</em> says for each factor whether it is <em>limited by its extras</em>, which
@@ -20,14 +20,14 @@ import java.util.stream.IntStream;
  * <p>For example, on three racks of two brokers, factors 4 and 5 both have level 1, with E = 1 and E = 2. There are three cases: both are
  * limited (R is 2 or 3), only factor 4 is (R is 1), or neither is (R is 0). {@code PlacementExamplesTest} checks this.
  */
-final class SpareRacks {
+final class ExtraReplicaCases {
     /**
      * The most cases that are listed, which is more than any cluster needs whose partitions have a handful of replicas. Beyond it, some
      * overfull sets are missed, so the shares can be too even to be reached. The set of all brokers is always covered, by the first case.
      */
     private static final int MAX_CASES = 4096;
 
-    /** Indexed by the factor index of {@link RackRank}: the factor's level, L. */
+    /** Indexed by the factor index of {@link BrokerSetLimits}: the factor's level, L. */
     private final int[] level;
 
     /** Indexed by factor index: the factor's extra replicas, E. */
@@ -47,14 +47,16 @@ final class SpareRacks {
 
     private final List<boolean[]> cases = new ArrayList<>();
 
-    private SpareRacks(int[] level, int[] extraReplicas, int[] holdersInRack) {
+    private ExtraReplicaCases(int[] level, int[] extraReplicas, int[] holdersInRack) {
         this.level = level;
         this.extraReplicas = extraReplicas;
         this.distinctLevels = Arrays.stream(level).distinct().sorted().toArray();
         this.thresholds = new int[distinctLevels.length][];
         for (int depth = 0; depth < distinctLevels.length; depth++) {
             int thisLevel = distinctLevels[depth];
-            long racksAboveLevel = Arrays.stream(holdersInRack).filter(holders -> holders > thisLevel).count();
+            long racksAboveLevel = Arrays.stream(holdersInRack)
+                    .filter(holders -> holders > thisLevel)
+                    .count();
             thresholds[depth] = IntStream.range(0, level.length)
                     .filter(i -> level[i] == thisLevel && extraReplicas[i] > 0 && extraReplicas[i] < racksAboveLevel)
                     .map(i -> extraReplicas[i])
@@ -73,8 +75,8 @@ final class SpareRacks {
      * @param extraReplicas indexed by factor index: the number of racks that hold one more
      * @param holdersInRack indexed by rack: how many of its brokers can hold replicas
      */
-    static List<boolean[]> of(int[] level, int[] extraReplicas, int[] holdersInRack) {
-        return new SpareRacks(level, extraReplicas, holdersInRack).cases;
+    static List<boolean[]> listCases(int[] level, int[] extraReplicas, int[] holdersInRack) {
+        return new ExtraReplicaCases(level, extraReplicas, holdersInRack).cases;
     }
 
     /**
@@ -90,7 +92,9 @@ final class SpareRacks {
             int minRacks = i == 0 ? 0 : thresholds[depth][i - 1];
             if (minRacks <= maxRacks) {
                 markLimitedFactors(distinctLevels[depth], minRacks);
-                addCases(depth + 1, i == thresholds[depth].length ? maxRacks : Math.min(maxRacks, thresholds[depth][i] - 1));
+                addCases(
+                        depth + 1,
+                        i == thresholds[depth].length ? maxRacks : Math.min(maxRacks, thresholds[depth][i] - 1));
             }
         }
     }

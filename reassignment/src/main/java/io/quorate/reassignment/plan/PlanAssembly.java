@@ -14,18 +14,18 @@ import java.util.Optional;
  *
  * <p>It is the last step of {@link ReassignmentPlanner} for a replica map. {@link ClusterReading} calls it again to refuse a plan.
  */
-final class PlacementSummary {
-    private PlacementSummary() {}
+final class PlanAssembly {
+    private PlanAssembly() {}
 
-    static ReassignmentPlan plan(
+    static ReassignmentPlan toPlan(
             String clusterId, ReplicaMap cluster, ReassignmentRequest request, Placement placement) {
         boolean failed = !placement.problems().isEmpty();
         ReplicaMap after = failed ? cluster : placement.after();
         int[] changed = cluster.changed(after);
         List<PlanWarning> warnings = new ArrayList<>(placement.warnings());
         if (!failed) {
-            warnings.addAll(PlanNotes.of(cluster, after, request, changed));
-            warnings.addAll(SurpriseNotes.of(cluster, after, request, changed));
+            warnings.addAll(PlanNotes.collectWarnings(cluster, after, request, changed));
+            warnings.addAll(SurpriseNotes.collectWarnings(cluster, after, request, changed));
         }
         LogDirChoice choice = new LogDirChoice(cluster, after, changed, request.goal());
         choice.warning().ifPresent(warnings::add);
@@ -39,7 +39,7 @@ final class PlacementSummary {
                 after,
                 new ReassignmentPlan.Explanation(
                         placement.bound(),
-                        MoveReasons.of(cluster, after, changed, request),
+                        MoveReasons.forChangedPartitions(cluster, after, changed, request),
                         logDirMoves,
                         List.copyOf(warnings),
                         placement.problems(),
@@ -78,7 +78,7 @@ final class PlacementSummary {
                     : "No replica that is above the limit can be moved, or is worth moving.";
         } else if (goal instanceof ReassignmentGoal.MoveTopics) {
             return "The topics are already on these brokers, and no move spreads them better.";
-        } else if (!BrokerRoles.leaving(cluster, goal).isEmpty()) {
+        } else if (!BrokerRoles.leavingNodeIds(cluster, goal).isEmpty()) {
             return "The brokers being removed host no replicas in scope, and nothing else has to move.";
         }
         return "No move that the request allows brings the brokers noticeably closer to their shares.";

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
 
 /**
- * The search for clusters of up to {@link Search#MOST_FOR_ANNEALING} partitions. It makes many passes of {@link Sweep}, and
+ * The search for clusters of up to {@link Search#MAX_PARTITIONS_FOR_MANY_PASSES} partitions. It makes many passes of {@link Sweep}, and
  * changes the costs between them. It is deterministic: unlike simulated annealing, it never accepts a change that raises the cost.
  *
  * <p>{@link #balanceReplicas} has three steps:
@@ -20,10 +20,10 @@ import java.util.function.DoubleConsumer;
  * </ol>
  *
  * <p>{@link #spreadLeaders} is step 2 for leaders, without copies. Each step ends after a limited number of passes, even if counts are
- * still uneven; {@link Chains} continues from there.
+ * still uneven; {@link ChainBalancer} continues from there.
  */
-final class AnnealingSearch implements Search {
-    /** The {@link Sweep#price} towards which the geometric series falls. */
+final class FallingPriceSearch implements Search {
+    /** The {@link Sweep#copyPrice} towards which the geometric series falls. */
     private static final double LOW_PRICE = 0.02;
 
     /** The price of the last pass of step 1, which takes the place of {@link #LOW_PRICE}. It stays in force for steps 2 and 3. */
@@ -35,8 +35,9 @@ final class AnnealingSearch implements Search {
     /** The same with rates. Copying a small and busy partition is worth a far higher price per byte. */
     private static final double FIRST_PRICE_WITH_RATES = 100;
 
-    /** The indexes of the changeable partitions, in the order of {@link Search#order}. */
+    /** The indexes of the changeable partitions, in the order of {@link Search#visitOrder}. */
     private final int[] order;
+
     private final Layout layout;
     private final Objective objective;
     private final Sweep sweep;
@@ -47,27 +48,29 @@ final class AnnealingSearch implements Search {
      */
     private final int passes;
 
-    AnnealingSearch(Layout layout, Objective objective, Sweep sweep, int[] order) {
+    FallingPriceSearch(Layout layout, Objective objective, Sweep sweep, int[] order) {
         this.layout = layout;
         this.objective = objective;
         this.sweep = sweep;
         this.order = order;
-        int effort = objective.traffic.isEmpty() ? 1 : 3;
+        int effort = objective.trafficLoads.isEmpty() ? 1 : 3;
         this.passes = Math.max(10, Math.min(30, 200_000 * effort / Math.max(1, order.length)));
     }
 
     @Override
     public void balanceReplicas() {
-        double firstPrice = objective.traffic.isEmpty() ? FIRST_PRICE : FIRST_PRICE_WITH_RATES;
+        double firstPrice = objective.trafficLoads.isEmpty() ? FIRST_PRICE : FIRST_PRICE_WITH_RATES;
         relaxCounts();
         for (int pass = 0; pass < passes; pass++) {
-            sweep.price = pass + 1 == passes ? LAST_PRICE : firstPrice * Math.pow(LOW_PRICE / firstPrice, (pass + 1.0) / passes);
-            sweep.run(order, 0, order.length);
+            sweep.copyPrice = pass + 1 == passes
+                    ? LAST_PRICE
+                    : firstPrice * Math.pow(LOW_PRICE / firstPrice, (pass + 1.0) / passes);
+            sweep.improvePartitions(order, 0, order.length);
         }
         spreadReplicas();
-        if (objective.evenReplicas
+        if (objective.needsExactReplicaCounts
                 && layout.task.request.movement() == MovementPolicy.FULL_BALANCE
-                && Imbalance.isNoticeable(objective.disk)) {
+                && Imbalance.isNoticeablyUneven(objective.disk)) {
             relaxCounts();
             sweepUntilStable(passes / 5);
             spreadReplicas();
@@ -77,50 +80,52 @@ final class AnnealingSearch implements Search {
     /** Step 2: makes the spread of each topic's replicas strict, and also the replica totals if they must be exact. */
     private void spreadReplicas() {
         Load count = objective.replicaCount;
-        objective.capNewBrokers();
-        sweep.surplusSpread = 2;
+        objective.penalizeSurplusOnNewBrokers();
+        sweep.allowedSurplusMultiplier = 2;
         tightenCounts(
-                () -> (objective.spreadsTopics && layout.replicaPenalty() > 0)
-                        || (objective.evenReplicas && count.penalty() > 0),
+                () -> (objective.spreadsTopics && layout.sumTopicReplicaPenalties() > 0)
+                        || (objective.needsExactReplicaCounts && count.penalty() > 0),
                 strictness -> {
-                    sweep.replicaSpread = Math.pow(SPREAD_FIRST, strictness);
-                    count.boost = objective.evenReplicas ? Search.boost(count, strictness) : 1;
+                    sweep.replicaSpreadMultiplier = Math.pow(STRICT_SPREAD_MULTIPLIER, strictness);
+                    count.costMultiplier =
+                            objective.needsExactReplicaCounts ? Search.countMultiplier(count, strictness) : 1;
                 });
     }
 
     @Override
     public void balanceLeaders() {
         relaxCounts();
-        sweep.price = Sweep.NEVER;
+        sweep.copyPrice = Sweep.FORBIDDEN;
         sweepUntilStable(Math.min(passes, 6));
     }
 
     @Override
     public void spreadLeaders() {
         Load count = objective.leaderCount;
-        sweep.price = Sweep.NEVER;
+        sweep.copyPrice = Sweep.FORBIDDEN;
         tightenCounts(
-                () -> (objective.spreadsTopics && layout.leaderPenalty() > 0)
-                        || (objective.evenLeaders && count.penalty() > 0),
+                () -> (objective.spreadsTopics && layout.sumTopicLeaderPenalties() > 0)
+                        || (objective.needsExactLeaderCounts && count.penalty() > 0),
                 strictness -> {
-                    sweep.leaderSpread = Math.pow(SPREAD_FIRST, strictness);
-                    count.boost = objective.evenLeaders ? Search.boost(count, strictness) : 1;
+                    sweep.leaderSpreadMultiplier = Math.pow(STRICT_SPREAD_MULTIPLIER, strictness);
+                    count.costMultiplier =
+                            objective.needsExactLeaderCounts ? Search.countMultiplier(count, strictness) : 1;
                 });
     }
 
     @Override
-    public void evenTotals(Load count) {
+    public void evenOutTotals(Load count) {
         sweepUntilStable(count.penalty() > 0 ? 2 : 0);
     }
 
     /** Gives uneven counts their lowest cost, so that they may give way to disk usage and traffic. */
     private void relaxCounts() {
-        sweep.replicaSpread = 1;
-        sweep.surplusSpread = 0.2;
-        sweep.leaderSpread = 1;
+        sweep.replicaSpreadMultiplier = 1;
+        sweep.allowedSurplusMultiplier = 0.2;
+        sweep.leaderSpreadMultiplier = 1;
         // At the full weight of exact counts, small partitions would fill a broker before large ones are affordable.
-        objective.replicaCount.boost = objective.evenReplicas ? 0.1 : 1;
-        objective.leaderCount.boost = 1;
+        objective.replicaCount.costMultiplier = objective.needsExactReplicaCounts ? 0.1 : 1;
+        objective.leaderCount.costMultiplier = 1;
     }
 
     /**
@@ -133,7 +138,7 @@ final class AnnealingSearch implements Search {
         int steps = passes / 3;
         for (int step = 1; step <= steps && isUneven.getAsBoolean(); step++) {
             setStrictness.accept(0.4 * step / steps);
-            sweep.run(order, 0, order.length);
+            sweep.improvePartitions(order, 0, order.length);
         }
         setStrictness.accept(1);
         sweepUntilStable(passes / 3);
@@ -143,7 +148,7 @@ final class AnnealingSearch implements Search {
     private void sweepUntilStable(int maxPasses) {
         int changes = 1;
         for (int pass = 0; pass < maxPasses && changes > 0; pass++) {
-            changes = sweep.run(order, 0, order.length);
+            changes = sweep.improvePartitions(order, 0, order.length);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * Predicts the elections of a plan's run from the current leaders, which a {@link ReplicaMap} does not have. {@link ClusterReading} adds
  * them to a finished plan, with warnings about preferred leaders that will not lead. The run decides again which elections it needs.
  */
-final class Elections {
+final class ElectionForecast {
     private final ReassignmentPlan plan;
     private final ReassignmentGoal goal;
     private final IntStream.Builder partitionsToElect = IntStream.builder();
@@ -21,7 +21,7 @@ final class Elections {
     /** The partitions that keep their current leader although the preferred one is in sync, because the plan asks for no election. */
     private int unelectedCount;
 
-    private Elections(ReassignmentPlan plan) {
+    private ElectionForecast(ReassignmentPlan plan) {
         this.plan = plan;
         this.goal = plan.request().goal();
     }
@@ -30,7 +30,7 @@ final class Elections {
         if (!plan.isExecutable()) {
             return plan;
         }
-        Elections elections = new Elections(plan);
+        ElectionForecast elections = new ElectionForecast(plan);
         for (ReplicaMap.Topic topic : plan.before().topics()) {
             if (plan.request().inScope(topic.name())) {
                 Topic observed = state.topic(topic.name()).orElseThrow();
@@ -77,7 +77,7 @@ final class Elections {
 
     private List<PlanWarning> warnings() {
         List<PlanWarning> warnings = new ArrayList<>();
-        if (outOfSyncCount > 0 && !ClusterReading.copies(plan.request())) {
+        if (outOfSyncCount > 0 && !ClusterReading.mayCopyData(plan.request())) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.OFFLINE,
                     "The preferred leader of " + Text.count(outOfSyncCount, "partition")

@@ -17,8 +17,8 @@ import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
  * may take a broker below its low, because it could receive others in return. The quotas apply to nested sets, so the greedy choice from
  * small to large gives the minimum. The bound ignores whether any broker can take the chosen replicas, so it is not always attainable.
  */
-final class ByteBound {
-    private ByteBound() {}
+final class CountPlanByteBound {
+    private CountPlanByteBound() {}
 
     /**
      * Returns the bound in bytes.
@@ -26,16 +26,17 @@ final class ByteBound {
      * @param minMoves a lower bound on the number of moves
      * @param smallFirst all partitions, from small to large
      */
-    static long of(ReplicaSlots slots, Bands bands, ClosedFormBound moveBound, long minMoves, int[] smallFirst) {
+    static long minBytesToCopy(
+            ReplicaSlots slots, Bands bands, ClosedFormBound moveBound, long minMoves, int[] smallFirst) {
         PlacementTask task = slots.task;
         // By broker: the replicas that it must still shed to reach its high, and how many more it could shed.
         long[] mustShed = new long[task.brokerCount()];
         long[] mayShed = new long[task.brokerCount()];
         // The replicas that must still be shed, by any brokers, in addition to mustShed.
-        long extraToShed = minMoves - moveBound.missing();
+        long extraToShed = minMoves - moveBound.netMissingReplicas();
         for (int broker = 0; broker < mustShed.length; broker++) {
-            mustShed[broker] = Math.max(0, moveBound.kept(broker) - bands.high[broker]);
-            mayShed[broker] = Math.min(moveBound.kept(broker), bands.high[broker]);
+            mustShed[broker] = Math.max(0, moveBound.keepableOn(broker) - bands.high[broker]);
+            mayShed[broker] = Math.min(moveBound.keepableOn(broker), bands.high[broker]);
             extraToShed -= mustShed[broker];
         }
         long bytes = 0;
@@ -44,18 +45,19 @@ final class ByteBound {
         for (int round = task.changesFactor ? 0 : 1; round < 2; round++) {
             for (int partition : smallFirst) {
                 int keepableReplicas = 0;
-                for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    int broker = slots.origin(slot);
-                    keepableReplicas += broker != ReplicaSlots.NONE && (task.keeps[broker] || task.frozen.get(partition)) ? 1 : 0;
+                for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                    int broker = slots.originalBroker(slot);
+                    keepableReplicas +=
+                            broker != ReplicaSlots.NONE && (task.keeps[broker] || task.frozen.get(partition)) ? 1 : 0;
                 }
-                boolean hasExtraReplicas = keepableReplicas > task.factor[partition];
+                boolean hasExtraReplicas = keepableReplicas > task.targetFactor[partition];
                 if (hasExtraReplicas != (round == 0) || task.frozen.get(partition)) {
                     continue;
                 }
                 long size = hasExtraReplicas ? 0 : Math.max(0, task.cluster.size(partition));
-                bytes += size * Math.max(0, task.factor[partition] - keepableReplicas);
-                for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                    int broker = slots.origin(slot);
+                bytes += size * Math.max(0, task.targetFactor[partition] - keepableReplicas);
+                for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                    int broker = slots.originalBroker(slot);
                     if (broker == ReplicaSlots.NONE || !task.keeps[broker]) {
                         continue;
                     }

@@ -30,15 +30,15 @@ import java.util.stream.IntStream;
  * <h2>The search</h2>
  *
  * <p>There are too many sets to try. Only the second minimum in the formula ties the racks together, so the search tries each <em>case</em>
- * of which side of it applies to each factor ({@link SpareRacks}). Within a case the racks are independent, and the worst k brokers of a
+ * of which side of it applies to each factor ({@link ExtraReplicaCases}). Within a case the racks are independent, and the worst k brokers of a
  * rack are its k most loaded ones, so it is enough to try each k. After sorting, a search costs cases x brokers x factors steps.
  */
-public final class RackRank {
+public final class BrokerSetLimits {
     /**
      * An excess up to this many replicas counts as none. It is far below one replica divided among all brokers, and far above the rounding
      * error of the sums.
      */
-    static final double NONE = 1e-6;
+    static final double EXCESS_TOLERANCE = 1e-6;
 
     /** Indexed by broker: its rack. */
     private final int[] rackOf;
@@ -72,7 +72,7 @@ public final class RackRank {
      * @param weightByFactor indexed by replication factor: the number, or the summed weight, of the partitions that have it
      * @param holdersInRack indexed by rack: how many of its brokers can hold replicas
      */
-    RackRank(PlacementTask task, double[] weightByFactor, int[] holdersInRack) {
+    BrokerSetLimits(PlacementTask task, double[] weightByFactor, int[] holdersInRack) {
         this.rackOf = task.rackOf;
         this.brokersOfRack = new Integer[task.rackCount][];
         for (int rack = 0; rack < task.rackCount; rack++) {
@@ -91,20 +91,20 @@ public final class RackRank {
         RackSpread spread = new RackSpread(task);
         for (int i = 0; i < factors.length; i++) {
             weight[i] = weightByFactor[factors[i]];
-            spread.of(holdersInRack, factors[i]);
+            spread.computeForFactor(holdersInRack, factors[i]);
             level[i] = spread.level();
-            extraReplicas[i] = spread.above();
+            extraReplicas[i] = spread.extraReplicas();
         }
-        this.cases = SpareRacks.of(level, extraReplicas, holdersInRack);
+        this.cases = ExtraReplicaCases.listCases(level, extraReplicas, holdersInRack);
         this.inWorstSet = new boolean[rackOf.length];
     }
 
     /**
-     * Returns the largest excess of any set, or 0 if no set is overfull, and records that set for {@link #isInSet}.
+     * Returns the largest excess of any set, or 0 if no set is overfull, and records that set for {@link #isInWorstSet}.
      *
      * @param load indexed by broker: the load that it would hold
      */
-    double excess(double[] load) {
+    double findMaxExcess(double[] load) {
         for (Integer[] brokers : brokersOfRack) {
             Arrays.sort(brokers, Comparator.comparingDouble(broker -> -load[broker]));
         }
@@ -159,7 +159,7 @@ public final class RackRank {
     }
 
     /** Returns whether a broker is in the set that the last search found. The set is empty if none was overfull. */
-    boolean isInSet(int broker) {
+    boolean isInWorstSet(int broker) {
         return inWorstSet[broker];
     }
 }

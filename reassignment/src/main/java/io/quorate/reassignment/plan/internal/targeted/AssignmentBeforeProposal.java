@@ -13,10 +13,10 @@ import java.util.RandomAccess;
  * <p>{@code PartitionAssignment.targets()} creates it. The list is immutable, so the goal {@code ExplicitTarget} keeps it instead of
  * copying it. {@link TargetPlacement} recognizes the type, and reports that the caller may have meant the proposal.
  */
-public final class BeforeProposal extends AbstractList<TargetReplicas> implements RandomAccess {
+public final class AssignmentBeforeProposal extends AbstractList<TargetReplicas> implements RandomAccess {
     private final List<TargetReplicas> targets;
 
-    public BeforeProposal(List<TargetReplicas> targets) {
+    public AssignmentBeforeProposal(List<TargetReplicas> targets) {
         this.targets = List.copyOf(targets);
     }
 

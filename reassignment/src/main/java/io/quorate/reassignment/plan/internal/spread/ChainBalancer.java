@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * algorithm. A chain is needed when the broker with too many cannot give directly to the broker with too few: they share no partition
  * (leaders), or racks and topics separate them (replicas).
  *
- * <p>{@link SpreadRun} uses this class after the {@link Search}, once for replicas and once for leaders; {@link Counted} hides the
- * difference. It calls {@link #spreadTopics} and then {@link #evenTotals}, if the request asks for them. Both work in the same way:
+ * <p>{@link SpreadRun} uses this class after the {@link Search}, once for replicas and once for leaders; {@link BalancedCount} hides the
+ * difference. It calls {@link #spreadTopics} and then {@link #evenOutTotals}, if the request asks for them. Both work in the same way:
  *
  * <ol>
  *   <li>List the slots of each broker, small partitions first.
@@ -45,14 +45,14 @@ import org.jspecify.annotations.Nullable;
  * search reaches broker 2 through {@code orders-1}, the smaller partition, but there the cost is +1. It goes on through {@code orders-2} to
  * broker 3, where the cost is -1. Both leaderships pass on, and the penalty is 0. {@code SpreadExamplesTest} runs this example.
  */
-final class Chains {
+final class ChainBalancer {
     /** Ends a list of slots. */
     private static final int NONE = -1;
 
     private final Layout layout;
     private final ReplicaSlots slots;
     private final ReplicaMap cluster;
-    private final Counted balancedCount;
+    private final BalancedCount balancedCount;
 
     /** By broker index: the first slot in the linked list of the broker's slots, or {@link #NONE}. */
     private final int[] firstSlotOfBroker;
@@ -76,6 +76,7 @@ final class Chains {
 
     /** The broker indexes that the breadth-first search has reached, in that order. */
     private final int[] queue;
+
     private int searchNumber;
 
     /** The cost limit of the last search, if it failed and nothing has changed since; otherwise negative infinity. */
@@ -87,7 +88,7 @@ final class Chains {
     /** The counts of the topic that is being spread; null while the totals are evened out. */
     private @Nullable TopicCounts topicCounts;
 
-    Chains(Layout layout, Counted balancedCount) {
+    ChainBalancer(Layout layout, BalancedCount balancedCount) {
         this.layout = layout;
         this.slots = layout.slots;
         this.cluster = layout.task.cluster;
@@ -112,15 +113,15 @@ final class Chains {
             while (to < order.length && cluster.topicOf(order[to]) == topicIndex) {
                 to++;
             }
-            topicCounts = balancedCount.count(cluster.topics().get(topicIndex));
-            if (topicCounts.penalty(balancedCount::mustShed) > 0 && !layout.hotTopics.get(topicIndex)) {
+            topicCounts = balancedCount.countTopic(cluster.topics().get(topicIndex));
+            if (topicCounts.penalty(balancedCount::mustShedSurplus) > 0 && !layout.hotTopics.get(topicIndex)) {
                 evenOut(Arrays.copyOfRange(order, from, to));
             }
         }
     }
 
     /** Evens out the brokers' totals by chains of any of these partitions. No link of a chain, taken alone, makes its topic less spread. */
-    void evenTotals(int[] order) {
+    void evenOutTotals(int[] order) {
         stepsLeft = stepBudget();
         topicCounts = null;
         if (balancedCount.totals().penalty() > 0) {
@@ -141,13 +142,14 @@ final class Chains {
      */
     private double marginalCost(int broker, boolean alreadyCounted) {
         if (topicCounts != null) {
-            int cost = topicCounts.cost(broker, alreadyCounted);
+            int cost = topicCounts.marginalCost(broker, alreadyCounted);
             // Giving away a surplus that may stay saves nothing.
-            return cost > 0 && alreadyCounted && !balancedCount.mustShed(broker) ? 0 : cost;
+            return cost > 0 && alreadyCounted && !balancedCount.mustShedSurplus(broker) ? 0 : cost;
         }
         Load totals = balancedCount.totals();
         // Divide the weights out, to get the same scale as for a topic. A new broker's surplus keeps its extra weight.
-        return Math.rint(totals.cost(broker, 1, alreadyCounted) / totals.boost / totals.below[broker]);
+        return Math.rint(
+                totals.marginalCost(broker, 1, alreadyCounted) / totals.costMultiplier / totals.weightBelow[broker]);
     }
 
     /** Applies chains made of these partitions until none lowers the penalty, or the budget is used up. */
@@ -160,11 +162,13 @@ final class Chains {
                 double cheapestEnd = minCostToReceive();
                 for (int broker = 0; broker < firstSlotOfBroker.length && stepsLeft > 0; broker++) {
                     // The most that the end of the chain may cost. A broker without slots has nothing to give.
-                    double costLimit = firstSlotOfBroker[broker] == NONE ? Double.NEGATIVE_INFINITY : marginalCost(broker, true) - minGain;
+                    double costLimit = firstSlotOfBroker[broker] == NONE
+                            ? Double.NEGATIVE_INFINITY
+                            : marginalCost(broker, true) - minGain;
                     if (cheapestEnd <= costLimit && findAndApplyChain(broker, costLimit)) {
                         foundChain = true;
                         // Moved replicas make the lists stale. A leader change leaves every slot on its broker.
-                        if (balancedCount instanceof Counted.Replicas) {
+                        if (balancedCount instanceof BalancedCount.Replicas) {
                             listSlotsByBroker(partitions);
                         }
                     }
@@ -181,11 +185,11 @@ final class Chains {
         failedCostLimit = Double.NEGATIVE_INFINITY;
         stepsLeft -= (firstSlotOfBroker.length + partitions.length) / 8;
         for (int partition : partitions) {
-            for (int slot = slots.first(partition); slot < slots.end(partition); slot++) {
-                if (slots.now(slot) != ReplicaSlots.NONE) {
+            for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+                if (slots.currentBroker(slot) != ReplicaSlots.NONE) {
                     partitionOf[slot] = partition;
-                    nextSlotOfBroker[slot] = firstSlotOfBroker[slots.now(slot)];
-                    firstSlotOfBroker[slots.now(slot)] = slot;
+                    nextSlotOfBroker[slot] = firstSlotOfBroker[slots.currentBroker(slot)];
+                    firstSlotOfBroker[slots.currentBroker(slot)] = slot;
                 }
             }
         }
@@ -195,7 +199,7 @@ final class Chains {
     private double minCostToReceive() {
         double least = Double.MAX_VALUE;
         for (int broker = 0; broker < firstSlotOfBroker.length; broker++) {
-            least = balancedCount.isOpen(broker) ? Math.min(least, marginalCost(broker, false)) : least;
+            least = balancedCount.isEligibleBroker(broker) ? Math.min(least, marginalCost(broker, false)) : least;
         }
         stepsLeft -= firstSlotOfBroker.length / 4;
         return least;
@@ -215,13 +219,17 @@ final class Chains {
         reachedInSearch[source] = searchNumber;
         queue[0] = source;
         for (int queueHead = 0, queueEnd = 1; queueHead < queueEnd && stepsLeft > 0; queueHead++) {
-            for (int slot = firstSlotOfBroker[queue[queueHead]]; slot != NONE && stepsLeft > 0; slot = nextSlotOfBroker[slot]) {
+            for (int slot = firstSlotOfBroker[queue[queueHead]];
+                    slot != NONE && stepsLeft > 0;
+                    slot = nextSlotOfBroker[slot]) {
                 int partition = partitionOf[slot];
-                int candidateCount = balancedCount.targets(partition, slot);
+                int candidateCount = balancedCount.candidateCount(partition, slot);
                 stepsLeft -= 1 + candidateCount / 4;
                 for (int i = 0; i < candidateCount; i++) {
-                    int to = balancedCount.target(partition, i);
-                    if (reachedInSearch[to] != searchNumber && balancedCount.isOpen(to) && mayExtendChain(source, slot, to)) {
+                    int to = balancedCount.candidateAt(partition, i);
+                    if (reachedInSearch[to] != searchNumber
+                            && balancedCount.isEligibleBroker(to)
+                            && mayExtendChain(source, slot, to)) {
                         reachedInSearch[to] = searchNumber;
                         reachedThroughSlot[to] = slot;
                         queue[queueEnd++] = to;
@@ -240,11 +248,13 @@ final class Chains {
     /** Whether the chain from {@code source} to the broker in {@code slot} may go on to broker {@code to} through that slot. */
     private boolean mayExtendChain(int source, int slot, int to) {
         int partition = partitionOf[slot];
-        if (!balancedCount.allows(partition, slot, to)) {
+        if (!balancedCount.allowsTransfer(partition, slot, to)) {
             return false;
         }
         // Use a partition only once in a chain: two moves may each keep the rules, and break them together.
-        for (int broker = slots.now(slot); broker != source; broker = slots.now(reachedThroughSlot[broker])) {
+        for (int broker = slots.currentBroker(slot);
+                broker != source;
+                broker = slots.currentBroker(reachedThroughSlot[broker])) {
             if (partitionOf[reachedThroughSlot[broker]] == partition) {
                 return false;
             }
@@ -255,15 +265,15 @@ final class Chains {
         // Spreading topics ranks above even totals, so this link must not raise its topic's penalty.
         ReplicaMap.Topic topic = cluster.topics().get(cluster.topicOf(partition));
         stepsLeft -= 1 + topic.partitionCount() / 2;
-        TopicCounts counts = balancedCount.count(topic);
-        return counts.cost(to, false) <= counts.cost(slots.now(slot), true);
+        TopicCounts counts = balancedCount.countTopic(topic);
+        return counts.marginalCost(to, false) <= counts.marginalCost(slots.currentBroker(slot), true);
     }
 
     /** Makes the changes of the chain that the search has found, from its end back to its source. */
     private void applyChain(int source, int end) {
         for (int to = end, from; to != source; to = from) {
-            from = slots.now(reachedThroughSlot[to]);
-            balancedCount.move(partitionOf[reachedThroughSlot[to]], reachedThroughSlot[to], to);
+            from = slots.currentBroker(reachedThroughSlot[to]);
+            balancedCount.transfer(partitionOf[reachedThroughSlot[to]], reachedThroughSlot[to], to);
         }
         if (topicCounts != null) {
             topicCounts.add(source, -1);

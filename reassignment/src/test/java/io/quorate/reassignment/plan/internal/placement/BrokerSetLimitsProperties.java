@@ -16,7 +16,7 @@ import net.jqwik.api.Property;
 import org.apache.kafka.common.Uuid;
 
 /** What is to be held above what can be, against a look at every set of brokers there is. */
-class RackRankProperties {
+class BrokerSetLimitsProperties {
     @Property(tries = 2000)
     void findsTheSetThatIsToHoldMostAboveWhatItCan(@ForAll long seed) {
         Random random = new Random(seed);
@@ -33,20 +33,21 @@ class RackRankProperties {
         double[] wanted = IntStream.range(0, brokers)
                 .mapToDouble(broker -> random.nextInt(30))
                 .toArray();
-        RackRank rank = new RackRank(task, byFactor, holders);
+        BrokerSetLimits rank = new BrokerSetLimits(task, byFactor, holders);
 
-        double excess = rank.excess(wanted);
+        double excess = rank.findMaxExcess(wanted);
 
         double most = 0;
         for (int set = 0; set < 1 << brokers; set++) {
             most = Math.max(most, excessOf(set, task, byFactor, wanted, holders));
         }
         int found = IntStream.range(0, brokers)
-                .filter(rank::isInSet)
+                .filter(rank::isInWorstSet)
                 .map(broker -> 1 << broker)
                 .sum();
-        assertThat(excess).isCloseTo(most, within(RackRank.NONE));
-        assertThat(excessOf(found, task, byFactor, wanted, holders)).isCloseTo(most, within(RackRank.NONE));
+        assertThat(excess).isCloseTo(most, within(BrokerSetLimits.EXCESS_TOLERANCE));
+        assertThat(excessOf(found, task, byFactor, wanted, holders))
+                .isCloseTo(most, within(BrokerSetLimits.EXCESS_TOLERANCE));
     }
 
     private static PlacementTask task(int brokers, int racks, Random random) {
@@ -73,7 +74,7 @@ class RackRankProperties {
         }
         RackSpread spread = new RackSpread(task);
         for (int factor = 1; factor < byFactor.length; factor++) {
-            spread.of(holders, factor);
+            spread.computeForFactor(holders, factor);
             int level = spread.level();
             int room = 0;
             int beyond = 0;
@@ -81,7 +82,7 @@ class RackRankProperties {
                 room += Math.min(rack, level);
                 beyond += rack > level ? 1 : 0;
             }
-            excess -= byFactor[factor] * (room + Math.min(beyond, spread.above()));
+            excess -= byFactor[factor] * (room + Math.min(beyond, spread.extraReplicas()));
         }
         return excess;
     }

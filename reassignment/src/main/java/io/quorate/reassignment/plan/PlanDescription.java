@@ -12,12 +12,12 @@ import java.util.Optional;
  * Writes the text of {@link ReassignmentPlan#describe()} and {@link MovementBound#describe()}. A plan with problems lists only these. Any
  * other shows how much it moves, its first moves with their reasons, its elections, the brokers' loads, advice and warnings.
  */
-final class PlanText {
+final class PlanDescription {
     private static final int MAX_LISTED = 20;
 
-    private PlanText() {}
+    private PlanDescription() {}
 
-    static String of(ReassignmentPlan plan) {
+    static String describe(ReassignmentPlan plan) {
         List<String> lines = new ArrayList<>();
         if (!plan.problems().isEmpty()) {
             lines.add("There is no valid plan:");
@@ -58,7 +58,7 @@ final class PlanText {
         if (reassigns) {
             describeBalance(plan.request()).ifPresent(lines::add);
             lines.add("Load before and after:");
-            lines.addAll(LoadTable.of(plan));
+            lines.addAll(LoadTable.formatLines(plan));
             lines.addAll(plan.copyAdvice());
         }
         lines.addAll(Repeats.same(plan.warnings(), one -> Repeats.nameIn(one.text()), one -> "Warning: " + one.text()));
@@ -87,7 +87,7 @@ final class PlanText {
         if (!elections.isEmpty()) {
             lines.add("The run elects the preferred leader of " + Text.count(elections.size(), "partition") + ".");
         }
-        if (!ClusterReading.copies(plan.request())) {
+        if (!ClusterReading.mayCopyData(plan.request())) {
             lines.addAll(Text.lines(
                     elections.entrySet().stream()
                             .map(one -> one.getKey() + ": broker " + one.getValue())
@@ -120,7 +120,7 @@ final class PlanText {
         return Optional.of("The plan balances " + balance + (isForced ? ", as far as the required moves allow." : "."));
     }
 
-    static String of(MovementBound bound) {
+    static String describe(MovementBound bound) {
         String copied = Text.count(bound.moves(), "replica") + " to copy"
                 + (bound.bytes() > 0 ? ", " + Text.bytes(bound.bytes()) : "");
         String bytesBound = bound.bytesLowerBound() > 0 ? " and " + Text.bytes(bound.bytesLowerBound()) : "";

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * <p>{@link FlowRepair} builds them, and {@link ResidualGraph} walks them. While they are in use, every change of the slots must go through
  * {@link #move}.
  */
-final class ReplicaLists {
+final class BrokerSlotLists {
     /** Ends a list. Callers compare it with {@link ReplicaSlots#NONE}, so the two must be equal. */
     private static final int END = -1;
 
@@ -29,7 +29,7 @@ final class ReplicaLists {
     /** By slot: its partition. */
     private final int[] partitionOf;
 
-    ReplicaLists(ReplicaSlots slots) {
+    BrokerSlotLists(ReplicaSlots slots) {
         this.slots = slots;
         this.head = new int[slots.task.brokerCount()];
         this.next = new int[slots.slotCount()];
@@ -38,20 +38,20 @@ final class ReplicaLists {
         Arrays.fill(head, END);
         // Backwards, so that each list begins with the first partition.
         for (int partition = slots.task.cluster.partitionCount() - 1; partition >= 0; partition--) {
-            for (int slot = slots.end(partition) - 1; slot >= slots.first(partition); slot--) {
+            for (int slot = slots.endSlot(partition) - 1; slot >= slots.firstSlot(partition); slot--) {
                 partitionOf[slot] = partition;
-                if (slots.now(slot) != ReplicaSlots.NONE && !slots.isLocked(partition, slot)) {
-                    link(slot, slots.now(slot));
+                if (slots.currentBroker(slot) != ReplicaSlots.NONE && !slots.isLocked(partition, slot)) {
+                    link(slot, slots.currentBroker(slot));
                 }
             }
         }
     }
 
-    int head(int broker) {
+    int firstSlotOn(int broker) {
         return head[broker];
     }
 
-    int next(int slot) {
+    int nextSlot(int slot) {
         return next[slot];
     }
 
@@ -66,12 +66,12 @@ final class ReplicaLists {
      */
     int move(int slot, int to) {
         int partition = partitionOf[slot];
-        unlink(slot, slots.now(slot));
+        unlink(slot, slots.currentBroker(slot));
         int newSlot = slots.put(partition, slot, to);
-        if (newSlot != slot && slots.now(slot) != ReplicaSlots.NONE) {
+        if (newSlot != slot && slots.currentBroker(slot) != ReplicaSlots.NONE) {
             // The returning broker displaced another one from its original slot into the slot that became free.
-            unlink(newSlot, slots.now(slot));
-            link(slot, slots.now(slot));
+            unlink(newSlot, slots.currentBroker(slot));
+            link(slot, slots.currentBroker(slot));
         }
         link(newSlot, to);
         return newSlot;

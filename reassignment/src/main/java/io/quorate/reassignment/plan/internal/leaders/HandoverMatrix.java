@@ -6,22 +6,22 @@ import java.util.Arrays;
 
 /**
  * Keeps track of the partitions that each broker can hand over to each other broker. These are the arcs of {@link LeaderFlow}, which asks
- * for them and makes the handovers. {@link LeaderBalance} creates the matrix, and calls {@link #realise} at the end. Until then, the
+ * for them and makes the handovers. {@link LeaderBalance} creates the matrix, and calls {@link #applyToReplicaOrder} at the end. Until then, the
  * replica order does not change.
  *
  * <p>The <em>cost</em> of a handover is its effect on the number of partitions whose preferred leader differs from the one before the plan:
- * {@link #CHANGES}, {@link #RESTORES}, or 0 if the partition differs both before and after the handover.
+ * {@link #ADDS_CHANGE}, {@link #UNDOES_CHANGE}, or 0 if the partition differs both before and after the handover.
  *
  * <p>For each pair of brokers and each of the three costs, there is a doubly linked list of slots. A movable partition has a slot in a list
  * for each follower that may lead it: the list from its current leader to that follower. The links are arrays that are indexed by slot, so
  * a million partitions need no objects. Not thread-safe.
  */
-final class LeadCells {
+final class HandoverMatrix {
     /** The cost of a handover that returns a partition to its original preferred leader. */
-    static final int RESTORES = -1;
+    static final int UNDOES_CHANGE = -1;
 
     /** The cost of a handover that takes a partition from its original preferred leader. */
-    static final int CHANGES = 1;
+    static final int ADDS_CHANGE = 1;
 
     private static final int NONE = -1;
 
@@ -55,15 +55,15 @@ final class LeadCells {
      * @param movable the partitions that may be handed over; earlier ones come first in their lists
      * @param weight by broker index; 0 for a broker that may not lead
      */
-    LeadCells(ReplicaOrder order, int[] movable, double[] weight) {
+    HandoverMatrix(ReplicaOrder order, int[] movable, double[] weight) {
         this.brokerCount = weight.length;
         this.order = order;
         this.weight = weight;
         this.leader = new int[order.partitionCount()];
-        this.partitionOfSlot = new int[order.slots.length];
+        this.partitionOfSlot = new int[order.brokerAt.length];
         this.head = new int[brokerCount * brokerCount * COST_COUNT];
-        this.next = new int[order.slots.length];
-        this.previous = new int[order.slots.length];
+        this.next = new int[order.brokerAt.length];
+        this.previous = new int[order.brokerAt.length];
         Arrays.setAll(leader, order::leader);
         Arrays.fill(head, NONE);
         // Backwards, because each partition is inserted at the front of its lists.
@@ -78,13 +78,13 @@ final class LeadCells {
     }
 
     /** Whether {@code from} leads a partition that it can hand over to {@code to} at exactly this cost. */
-    boolean any(int from, int to, int cost) {
+    boolean canHandOver(int from, int to, int cost) {
         return head[listIndex(from, to, cost)] != NONE;
     }
 
     /** Whether {@code from} leads a partition that it can hand over to {@code to} at any cost. */
-    boolean any(int from, int to) {
-        return any(from, to, CHANGES) || any(from, to, 0) || any(from, to, RESTORES);
+    boolean canHandOver(int from, int to) {
+        return canHandOver(from, to, ADDS_CHANGE) || canHandOver(from, to, 0) || canHandOver(from, to, UNDOES_CHANGE);
     }
 
     /** Hands over the first partition of the list for these brokers and this cost. The list must not be empty. */
@@ -96,7 +96,7 @@ final class LeadCells {
     }
 
     /** Swaps each partition's chosen leader to the front of its replicas, and returns how many partitions that changed. */
-    int realise() {
+    int applyToReplicaOrder() {
         int changed = 0;
         for (int partition = 0; partition < leader.length; partition++) {
             if (order.leader(partition) != leader[partition]) {
@@ -111,9 +111,9 @@ final class LeadCells {
     private void linkPartition(int partition) {
         int from = leader[partition];
         for (int slot = order.firstSlot[partition]; slot < order.firstSlot[partition + 1]; slot++) {
-            int to = order.slots[slot];
+            int to = order.brokerAt[slot];
             if (to != from && weight[to] > 0 && order.mayLead(partition, to)) {
-                int list = listIndex(from, to, order.cost(partition, from, to));
+                int list = listIndex(from, to, order.leaderChangeCost(partition, from, to));
                 int oldHead = head[list];
                 next[slot] = oldHead;
                 previous[slot] = NONE;
@@ -129,10 +129,10 @@ final class LeadCells {
     private void unlinkPartition(int partition) {
         int from = leader[partition];
         for (int slot = order.firstSlot[partition]; slot < order.firstSlot[partition + 1]; slot++) {
-            int to = order.slots[slot];
+            int to = order.brokerAt[slot];
             if (to != from && weight[to] > 0 && order.mayLead(partition, to)) {
                 if (previous[slot] == NONE) {
-                    head[listIndex(from, to, order.cost(partition, from, to))] = next[slot];
+                    head[listIndex(from, to, order.leaderChangeCost(partition, from, to))] = next[slot];
                 } else {
                     next[previous[slot]] = next[slot];
                 }
