@@ -150,8 +150,8 @@ public final class BrokerRoles {
         TreeMap<String, Integer> rackIndexByName = new TreeMap<>();
         String[] rackNameOf = new String[rackOf.length];
         for (int i = 0; i < rackOf.length; i++) {
-            // An offline broker's rack may be unknown, so one that keeps its replicas gets a rack of its own.
-            // If all of them counted as one rack, the plan would move their replicas apart.
+            // An offline broker may report no rack although it has one. If it keeps its replicas, it gets its own rack.
+            // If all such brokers counted as one rack, the plan would move their replicas apart.
             boolean rackMayBeUnknown =
                     hasRacks && keeps[i] && brokers.get(i).status() == PlacementBroker.Status.OFFLINE;
             rackNameOf[i] = Objects.requireNonNullElse(brokers.get(i).rack(), rackMayBeUnknown ? "\0" + i : "");

@@ -12,11 +12,13 @@ import java.util.function.IntToDoubleFunction;
  * <ol>
  *   <li>For all partitions, it drops the replicas on brokers that do not keep, and the lost replicas.
  *   <li>Then, partition by partition, it drops the replicas beyond the target factor, those in a rack that holds more than an even spread
- *       allows (if the goal repairs racks), and those on a broker that is above the topic cap.
+ *       allows (if the goal repairs racks), and those on a broker that is above the topic cap (unless the request changes factors with
+ *       {@code FORCED_ONLY}). A locked replica is dropped neither for racks nor for the cap.
  * </ol>
  *
- * <p>It drops nothing else, so as many replicas stay as possible, and {@link #forcedMoves()} is a lower bound on the moves of any plan. The
- * exception is the topic cap: one greedy pass may not find the best replicas to drop, which {@link ReplicaSlots#hasHitLimit} then shows.
+ * <p>It drops nothing else, so as many replicas stay as possible, and {@link #forcedMoves()} is a lower bound on the moves of any plan. That
+ * does not hold once {@link ReplicaSlots#hasHitLimit} is true. One greedy pass may not find the best replicas to drop for the topic cap, and
+ * a replica that was dropped from a crowded rack may have to stay if the cap or disk space closes the other racks.
  */
 public final class Drops {
     /** The drop priority of a replica that is out of sync. It exceeds any number of replicas in a rack, which is added to it. */

@@ -8,7 +8,8 @@ import java.util.function.IntPredicate;
  * {@link Drops}. The package description has an example.
  *
  * <ol>
- *   <li>A hole goes to the substitute of its original broker, if there is one and it may take the replica.
+ *   <li>A hole goes to the substitute of its original broker, if there is one, it may take the replica, and no rack with fewer replicas
+ *       of the partition could take it.
  *   <li>Otherwise it goes to a rack with the fewest replicas of the partition, among the racks with a broker that may take it. Filling in
  *       this order spreads the partition over racks as evenly as possible. The least loaded broker of those racks gets the replica, unless
  *       its disk would get very full and another's would not.

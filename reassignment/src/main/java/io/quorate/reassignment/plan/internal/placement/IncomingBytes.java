@@ -202,6 +202,7 @@ public final class IncomingBytes {
     private boolean fitsIfPlanChooses(int broker, long bytes, double usageLimit) {
         long largestReplica = Math.max(bytes, largestReceived[broker]);
         long surelyUsable = 0;
+        // Stays -1 if no log dir can take the largest replica, so that not even 0 bytes fit.
         long mostUnused = -1;
         for (LogDirRoom dir : choosableDirs[broker]) {
             long room =

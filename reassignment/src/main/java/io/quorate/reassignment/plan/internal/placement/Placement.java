@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * The result of a placement algorithm, from which {@code PlanAssembly} makes the plan.
  *
- * @param after the cluster after the moves; the unchanged cluster if there are problems
+ * @param after the cluster after the moves; not a valid placement if there are problems
  * @param bound the replicas and bytes that move, and their lower bounds
  * @param warnings what the user should know about the result
  * @param problems why there is no valid placement; empty if there is one

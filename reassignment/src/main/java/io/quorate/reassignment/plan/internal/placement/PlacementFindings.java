@@ -134,7 +134,8 @@ public final class PlacementFindings {
                     > pairsInOneRack(slots, partition, slots::originalBroker);
             boolean factorGrows = task.targetFactor[partition] > task.cluster.replicationFactor(partition);
             if ((repairable || gotWorse || factorGrows || goalIsRackRepair) && isCoveredByRequest(task, partition)) {
-                // Blocked means that RepairRacks is no remedy: it is the goal already, or a limit stood in the way.
+                // Blocked means that RepairRacks is no remedy. Either it is the goal already, or the topic cap or disk
+                // space was hit while this plan worsened the partition's spread or tried to repair racks itself.
                 boolean blocked = goalIsRackRepair || (slots.hasHitLimit() && (gotWorse || task.repairsRacks()));
                 byRemedy.computeIfAbsent(rackRemedy(task, repairable, blocked), any -> IntStream.builder())
                         .add(partition);

@@ -195,7 +195,8 @@ public final class ReplicaSlots {
         }
         boolean atTopicCap = topicLoad.replicaCount(task.cluster.topicOf(partition), broker) >= task.topicCap;
         int ownSlot = atTopicCap || !task.keeps[broker] ? NONE : originalSlot(partition, broker);
-        // The original broker still has the data, so it needs no disk space and need not be a receiver.
+        // The original broker still has the data, so it needs no disk space and need not be a receiver. It must keep
+        // its replicas and be below the topic cap. If it is not healthy enough, it is tested like any other broker.
         if (ownSlot != NONE && isHealthyEnoughToReturn(partition, ownSlot)) {
             return true;
         }
@@ -210,7 +211,10 @@ public final class ReplicaSlots {
         return slot != NONE && task.lostSlots.get(slot);
     }
 
-    /** Returns whether a broker may get back the replica that it originally had. The broker must have had one. */
+    /**
+     * Returns whether a broker's original replica of a partition is fit to be kept after all. The broker must have had one. This does not
+     * replace {@link #mayTake}, which also checks the topic cap.
+     */
     public boolean mayReturn(int partition, int broker) {
         return task.keeps[broker]
                 && !isLost(originalSlot(partition, broker))
@@ -218,7 +222,8 @@ public final class ReplicaSlots {
     }
 
     /**
-     * If the goal changes factors, only a replica that is online and in sync may return, because the others are dropped first on purpose.
+     * Returns false if the goal changes factors and the slot's original replica is offline or out of sync, because {@link Drops} removes
+     * such replicas first on purpose. {@link #mayReturn} then refuses the broker, but {@link #mayTake} can still accept it as a receiver.
      */
     private boolean isHealthyEnoughToReturn(int partition, int ownSlot) {
         return !task.changesFactor
@@ -232,8 +237,8 @@ public final class ReplicaSlots {
     }
 
     /**
-     * Returns whether the topic cap or disk space has refused a broker or forced a drop. The lower bounds and the flow search model
-     * neither, so they then prove less.
+     * Returns whether the topic cap or disk space has refused a receiver, or the topic cap has forced a drop. The lower bounds and the flow
+     * search of the package {@code totals} model neither limit, so they then prove less.
      */
     public boolean hasHitLimit() {
         return hitLimit;

@@ -80,7 +80,7 @@
  *       size, which is 1 for a standard broker.
  *   <li>Its <em>share</em> is the load that it would have in the most even placement if replicas could be split.
  *   <li>Its <em>band</em> is the range of loads around the share that counts as balanced. For replica counts, it is the share rounded down
- *       and up ({@link Bands}).
+ *       and up ({@link Bands}). The two ends of the band are called the broker's <em>low</em> and <em>high</em>.
  *   <li>Its <em>pool</em> is the group of brokers whose shares were fixed at the same <em>level</em>, which is load per unit of capacity.
  *       There are several pools if a limit, such as the spread over racks, keeps some brokers from reaching the level of the others.
  * </ul>
@@ -118,6 +118,52 @@
  * <p>Each partition needs one replica in each rack. Broker 3 is all that remains of rack b, so its share is 5 and it fills both holes. The
  * other three brokers share the 5 replicas of rack a. Broker 0 is then 2 above its band, so {@code totals} moves two of its replicas within
  * the rack. The plan has 4 moves, which is also its lower bound.
+ *
+ * <h2>Where the constraints are</h2>
+ *
+ * <p>A new rule on which broker may hold a replica touches the places below. The topic cap is the closest model: search for
+ * {@code topicCap} and {@code replicasPerTopicAndBroker}.
+ *
+ * <ol>
+ *   <li><em>The request.</em> {@code ReassignmentRequest} needs a builder method, and must compare the rule in {@code equals}.
+ *       {@code RequestCheck} refuses unknown names and contradictions. {@code StoredRequest} must write and read the rule, or a stored plan
+ *       loses it. {@code MoveFacts} changes only if an approval must cover the rule, as it covers racks and excluded brokers but not caps.
+ *   <li><em>The data.</em> {@link PlacementTask} translates the rule into arrays. A rule that depends on what a broker holds, such as one
+ *       that keeps two topics apart, needs counts like {@link TopicLoad}, which counts only under a topic cap. {@link ReplicaSlots} updates
+ *       them in its constructor, {@code put} and {@code subtractFromLoads}. A rule about whole brokers needs only {@link BrokerRoles} for
+ *       this item and the next.
+ *   <li><em>The test.</em> {@link ReplicaSlots#mayTake} is the one test that all algorithms ask, so they need no change themselves.
+ *       {@code mayMove} is the wrong place: it adds racks and locks, but {@link HoleFilling}, {@code Relief}, {@code MoveRules} in
+ *       {@code spread} and the main passes of {@code SurplusShedding} and {@code ByteShift} call {@code mayTake} directly. A return to the
+ *       original broker is tested too, but {@code mayTake} accepts it early, so the rule must come before that branch.
+ *   <li><em>Replicas that break the rule already</em> stay unless {@link Drops} removes them. It skips frozen partitions, and does not run
+ *       for a relief or a leader goal.
+ *   <li><em>The lower bounds</em> assume that each drop was unavoidable and that racks can be even. So the rule must set
+ *       {@link ReplicaSlots#hasHitLimit} when it refuses a broker or chooses a drop. {@code CountPlacement} then loosens
+ *       {@code ClosedFormBound}, and with it {@code CountPlanByteBound}, and discards the proof of {@code FlowRepair}.
+ *       {@code EvenBytesBound} reads the flag too. {@code SpreadBound} does not: it tests for a topic cap, and needs a test for the new
+ *       rule. {@link FairShares} and {@link BrokerSetLimits} ignore the flag as well. They can stay, but their shares may be out of reach.
+ *   <li><em>The wording.</em> {@link PlacementFindings} names the possible causes when no broker may take a replica, and must check the
+ *       result if a remaining violation is to be reported. {@code MoveReasons} reports a move that the rule forces as {@code BALANCE} or
+ *       {@code NEW_BROKER}, unless {@code MoveReason} gets a constant for it.
+ *   <li><em>Explicit targets.</em> {@code TargetPlacement} never asks {@code mayTake}, and needs its own check. (It has none for the topic
+ *       cap.)
+ *   <li><em>The verifier</em> needs an independent check in {@code VerifierRules}, or in {@code VerifierBrokers} for whole brokers. As for
+ *       the topic cap, {@code VerifierRules} must not call the rule's moves needless under {@code FORCED_ONLY}, and {@code VerifierFigures}
+ *       must accept more forced moves than it can recompute.
+ *   <li><em>The run</em> chooses receivers too, with its own copy of the rules and counts in {@code ReplacementBrokers} (package
+ *       {@code reassignment.internal.admission}). It does so when a planned receiver is gone, is full or has lost the copy to a failed
+ *       disk, and when it finds a partition that the plan does not know on a broker that must be emptied.
+ * </ol>
+ *
+ * <p>The choice of leaders and of log dirs needs nothing, because it does not change which brokers hold a partition.
+ *
+ * <p>{@code mayTake} is enough for a rule that looks only at the receiver, and that a departing replica cannot break. Keeping two topics on
+ * different brokers is such a rule. {@code ChainBalancer} and {@code Detours} test several moves before they make any, but each of those
+ * moves has a different receiver. ({@code FlowRepair} tests each move again just before it makes it.) A rule that spans brokers, such as
+ * one about two topics in a rack, must also be checked for the combined moves in those two classes. A rule that a departure can break, such
+ * as keeping two topics together, needs that check too, and one wherever a replica is taken off a broker: {@code mayTake} is not told the
+ * giver.
  */
 @NullMarked
 package io.quorate.reassignment.plan.internal.placement;

@@ -136,8 +136,8 @@ final class ByteShift {
     }
 
     /**
-     * Lowest for the broker with the most room below its ceiling. {@code Double.MAX_VALUE} excludes a broker that has reached the broker
-     * cap.
+     * Returns a broker's bytes minus its ceiling, which is lowest for the broker with the most room. {@code Double.MAX_VALUE} excludes a
+     * broker that has reached the broker cap.
      */
     private double loadRelativeToCeiling(int broker) {
         return slots.replicaCount(broker) >= task.brokerCap
@@ -196,6 +196,7 @@ final class ByteShift {
             partition = smallFirst[i];
             size = slots.size(partition);
             if (size == 0) {
+                // The order is by size, so all remaining partitions are empty too.
                 return;
             }
             if (!task.frozen.get(partition)) {
@@ -218,7 +219,8 @@ final class ByteShift {
      * ceiling.
      */
     private void moveToBrokerWithMostRoom(int slot, int from) {
-        // The heaps compare strictly, so nextUp also admits a broker that has exactly enough room.
+        // A broker's load is its bytes minus its ceiling, so it has room if its load is at most -size. The heaps
+        // compare strictly, so nextUp also admits a broker that has exactly enough room.
         int to = heaps.leastLoadedTarget(from, partition, slots, Math.nextUp(-(double) size), takesCurrentPartition);
         if (to >= 0) {
             slots.put(partition, slot, to);

@@ -126,7 +126,8 @@ public final class CountPlacement {
     private void moveIntoBands(Bands bands, int[] keepCounts, long forcedMoves, int[] smallFirst) {
         SurplusShedding shedding = new SurplusShedding(slots, bands, keepCounts);
         shedding.shedWithoutExtraMoves(smallFirst);
-        // While only forced moves exist, a chain of several of them may still improve the balance at no cost.
+        // If there are moves, all of them are forced, and a band is still missed, then redirecting a chain of those
+        // copies may improve the balance without adding a move.
         if (slots.moveCount() > 0 && slots.moveCount() == forcedMoves && !bands.areMetBy(slots)) {
             // The budget for finding such chains is one step for each slot.
             new FlowRepair(slots, bands, Math.min(stepBudget(), slots.slotCount())).augmentAlongFreePaths();

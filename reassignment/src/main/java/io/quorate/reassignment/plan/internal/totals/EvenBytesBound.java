@@ -125,8 +125,8 @@ final class EvenBytesBound {
     }
 
     /**
-     * Returns the moves and bytes of the finished placement with their lower bounds. The bound on moves counts only the forced ones. The
-     * bands must have been widened to the placement.
+     * Returns the moves and bytes of the finished placement with their lower bounds. The bound on moves counts only the forced ones, and
+     * is 0 if there is a broker cap or {@link ReplicaSlots#hasHitLimit} is true. The bands must have been widened to the placement.
      */
     MovementBound toMovementBound(ReplicaSlots slots, ByteBands bands, long forcedMoves) {
         // The sums do not know what the caps and the disks allow.

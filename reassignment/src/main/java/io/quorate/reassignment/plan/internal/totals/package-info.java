@@ -22,7 +22,8 @@
  * }</pre>
  *
  * <p>{@link FlowRepair} is the exact search, a minimum-cost flow. It finds paths in a {@link ResidualGraph}, which uses {@link NodeQueue}
- * and {@code BrokerSlotLists}, and applies them as lists of {@link ReplicaArc}. {@link ByteBands} holds the bands of {@code BytePlacement}.
+ * and {@code BrokerSlotLists}, and applies them as lists of {@link ReplicaArc}. {@code CountPlacement} may also call it between the two
+ * phases of {@code SurplusShedding}, for paths that add no move. {@link ByteBands} holds the bands of {@code BytePlacement}.
  */
 @NullMarked
 package io.quorate.reassignment.plan.internal.totals;
