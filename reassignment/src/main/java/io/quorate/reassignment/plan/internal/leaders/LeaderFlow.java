@@ -19,9 +19,9 @@ import java.util.Arrays;
  *
  * <p>Each phase runs Dijkstra's algorithm from all nodes with a surplus to the nearest node with a deficit, and adds the distances to the
  * nodes' potentials. The <em>reduced cost</em> of an arc is {@code cost + potential[from] - potential[to]}. It never becomes negative,
- * which Dijkstra's algorithm requires, and it is 0 along the cheapest paths. Such arcs are called <em>tight</em>. Depth-first searches then
- * send as many units as they can along tight arcs. Every unit takes a cheapest path, so the finished flow changes the fewest partitions
- * that these bands allow.
+ * which Dijkstra's algorithm requires, and it is 0 along the cheapest paths. Such arcs are called <em>tight</em>. Rounds of depth-first
+ * searches then send as many units as they can along tight arcs. Every unit takes a cheapest path, so the finished flow changes the fewest
+ * partitions that these bands allow. With {@link PathRule#WITHIN_POOLS}, that does not hold: all arcs are free, and thus tight.
  *
  * <p>One run of Dijkstra's algorithm, and one round of searches, each examine up to all pairs of nodes.
  */
@@ -55,8 +55,8 @@ final class LeaderFlow {
     private final int[] flowToPool;
 
     /**
-     * By node: its potential, in changed partitions. All can start at 0, because no handover has a change to undo yet, or costs are
-     * ignored.
+     * By node: its potential, in changed partitions. All can start at 0, because no arc has a negative cost then: a flow for
+     * {@link PathRule#FEWEST_CHANGES} starts from a matrix without handovers, and the other rule ignores costs.
      */
     private final int[] potential;
 
@@ -89,6 +89,8 @@ final class LeaderFlow {
         this.finished = new boolean[nodeCount];
         this.onPath = new boolean[nodeCount];
         this.path = new int[nodeCount];
+        // A broker starts by sending its pool what it has above the low end, as far as its band allows. Its excess is
+        // then its distance from the band. A pool's excess is what it receives, minus what it must receive.
         for (int broker = 0; broker < brokerCount; broker++) {
             int aboveLow = leaderCounts[broker] - bands.low(broker);
             flowToPool[broker] = Math.max(0, Math.min(aboveLow, bands.width(broker)));
@@ -117,8 +119,8 @@ final class LeaderFlow {
                 potential[node] += Math.min(distance[node], distanceToDeficit);
             }
             while (pushAlongTightPaths()) {
-                // A handover opens new arcs, which the round may have passed already. So repeat until one finds no
-                // path.
+                // A handover opens new arcs, which the round may have passed already. So repeat until a whole round
+                // finds no path.
             }
         }
         return true;
@@ -161,6 +163,7 @@ final class LeaderFlow {
             }
             finished[node] = true;
             for (int to = 0; to < nodeCount; to++) {
+                // Reduced costs are never negative, so only a node that is farther than this one can get nearer.
                 if (!finished[to] && distance[node] < distance[to]) {
                     int length = reducedCost(node, to);
                     if (length < UNREACHABLE) {
@@ -184,7 +187,10 @@ final class LeaderFlow {
         return pushed;
     }
 
-    /** Searches depth first for a path of tight arcs to a deficit, and sends one unit along it. Returns false if there is none. */
+    /**
+     * Searches depth first for a path of tight arcs to a deficit, and sends one unit along it. Returns false if it finds none. It skips the
+     * arcs and dead ends that this round has ruled out, so a later round may still find a path.
+     */
     private boolean pushOneUnitFrom(int source) {
         int length = 0;
         path[0] = source;
@@ -256,6 +262,7 @@ final class LeaderFlow {
         if (from >= brokerCount || to >= brokerCount || pathRule == PathRule.WITHIN_POOLS) {
             return reducedCost(from, to) == 0;
         }
+        // Between two brokers, only a handover of exactly this cost has the reduced cost 0.
         int cost = potential[to] - potential[from];
         return cost >= HandoverMatrix.UNDOES_CHANGE
                 && cost <= HandoverMatrix.ADDS_CHANGE
@@ -279,7 +286,8 @@ final class LeaderFlow {
     }
 
     /**
-     * Whether a unit can go from a broker to its pool's node, because its band has room, or back, because the broker has sent one there.
+     * Whether a unit can go from a broker to its pool's node, because its band has room, or back, because the broker has sent one there. At
+     * least one of the two nodes must be a pool.
      */
     private boolean hasPoolArc(int from, int to) {
         if (to >= brokerCount) {

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * (leaders), or racks and topics separate them (replicas).
  *
  * <p>{@link SpreadRun} uses this class after the {@link Search}, once for replicas and once for leaders; {@link BalancedCount} hides the
- * difference. It calls {@link #spreadTopics} and then {@link #evenOutTotals}, if the request asks for them. Both work in the same way:
+ * difference. {@link SpreadRun} calls {@link #spreadTopics} if the strategy spreads topics, and then {@link #evenOutTotals} if the totals
+ * must be exact. Both methods work in the same way:
  *
  * <ol>
- *   <li>List the slots of each broker, small partitions first.
- *   <li>Take each broker in turn as the source, and compute what it saves by giving one away.
+ *   <li>List the slots of each broker, in the reverse of {@link Search#visitOrder}: topic by topic, and each topic's small partitions
+ *       first.
+ *   <li>Take each broker in turn as the source, and compute what it saves by giving one replica or leadership away.
  *   <li>Search breadth first from the source for a broker that can take one more for less than that saving. There is an edge from broker A
  *       to broker B if one of A's replicas or leaderships may pass to B.
  *   <li>Apply the chain, which is a shortest one, and repeat until no source finds a chain.
@@ -129,7 +131,10 @@ final class ChainBalancer {
         }
     }
 
-    /** The work that one call may do: a fixed amount, plus half a step for each slot. A step is roughly the work of examining one slot. */
+    /**
+     * The work that one call may do: a fixed amount, plus half a step for each slot. A step is roughly the work of examining one slot. The
+     * divisors where {@link #stepsLeft} is lowered charge other work, such as looking at one broker, as a fraction of a step.
+     */
     private long stepBudget() {
         return 500_000L + nextSlotOfBroker.length / 2;
     }
@@ -155,7 +160,8 @@ final class ChainBalancer {
     /** Applies chains made of these partitions until none lowers the penalty, or the budget is used up. */
     private void evenOut(int[] partitions) {
         listSlotsByBroker(partitions);
-        // First the chains that gain at least 2, such as those that help both ends. Then those that gain 1.
+        // A chain's gain is the fall in the penalty: what its source saves, minus what its end costs. First take the
+        // chains that gain at least 2, such as those that help both ends, and then those that gain 1.
         for (int minGain = 2; minGain > 0; minGain--) {
             for (boolean foundChain = true; foundChain && stepsLeft > 0; ) {
                 foundChain = false;
@@ -178,7 +184,8 @@ final class ChainBalancer {
     }
 
     /**
-     * Rebuilds each broker's list of slots. Slots are prepended, so a list is in the reverse order of {@code partitions}: small ones first.
+     * Rebuilds each broker's list of slots, and forgets the last failed search. Slots are prepended, so a list is in the reverse order of
+     * {@code partitions}: within a topic, the small ones come first.
      */
     private void listSlotsByBroker(int[] partitions) {
         Arrays.fill(firstSlotOfBroker, NONE);
@@ -210,8 +217,8 @@ final class ChainBalancer {
      * {@code source} to it. Returns false if it finds none, or if the budget runs out.
      */
     private boolean findAndApplyChain(int source, double costLimit) {
-        // After a failed search, keep its brokers marked as reached: they cannot satisfy the same or a stricter limit
-        // either.
+        // Reusing the number of a failed search keeps its brokers marked as reached: they cannot satisfy the same or a
+        // lower limit either. If the source is one of them, the failed search has covered what it can reach.
         searchNumber += costLimit <= failedCostLimit ? 0 : 1;
         if (reachedInSearch[source] == searchNumber) {
             return false;
@@ -259,6 +266,7 @@ final class ChainBalancer {
                 return false;
             }
         }
+        // While one topic is being spread, all links belong to that topic, so only the two ends affect its penalty.
         if (topicCounts != null) {
             return true;
         }
@@ -276,6 +284,7 @@ final class ChainBalancer {
             balancedCount.transfer(partitionOf[reachedThroughSlot[to]], reachedThroughSlot[to], to);
         }
         if (topicCounts != null) {
+            // The transfers have updated the totals, but not the topic's counts.
             topicCounts.add(source, -1);
             topicCounts.add(end, 1);
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Saves copies that cancel each other out. If one partition of a topic leaves a broker and another partition of that topic arrives on it,
- * the first can stay, and the second can go where the first went. Every broker ends with the same number of the topic's replicas, and one
+ * the first can stay, and the second can go where the first went. No broker's count of the topic's replicas changes, and one
  * copy is saved. The search can leave such detours, because it changes one partition at a time.
  *
  * <p>{@link SpreadRun} calls {@link #removeDetours} at the end of the replica phase. For each topic, it lists the replicas that arrive on

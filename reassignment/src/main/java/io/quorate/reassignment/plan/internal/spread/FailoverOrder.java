@@ -11,9 +11,9 @@ import java.util.BitSet;
  * replicas and leaders are final. It only swaps followers within a list, so it copies nothing.
  *
  * <p>For each leader in turn, it assumes that this broker fails, and adds up the {@link Objective#outbound} load that each successor would
- * inherit. It then goes through the leader's partitions greedily. Another follower becomes the successor if it would end up with less load,
- * relative to its share. Without rates, only partitions that are in the plan anyway are reordered. With rates, others are reordered too if
- * their successor would be overloaded.
+ * inherit. It then goes through the leader's partitions greedily. Another follower becomes the successor if its load with the partition
+ * would be lower than the present successor's is, each relative to its share. Without rates, only partitions that are in the plan anyway
+ * are reordered. With rates, others are reordered too if their successor would be overloaded.
  *
  * <p>For example, a plan makes broker 1 the leader of two partitions of 10 GiB, both with the list [1, 2, 3], and the other brokers lead
  * nothing. Broker 2 would inherit 20 GiB and broker 3 none. One list becomes [1, 3, 2], so that each inherits 10 GiB.
@@ -92,6 +92,7 @@ final class FailoverOrder {
         }
         for (int pass = 0; pass < PASSES; pass++) {
             for (int partition : ledPartitions) {
+                // The threshold is below the maximum only with rates. Every partition is then considered.
                 if (overloadThreshold < Double.MAX_VALUE || alreadyInPlan.get(partition)) {
                     chooseSuccessor(partition);
                 }

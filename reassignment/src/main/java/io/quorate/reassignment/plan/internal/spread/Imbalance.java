@@ -109,6 +109,7 @@ final class Imbalance {
             return true;
         }
         // The search is not exact, and in a large cluster it may find a few more improvements each time that it runs.
+        // So ignore a change in a penalty of up to 1 for every 500 partitions.
         int noise = partitions / 500;
         if (Math.abs(topicPenalty - before.topicPenalty) > noise) {
             return topicPenalty < before.topicPenalty;

@@ -77,6 +77,7 @@ final class Layout {
         IntPredicate hostsReplicas =
                 broker -> task.keeps[broker] && (task.receives[broker] || slots.replicaCount(broker) > 0);
         for (int broker = 0; broker < eligibleToLead.length; broker++) {
+            // A receiver without replicas is eligible only if the goal may copy some to it.
             eligibleToLead[broker] = hostsReplicas.test(broker)
                     && (task.mayCopyReplicas() || slots.replicaCount(broker) > 0)
                     && task.mayLead(broker)
@@ -99,8 +100,9 @@ final class Layout {
         IntStream.range(0, task.cluster.slotCount())
                 .filter(task.cluster::isInFailedLogDir)
                 .forEach(slot -> hasFailedReplica.set(PlacementTask.partitionOfSlot(task.cluster, slot)));
-        // The fair shares reflect that a broker in a large rack gets a smaller part of each topic. Frozen partitions
-        // would distort them, so the capacities are used in that case.
+        // The fair shares reflect that a broker in a large rack gets a smaller part of each topic. The capacities are
+        // used instead with one rack, for a goal that copies nothing or changes factors, and with frozen partitions,
+        // which would distort the shares.
         boolean usesFairShares =
                 task.rackCount > 1 && task.mayCopyReplicas() && task.frozen.isEmpty() && !task.changesFactor;
         this.replicaFraction = normalizeWeights(

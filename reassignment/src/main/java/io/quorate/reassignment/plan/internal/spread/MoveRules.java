@@ -29,7 +29,8 @@ final class MoveRules {
         int from = slots.currentBroker(slot);
         int origin = slots.originalBroker(slot);
         boolean isReturn = slots.originalSlot(partition, to) != ReplicaSlots.NONE;
-        // A relief has chosen the replicas that move. The search may only give them other receivers that have room.
+        // A goal that relieves brokers or disks has chosen the replicas that move. So none may return, no further one
+        // may leave its original broker, and another receiver must have room.
         if (roomBytes != null && (isReturn || from == origin || roomBytes[to] < slots.size(partition))) {
             return false;
         }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   bytes in        replicas     3 %                                with rates
  * </pre>
  *
- * <p>The cost of an uneven topic is not a load: {@link Sweep} adds it from {@link TopicCounts}. With rates, a topic with a hot partition is
- * spread by traffic instead of by count.
+ * <p>The cost of an uneven topic is not a load: {@link Sweep} adds it from {@link TopicCounts}. With rates, a topic with a hot partition
+ * ({@link #HOT_PARTITION_FRACTION}) never gets the strict cost, so that its counts may give way to traffic.
  *
  * <p>Costs are scaled to be independent of the size of the cluster. For a load of weight 1, taking an average partition, with all its
  * replicas, from brokers that are 50 % above their bands gains about 1. The bands and weights were chosen with the load benchmark
@@ -41,32 +41,32 @@ final class Objective {
     private static final double TRAFFIC_BAND = 0.03;
 
     /**
-     * How far a count that need not be exact may be from its share at no cost, as a fraction of the share. Both counts give way to rates,
-     * and the replica count also gives way to {@link BalanceWeight#BYTES}.
+     * How far a count that need not be exact may be from its share at no cost, as a fraction of the share. With rates, neither count
+     * need be exact. With {@link BalanceWeight#BYTES}, the replica count need not be.
      */
     private static final double COUNT_BAND = 0.04;
 
     /**
-     * A partition is hot if its bytes out exceed this fraction of an average broker's. It then matters more which partitions of the topic a
-     * broker has than how many.
+     * A partition is hot if its bytes out exceed both {@link #NEGLIGIBLE_RATE} and this fraction of an average broker's bytes out. It then
+     * matters more which partitions of the topic a broker has than how many.
      */
     private static final double HOT_PARTITION_FRACTION = 0.04;
 
-    /** The weight of the replica count and of the leader count, where traffic has the weight 1. */
+    /** The weight of an exact count, and the highest weight of any other (see {@link #countWeight}). Each traffic load has the weight 1. */
     private static final double COUNT_WEIGHT = 10;
 
-    /** A new broker that has this fraction of its share of each replica load needs no second plan. */
+    /** The fraction of its share of each replica load that a new broker needs for {@link #newBrokersAreFull}. */
     private static final double FULL_SHARE_FRACTION = 0.85;
 
     /**
-     * Multiplies a new broker's cost above its bands of disk usage and replica count, if only new brokers receive. They would otherwise
-     * take every surplus of the old brokers.
+     * Multiplies a new broker's cost above its bands of disk usage and replica count, if topics are spread and only new brokers receive.
+     * The new brokers would otherwise take every surplus of the old ones.
      */
     private static final double NEW_BROKER_OVERFILL_MULTIPLIER = 100;
 
     /**
-     * Multiplies a new broker's cost below its band of disk usage, if replica counts are exact. Small replicas would otherwise take the
-     * places on the new broker before large ones are affordable.
+     * Multiplies a new broker's cost below its band of disk usage, if topics are spread, only new brokers receive, and replica counts are
+     * exact. Small replicas would otherwise take the places on the new broker before large ones are affordable.
      */
     private static final double NEW_BROKER_UNDERFILL_MULTIPLIER = 30;
 
@@ -105,7 +105,8 @@ final class Objective {
     final Load outbound;
 
     /**
-     * The loads that come from rates: {@link #outbound}, bytes in on leaders, and bytes in on replicas. Empty if the request has no rates.
+     * The loads that come from rates, in this order: {@link #outbound}, bytes in on leaders, and bytes in on replicas. Empty if the request
+     * has no rates, which is how the algorithms test for that.
      */
     final List<Load> trafficLoads = new ArrayList<>();
 
@@ -182,8 +183,8 @@ final class Objective {
     }
 
     /**
-     * A count that need not be exact weighs less where a broker has few partitions, so that one more or less does not outweigh bytes or
-     * traffic.
+     * A count that need not be exact weighs less than {@link #COUNT_WEIGHT} below 100 partitions per broker, so that one replica or leader
+     * more or less does not outweigh bytes or traffic.
      */
     private double countWeight(boolean isExact) {
         return isExact ? COUNT_WEIGHT : Math.min(COUNT_WEIGHT, partitionsPerBroker / 10);
@@ -256,7 +257,8 @@ final class Objective {
         for (int partition = 0; partition < layout.leader.length; partition++) {
             double amount = amounts == null ? 1 : amounts[partition];
             total[layout.leader[partition]] += amount;
-            // What must stay on a broker that may not lead is left out of the sum that the other brokers share.
+            // The eligible brokers share what they lead already, and what may still pass to them. So a partition is
+            // left out if its leader is not eligible but stays, as in a frozen partition or with an excluded leader.
             boolean leaderMayChange =
                     layout.changeablePartitions.get(partition) && !layout.keepsExcludedLeader(partition);
             sum += layout.eligibleToLead[layout.leader[partition]] || leaderMayChange ? amount : 0;
@@ -283,8 +285,8 @@ final class Objective {
     }
 
     /**
-     * Whether only new brokers receive, and each already has about its share: its replica count is at most {@link #COUNT_BAND} below its
-     * band, and it has {@link #FULL_SHARE_FRACTION} of its share of every replica load.
+     * Whether only new brokers receive, and each already has about its share: its replica count is below its band by at most
+     * {@link #COUNT_BAND} of its share, and it has at least {@link #FULL_SHARE_FRACTION} of its share of every replica load.
      */
     boolean newBrokersAreFull() {
         return task.request.movement() == MovementPolicy.NEW_BROKERS_ONLY

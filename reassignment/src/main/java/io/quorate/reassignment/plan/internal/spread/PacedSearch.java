@@ -36,7 +36,10 @@ final class PacedSearch implements Search {
     /** The indexes of the changeable partitions: topics in the order of {@link Search#visitOrder}, and each topic's partitions shuffled. */
     private final int[] order;
 
-    /** Whether a leader pass has run since the last replica pass, so that {@link #spreadLeaders} need not repeat it. */
+    /**
+     * Whether {@link #balanceLeaders} has run, so that {@link #spreadLeaders} need not repeat it. {@link #balanceReplicas} always clears
+     * it, even after its own leader pass. Chains and detours may still move replicas after that method.
+     */
     private boolean leadersAreBalanced;
 
     PacedSearch(Layout layout, Objective objective, Sweep sweep, int[] order) {

@@ -16,16 +16,16 @@ public interface Search {
     /** The cost of a total that is one replica or leader outside its band, at which even totals outweigh bytes and traffic. */
     double STRICT_COUNT_COST = 1e4;
 
-    /** The largest cluster, in partitions, that gets an {@link FallingPriceSearch}. At this size it takes about a second. */
+    /** The largest cluster, in partitions, that gets a {@link FallingPriceSearch}. At this size it takes about a second. */
     int MAX_PARTITIONS_FOR_MANY_PASSES = 50_000;
 
-    /** Moves replicas to spread the topics and to balance the loads. */
+    /** Moves replicas to spread the topics and to balance the loads. Leaders may change as well. */
     void balanceReplicas();
 
     /** Changes leaders only, to balance the leader loads. Counts may stay a little uneven where that balances the other loads. */
     void balanceLeaders();
 
-    /** Spreads each topic's leaders, as far as single leader changes can. */
+    /** Spreads each topic's leaders, as far as single leader changes can. The leader totals and the other leader loads rank below that. */
     void spreadLeaders();
 
     /**

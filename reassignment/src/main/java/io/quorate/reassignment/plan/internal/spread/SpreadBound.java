@@ -20,7 +20,8 @@ import java.util.function.IntToDoubleFunction;
  *
  * <ul>
  *   <li>the forced moves;
- *   <li>the sum over all topics of the larger of surplus and deficit, where each copy is taken to be of the topic's smallest partition;
+ *   <li>if the strategy spreads topics, the sum over all topics of the larger of surplus and deficit, where each copy is taken to be of the
+ *       topic's smallest partition;
  *   <li>the larger of surplus and deficit in the brokers' totals.
  * </ul>
  *
@@ -52,7 +53,8 @@ final class SpreadBound {
             layout.task.cluster.topics().forEach(bound::addTopicBound);
         }
         // Under a topic cap or on full disks, a dropped replica may have had to stay, or another could have gone
-        // instead. The forced moves are then no bound.
+        // instead. The forced moves are then no bound. So they are ignored with any topic cap, and whenever this plan
+        // copies fewer replicas or bytes than the drops seemed to force.
         boolean forcedIsNoBound = layout.task.topicCap != PlacementTask.NO_CAP
                 || layout.slots.moveCount() < drops.forcedMoves()
                 || layout.slots.movedBytes() < drops.forcedBytes();

@@ -39,7 +39,8 @@ final class SpreadWarnings {
                     "Every broker sends less than 1 KiB/s, which is too little to balance. Rates are in bytes per second.");
             return;
         }
-        // A goal that makes only the forced moves is not expected to balance traffic.
+        // A goal that makes only the forced moves is not expected to balance traffic. BalanceLeaders has that movement
+        // policy by default, but balances traffic through the leaders.
         if (layout.task.request.movement() == MovementPolicy.FORCED_ONLY
                 && !(layout.task.request.goal() instanceof ReassignmentGoal.BalanceLeaders)) {
             return;
@@ -94,8 +95,8 @@ final class SpreadWarnings {
     static void addBalanceWarnings(Layout layout, Objective objective, PlacementFindings findings) {
         PlacementTask task = layout.task;
         addTrafficWarning(layout, objective, findings);
-        // These goals do not promise even totals. Named topics are not expected to even out what the other topics
-        // leave.
+        // No even replica totals are promised if the goal copies nothing or makes only the forced moves. Nor are the
+        // topics of MoveTopics expected to even out what the other topics leave.
         if (!task.mayCopyReplicas()
                 || task.request.goal() instanceof ReassignmentGoal.MoveTopics
                 || task.request.movement() == MovementPolicy.FORCED_ONLY) {

@@ -10,7 +10,8 @@ import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
  *
  * <p>For each partition, the sweep makes the one change that lowers the cost most, if any does. A change is either another leader among the
  * replicas, or the move of one replica to another broker, together with the best leader after that move. The receivers that it tries are
- * the partition's original brokers and the {@link Candidates}.
+ * the partition's original brokers and the {@link Candidates}. Only in the replica phase of {@link PacedSearch} may a visit make several
+ * changes, at most one for each replica.
  *
  * <p>Changes are compared by marginal costs:
  *
@@ -106,10 +107,13 @@ final class Sweep {
     /** The same for the topic's leader penalty. */
     private double leaderWeight;
 
-    /** A lower bound on what a move costs apart from the new replica: the cheapest leader, minus the saving on the old replica. */
+    /**
+     * A lower bound on what any move of the current partition costs apart from the new replica: the cheapest leader, minus the saving on
+     * the old replica. It may be negative.
+     */
     private double minRemainingCost;
 
-    /** The cost of the best choice so far for the current partition. The next three fields describe that choice. */
+    /** The cost of the best choice so far for the current partition, which may be negative. The next three fields describe that choice. */
     private double bestCost;
 
     /** The slot whose replica moves to {@link #bestReceiver}; {@link ReplicaSlots#NONE} if no replica moves. */
@@ -149,7 +153,8 @@ final class Sweep {
             updateSpreadWeights();
             boolean improved = applyBestChange();
             changes += improved ? 1 : 0;
-            // The paced search makes only one such pass, so each replica needs a chance to move in it.
+            // Only the replica phase of PacedSearch does not balance leaders. It visits most partitions only once, so
+            // each of their replicas needs a chance to move in that visit.
             for (int attempts = 1;
                     improved && !balancesLeaders && attempts < layout.task.targetFactor[nextPartition];
                     attempts++) {
@@ -175,9 +180,10 @@ final class Sweep {
     }
 
     /**
-     * Sets the weights of the topic's penalties for the current partition. They grow with size, as the price of a copy does, so that large
-     * and small partitions move in the same passes. Once a spread multiplier is above 1, all partitions of a topic use its average size, or
-     * two of them could undo each other's moves forever. The average is also used with rates.
+     * Sets the weights of the topic's penalties for the current partition. Before the multipliers, a weight is 0.3 plus half the size, on
+     * the scale of {@link Objective#scalePerByte}. It grows with size, as the price of a copy does, so that large and small partitions move
+     * in the same passes. Once a spread multiplier is above 1, all partitions of a topic use the topic's average size, or two of them could
+     * undo each other's moves forever. The average is also used with rates.
      */
     private void updateSpreadWeights() {
         double size = replicaSpreadMultiplier > 1 || leaderSpreadMultiplier > 1 || !objective.trafficLoads.isEmpty()
@@ -190,8 +196,9 @@ final class Sweep {
     }
 
     /**
-     * Returns the multiplier that applies to the current topic. Until spreading is strict, it is reduced for a topic with many partitions
-     * on each broker, which leaves room to exchange large partitions for small ones. For a hot topic, spreading never becomes strict.
+     * Returns the multiplier that applies to the current topic. Until spreading is strict, it is reduced in proportion if the largest share
+     * of the topic exceeds {@link #FULL_WEIGHT_SHARE}, which leaves room to exchange large partitions for small ones. A hot topic (see
+     * {@link Layout#hotTopics}) always starts from the multiplier 1, so its spreading never becomes strict.
      */
     private double effectiveMultiplier(double multiplier, TopicCounts counts) {
         if (multiplier >= Search.STRICT_SPREAD_MULTIPLIER && !isHotTopic) {
@@ -262,7 +269,8 @@ final class Sweep {
                     minRemainingCost, Math.min(minLeaderCost, leaderCosts[bestOtherLeader[i]]) - replicaCosts[i]);
         }
         for (int i = 0; i < slotCount; i++) {
-            // Try to undo a move or a drop: a broker that had the replica takes it without a copy.
+            // Try to undo a move or a drop. The slot's original broker takes its replica back without a copy, if it has
+            // lost the replica in this plan and is allowed to keep replicas.
             int origin = slots.originalBroker(firstSlot + i);
             if (origin != ReplicaSlots.NONE
                     && origin != slots.currentBroker(firstSlot + i)
@@ -270,13 +278,15 @@ final class Sweep {
                 considerReceiver(origin, true, firstSlot, slotCount);
             }
         }
-        // Try new receivers, unless the lower bounds show that none can beat the best choice.
+        // Try new receivers. If the lower bounds show that none can beat the best choice, the loop starts at 0 and
+        // tries none.
         for (int i = minReplicaCost + minRemainingCost < bestCost ? candidates.selectNext() : 0; i > 0; i--) {
             int broker = candidates.selectedBroker(i - 1);
             considerReceiver(broker, false, firstSlot, slotCount);
         }
     }
 
+    /** A lower bound on the cost of any new receiver as the leader of the current partition, as of the candidates' last survey. */
     private double minLeaderCostOnReceiver() {
         double least = LEADER_CHANGE_COST + leaderWeight * candidates.minTopicLeaderCost;
         for (Load load : objective.leaderLoads) {
@@ -302,8 +312,8 @@ final class Sweep {
      */
     private void considerReceiver(int broker, boolean heldOriginally, int firstSlot, int slotCount) {
         double costAsReplica = replicaCost(broker, false, heldOriginally);
-        // Most candidates lose even with the cheapest possible leader. Also skip one that holds the partition, and one
-        // that held it, which the caller has tried without the price of a copy.
+        // Skip a new candidate in three cases: it loses even with the cheapest possible leader, as most do; it holds
+        // the partition already; or it is an original broker, which findBestMove handles without the price of a copy.
         if (!heldOriginally
                 && (costAsReplica + minRemainingCost >= bestCost
                         || slots.holds(partition, broker)
@@ -332,7 +342,8 @@ final class Sweep {
      */
     private double replicaCost(int broker, boolean alreadyCounted, boolean heldOriginally) {
         int topicPenaltyChange = layout.topicReplicas.marginalCost(broker, alreadyCounted);
-
+        // A positive change means that the replica is above the broker's band. Such a surplus has its own weight if it
+        // may stay.
         double cost = (heldOriginally ? 0 : copyCost)
                 + objective.sizeClasses.marginalCost(partition, broker, alreadyCounted)
                 + topicPenaltyChange
@@ -353,6 +364,8 @@ final class Sweep {
         if (!layout.mayLead(partition, broker)) {
             return FORBIDDEN;
         }
+        // Balance plays no part if this pass ignores leaders, or if the partition stays with a leader that the request
+        // excludes. The original leader is then the cheapest.
         if (!balancesLeaders || layout.keepsExcludedLeader(partition)) {
             return broker == layout.originalLeader(partition) ? 0 : LEADER_CHANGE_COST;
         }

@@ -23,12 +23,15 @@ import java.util.stream.IntStream;
  * <ul>
  *   <li>for a topic that is more uneven than Kafka would place it today. It probably predates some brokers, and such differences add up on
  *       the old ones;
- *   <li>for topics of small partitions, which are cheap to spread, and may be busy with a short retention;
- *   <li>for a broker that is still being filled;
- *   <li>for {@code MoveTopics}, and for plans that make only the forced moves.
+ *   <li>for the topics with the smallest partitions, as far as a budget of copies allows. They are cheap to spread, and may be busy with a
+ *       short retention. Above {@link Search#MAX_PARTITIONS_FOR_MANY_PASSES} partitions, this applies only to wide topics;
+ *   <li>for a broker that is still being filled ({@link #FILLING_THRESHOLD});
+ *   <li>for {@code MoveTopics}, and for plans that make only the forced moves;
+ *   <li>in a cluster with fewer than 20 replicas per broker, where {@link #MAX_WIDENING_FRACTION} allows less than one replica.
  * </ul>
  *
  * <p>While only new brokers receive and one is still being filled, the first two cases are replaced by one: wide topics get no tolerance.
+ * A topic is <em>wide</em> if it has roughly a replica for each broker, or more ({@link TopicCounts#isWide}).
  */
 final class TopicTolerance {
     /** A band is widened by at most this fraction of an average broker's replicas. So few replicas hardly matter for its load. */
@@ -55,12 +58,13 @@ final class TopicTolerance {
     /** By broker index: whether the broker is below {@link #FILLING_THRESHOLD} at the start of the search. */
     private final boolean[] isFilling;
 
+    /** Whether only new brokers receive, and at least one of them is still being filled. */
     private final boolean fillsNewBrokers;
 
     /** By broker index: the replicas of the current topic before the plan. All are 0 between calls of {@link #widenBands}. */
     private final int[] originalCounts;
 
-    /** By topic index: whether the topic gets no tolerance. */
+    /** By topic index: whether the topic is too uneven, or too cheap to spread, for a tolerance. Empty if {@link #fillsNewBrokers}. */
     private final BitSet exactTopics = new BitSet();
 
     /**
@@ -89,8 +93,9 @@ final class TopicTolerance {
 
     /**
      * Marks the topics that are more uneven than Kafka's stripes, and then those that are cheap to spread. For the latter, topics are
-     * grouped by partition size in powers of two. Whole groups are taken, from the smallest up, while their estimated copies fit the
-     * budget.
+     * grouped by partition size in powers of two (these classes are not those of {@link SizeClasses}). Whole classes are taken, from the
+     * smallest up, while their estimated copies together fit {@link #COPY_BUDGET_FRACTION}. The class below 1 MiB is judged on its own, by
+     * {@link #MAX_MOVES_FOR_IDLE_TOPICS}.
      */
     private void markExactTopics(double[] fraction) {
         int[] brokersPerRack = new int[task.rackCount];
@@ -110,8 +115,9 @@ final class TopicTolerance {
             int partitions = Math.max(1, topic.partitionCount());
             int factor = counts.countReplicasOf(slots, topic) / partitions;
             int movesIfStriped = movesToSpreadStripes(partitions, factor, (int) Math.max(1, rackSizes.getSum()));
-            // With few or unequal racks, Kafka's own placement is more uneven than stripes. A topic must then also
-            // leave out a broker to count as too uneven.
+            // A topic is too uneven if it needs more moves than stripes would. Kafka places stripes if there is one
+            // rack, or if the racks are equally large and at least as many as a partition's replicas. Otherwise its own
+            // placement is more uneven than stripes, so the topic must also leave out a broker to count as too uneven.
             boolean kafkaPlacesStripes = rackSizes.getCount() == 1
                     || (rackSizes.getCount() >= factor && rackSizes.getMin() == rackSizes.getMax());
             exactTopics.set(
@@ -126,8 +132,8 @@ final class TopicTolerance {
             storedBytes += (double) bytes * factor;
             // Class 0 is below 1 MiB per partition, class 1 below 2 MiB, class 2 below 4 MiB, and so on.
             sizeClass[index] = Long.SIZE - Long.numberOfLeadingZeros((bytes / partitions) >> 20);
-            // The estimate must not depend on the current placement, or each plan would spend the budget on further
-            // topics.
+            // Estimate the moves from stripes, not from the current placement. Otherwise the topics that one plan has
+            // spread would be free in the next, which would spend the budget on further topics.
             costByClass[sizeClass[index]] += movesIfStriped * (sizeClass[index] == 0 ? 1 : (double) bytes / partitions);
         }
         // Make the costs cumulative. Class 0 has its own unit and its own budget, so it is left out.
@@ -171,10 +177,11 @@ final class TopicTolerance {
      * Widens the bands of a topic towards what each broker had before the plan, if the topic may stay uneven.
      *
      * @param counts the counts of this topic, with bands that have not been widened yet
+     * @param replicaCount the number of replicas that the topic should have, over all its partitions
      */
     void widenBands(TopicCounts counts, ReplicaMap.Topic topic, int replicaCount) {
-        // Wide topics keep their exact bands while new brokers are filled, so that replicas come from where there are
-        // most.
+        // The last case: while new brokers are filled, a wide topic keeps its exact bands, so that the new brokers take
+        // replicas from the old brokers that have the most of that topic.
         if (maxWidening == 0
                 || replicaCount == 0
                 || exactTopics.get(task.cluster.topicOf(topic.firstPartition()))
@@ -185,9 +192,11 @@ final class TopicTolerance {
         for (int slot = slots.firstSlot(topic.firstPartition()); slot < end; slot++) {
             if (slots.originalBroker(slot) != ReplicaSlots.NONE) {
                 originalCounts[slots.originalBroker(slot)]++;
+                // Adding 0 lists the broker, so that the loop below visits it even if it has no replica left.
                 counts.add(slots.originalBroker(slot), 0);
             }
         }
+        // The quotient is the replication factor, so the second limit is the followers of one partition.
         int maxTopicWidening = Math.min(maxWidening, replicaCount / topic.partitionCount() - 1);
         for (int i = 0; i < counts.listedBrokerCount(); i++) {
             int broker = counts.listedBroker(i);

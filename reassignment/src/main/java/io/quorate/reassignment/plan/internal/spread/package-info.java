@@ -18,7 +18,7 @@
  * placement here, {@code ReassignmentPlanner} may fall back to balancing totals.
  *
  * <p>{@link SpreadRun} runs the phases. The <em>replica phase</em> is {@link Search}, {@link ChainBalancer} and {@link Detours}. The
- * <em>leader phase</em> is {@link Search}, {@link ChainBalancer} and {@link FailoverOrder}. The search is an {@link FallingPriceSearch} up
+ * <em>leader phase</em> is {@link Search}, {@link ChainBalancer} and {@link FailoverOrder}. The search is a {@link FallingPriceSearch} up
  * to 50,000 partitions and a {@link PacedSearch} above that. Both change partitions through {@link Sweep}.
  *
  * <h2>Where things are decided</h2>
