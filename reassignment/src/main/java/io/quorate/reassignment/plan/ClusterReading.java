@@ -32,14 +32,16 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Connects the planner, which works on a {@link ReplicaMap}, to an observed {@link ClusterState}. {@link ReassignmentPlanner} and
- * {@link StoredPlan} use it in three steps: {@link #findMissingObservations} refuses to plan without the necessary data, {@link #toReplicaMap(ClusterState)} builds
- * the planner's input, and {@link #withClusterFindings} adds to the finished plan what only the state shows.
+ * {@link StoredPlan} use it in three steps: {@link #findMissingObservations} lists the necessary data that is missing,
+ * {@link #toReplicaMap(ClusterState)} builds the planner's input for {@code ReplicaMap.of}, and {@link #withClusterFindings} adds to the
+ * finished plan what only the state shows.
  *
  * <p>The replica map interprets the state as follows:
  *
  * <ul>
  *   <li>A fenced broker is offline. A broker whose log dirs are all cordoned or failed keeps its replicas and receives none. So does a
- *       broker that was asked for its log dirs and did not answer, because it may be about to fail.
+ *       broker that was asked for its log dirs and did not answer, because it may be about to fail. But if the log dirs of no broker were
+ *       read, every unfenced broker is available; {@code findMissingObservations} then refuses the goals that copy data.
  *   <li>A partition that is being reassigned has its target replicas. Those that are still being copied are out of sync, and those that are
  *       being removed are left out.
  * </ul>
@@ -68,7 +70,8 @@ final class ClusterReading {
     /** Returns a problem for each part of the cluster that the request needs but that was not observed. */
     static List<PlanProblem> findMissingObservations(ClusterState state, ReassignmentRequest request) {
         List<PlanProblem> problems = new ArrayList<>();
-        // Before Kafka 4.0 fenced brokers are not listed; an unlisted broker with replicas counts as offline.
+        // An incomplete list of brokers is enough. Before Kafka 4.0 fenced brokers are not listed, and an unlisted
+        // broker with replicas counts as offline.
         if (state.brokers().value().isEmpty()) {
             problems.add(notObservedProblem("the brokers", state.brokers().gaps()));
         }
@@ -110,7 +113,8 @@ final class ClusterReading {
      * flight, claims, receivers' settings, Kafka's bugs and tiered storage.
      *
      * <p>Some findings are problems: moves that would get stuck, a receiver that would delete records, unread log dirs on which the result
-     * depends, and hidden topics if the plan names an unknown partition. Then the result is a plan without moves that lists the problems.
+     * depends, and hidden topics if the plan names an unknown partition. Then the result is a plan without moves that lists the problems,
+     * and has no warnings.
      */
     static ReassignmentPlan withClusterFindings(
             ReassignmentPlan plan,
@@ -123,6 +127,7 @@ final class ClusterReading {
                 .ifPresent(gap -> warnings.add(new PlanWarning(
                         PlanWarning.Kind.BALANCE,
                         "This plan is partial, and covers visible topics only: " + gap.cause())));
+        // A topic that the planner did not find may only be hidden from the principal.
         if (plan.problems().stream().anyMatch(PlanProblem.UnknownPartition.class::isInstance)) {
             state.topicVisibility()
                     .gap()
@@ -132,7 +137,9 @@ final class ClusterReading {
             PlanProblem unread = notObservedProblem(
                     "the log dirs of some brokers, which therefore receive no replicas",
                     state.logDirs().gaps());
-            // Without these log dirs, a plan cannot claim that no disk is too full, or that there is nothing to do.
+            // A relief is always refused, because it cannot judge the unread disks. An empty plan is refused if it may
+            // be empty only because of them: for a repair, which may have missed a failed log dir, or for a policy that
+            // makes optional moves, which may have lacked a receiver.
             if (request.goal().relieves()
                     || (plan.isEmpty() && request.goal() instanceof ReassignmentGoal.RepairLogDirs)
                     || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
@@ -147,6 +154,7 @@ final class ClusterReading {
                     PlanWarning.Kind.IN_FLIGHT,
                     "Reassignments in flight: " + inFlightCount + ". The plan assumes that they complete."));
         }
+        // Warn of a claim on one of the plan's brokers, or of unreadable claims. Either would stop the run.
         if (!state.claims().equals(Observed.present(List.of()))) {
             Set<Integer> brokers = StoredPlan.brokers(plan);
             ClaimWarning.of(state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
@@ -170,6 +178,7 @@ final class ClusterReading {
         if (problems.isEmpty()) {
             warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
             StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);
+            // Where the user may shorten retention to save space, point out that tiered topics need the local keys.
             DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
                     .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
                             || CopyAdvice.advisesShorterRetention(plan))
@@ -244,12 +253,14 @@ final class ClusterReading {
                 map.outOfSync(position);
             }
             List<LogDir> dirs = healthyLogDirs(replicas[position]);
-            // A failed log dir does not list its replicas. They are those that no healthy log dir of the broker lists.
+            // A failed log dir does not list its replicas. They are those that no healthy log dir of the broker lists,
+            // except a replica that a reassignment is adding, which may not have been created yet.
             if (nodesWithFailedDir.contains(replicas[position])
                     && (inFlight == null || !inFlight.adding().contains(replicas[position]))
                     && dirs.stream().allMatch(dir -> dir.size(name).isEmpty())) {
                 map.failedLogDir(position);
             }
+            // The map records the log dir of a replica only if its broker has several healthy ones.
             for (int dir = 0; dirs.size() > 1 && dir < dirs.size(); dir++) {
                 if (dirs.get(dir).size(name).isPresent()) {
                     map.logDir(position, dir);

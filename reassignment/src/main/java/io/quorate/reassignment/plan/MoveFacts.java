@@ -22,8 +22,10 @@ import org.apache.kafka.common.TopicPartition;
  * Lists the facts that the fingerprint of a reassignment covers, and the rules by which an approved plan still covers a later one.
  * {@link ReassignmentPlan} uses both when it is written as JSON or compared with stored JSON. The words of the facts are a stored format.
  *
- * <p>The facts are the goal, the moves, and the state of the brokers that gain or lose replicas. They also include each partition for which
- * the goal does not hold afterwards, so that a stored plan is refused if the cluster has gained one that the run would not move.
+ * <p>A fact is a subject with a value, such as {@code broker 3} and {@code offline}. The facts are the goal, the moves, the ids of the moved
+ * topics, the {@code min.insync.replicas} of topics that lose replicas, and the state of the brokers that gain or lose replicas. For an
+ * executable plan they also include the partitions for which the goal does not hold afterwards ({@link #addUnmetGoalFacts}), so that a
+ * stored plan is refused if the cluster has gained such a partition and the run would not move it.
  */
 final class MoveFacts {
     static final String KIND = "reassignment";
@@ -49,9 +51,14 @@ final class MoveFacts {
     }
 
     /**
-     * Returns the terms that an approval must cover, and the differences in facts that it tolerates. Those are facts about a deleted topic
-     * that the goal does not name, an unmet goal in one of the {@link #topicsSweptByRun}, and facts about a broker that no move adds or
-     * removes.
+     * Returns the rules by which an approved plan covers this one. Each <em>term</em>, which is a risk or an option of this plan, must also
+     * be in the approved plan. The facts of both plans must be equal, except for:
+     *
+     * <ul>
+     *   <li>a fact about a topic that no longer exists, unless the goal names the topic;
+     *   <li>an unmet goal in one of the {@link #topicsSweptByRun};
+     *   <li>a fact about a broker that no move of this plan adds or removes.
+     * </ul>
      */
     static Approval approvalOf(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
@@ -88,9 +95,9 @@ final class MoveFacts {
     }
 
     /**
-     * The topics whose misplaced replicas the run finds and moves by itself. That applies to goals that empty brokers or a log dir, and
-     * between brokers only to topics for which enough live brokers stay. There are none with a topic filter, because a stored filter
-     * matches no later topic.
+     * The topics whose misplaced replicas the run finds and moves by itself. That applies to goals that empty brokers or a log dir and
+     * to {@code MoveTopics}. For moves between brokers, a topic counts only if the live brokers that stay are at least as many as the
+     * replicas of its first partition. There are none with a topic filter, because a stored filter matches no topic that is created later.
      */
     private static Set<String> topicsSweptByRun(ReassignmentPlan plan) {
         ReassignmentRequest request = plan.request();
@@ -142,7 +149,7 @@ final class MoveFacts {
                         "broker " + broker.id(),
                         broker.status() + " in rack " + Objects.toString(broker.rack(), "none"));
             } else if (brokersLosingReplicas.contains(broker.id())) {
-                // A broker that was to be replaced may have come back.
+                // The fact changes if a broker that was offline when the plan was approved has come back.
                 facts.put(
                         "broker " + broker.id(),
                         broker.status() == PlacementBroker.Status.OFFLINE ? "offline" : "online");
@@ -162,7 +169,11 @@ final class MoveFacts {
                 : before.brokers().get(before.brokerAt(slot)).logDirs().get(dir).path();
     }
 
-    /** Adds a fact for each partition that is in scope and not pinned, and for which the goal does not hold after the plan. */
+    /**
+     * Adds a fact for each partition that is in scope and not pinned, and for which the goal does not hold after the plan: it keeps a
+     * replica on a leaving broker, differs from its explicit target, {@link #violatesGoal}, or stays in the log dir to be emptied. Balance
+     * and racks are not judged.
+     */
     private void addUnmetGoalFacts() {
         ReassignmentRequest request = plan.request();
         ReassignmentGoal goal = request.goal();
@@ -190,6 +201,7 @@ final class MoveFacts {
         }
     }
 
+    /** Whether the replicas have the wrong factor, an evacuated preferred leader, or a broker that {@code MoveTopics} does not name. */
     private static boolean violatesGoal(ReassignmentGoal goal, TopicPartition name, List<Integer> replicas) {
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             return change.factorOf(name.topic()) > 0 && change.factorOf(name.topic()) != replicas.size();

@@ -86,7 +86,7 @@ final class MoveReasons {
         return reason;
     }
 
-    /** Whether a replica is gone from a broker that goes or is offline. */
+    /** Whether a replica is gone from a broker that the goal empties, or that is offline. */
     private boolean losesReplicaOnLeavingOrOfflineBroker(int partition) {
         for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
             PlacementBroker broker = before.brokers().get(before.brokerAt(slot));

@@ -29,6 +29,7 @@ final class PlanAssembly {
         }
         LogDirChoice choice = new LogDirChoice(cluster, after, changed, request.goal());
         choice.warning().ifPresent(warnings::add);
+        // Log dirs that the algorithm has named take precedence. A failed plan changes nothing, so its choice is empty.
         List<LogDirMove> logDirMoves =
                 failed || placement.logDirMoves().isEmpty() ? choice.moves() : placement.logDirMoves();
         boolean empty = !failed && changed.length == 0 && logDirMoves.isEmpty();

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Finds all problems of a request that show without placing anything, such as unknown brokers or topics, a named receiver that cannot
+ * Finds problems of a request that show without placing anything, such as unknown brokers or topics, a named receiver that cannot
  * receive, or an impossible replication factor. {@link ReassignmentPlanner} calls it first, and runs no algorithm if it finds any.
  */
 final class RequestCheck {

@@ -44,7 +44,8 @@ final class StuckMoves {
                     .filter(slot -> before.isInSync(slot) && !isOffline(before, before.brokerAt(slot)))
                     .count();
             int minIsr = state.minInSyncReplicas(before.name(partition).topic()).orElse(to.size());
-            // Without a replica to copy from, a move does not start.
+            // A move gets stuck only if it starts, which needs an in-sync replica to copy from, if the partition is
+            // below min.insync.replicas, and if the move adds a replica.
             if (inSync > 0 && inSync < minIsr && !before.replicas(partition).containsAll(to)) {
                 String reason = "is offline and keeps a replica of " + before.name(partition) + ", which is below"
                         + " min.insync.replicas. Before Kafka 4.3, its move could neither complete nor be cancelled. Start"

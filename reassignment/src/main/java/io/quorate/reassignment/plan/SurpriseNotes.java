@@ -24,7 +24,7 @@ final class SurpriseNotes {
     private static final double FAR_ABOVE_SHARE = 1.5;
     /** The ratio of the largest capacity to the smallest above which the plan points out that capacities are relative. */
     private static final double UNUSUAL_CAPACITY_RATIO = 20;
-    /** The factor by which the peak load may grow without a warning, unless the next factor applies. */
+    /** The factor by which the peak load may grow without a warning, if the average load does not grow. */
     private static final double TOLERATED_GROWTH = 1.05;
 
     /** More replicas or fewer brokers raise every broker's load. Then the peak may grow by this factor times the growth of the average. */
@@ -192,7 +192,10 @@ final class SurpriseNotes {
         }
     }
 
-    /** Warns if the plan raises the highest load of any broker: in stored bytes, in traffic or, without traffic rates, in leaders. */
+    /**
+     * Warns if the plan raises the highest load of any broker, in stored bytes or in traffic. Without traffic rates, it compares leader
+     * counts instead of traffic, but only for brokers with larger disks, and not if the goal empties brokers or repairs log dirs.
+     */
     private void warnOfHigherPeakLoads() {
         // Where disk sizes are known, warnOfNearlyFullDisks warns of those that get full.
         if (IntStream.range(0, capacities.length).anyMatch(this::growsOnUnknownDisks)) {
@@ -279,6 +282,7 @@ final class SurpriseNotes {
         double peakBefore = peakLoadPerCapacity(from);
         double peakAfter = peakLoadPerCapacity(to);
         double averageGrowth = averageLoadPerCapacity(to, loadsAfter) / averageLoadPerCapacity(from, loadsBefore);
+        // The average counts as unchanged if it grows by no more than 0.1 %.
         double toleratedGrowth =
                 averageGrowth > 1.001 ? TOLERATED_GROWTH_OVER_AVERAGE * averageGrowth : TOLERATED_GROWTH;
         if (peakBefore > 0 && peakAfter > Math.max(toleratedGrowth * peakBefore, peakBefore + negligible)) {

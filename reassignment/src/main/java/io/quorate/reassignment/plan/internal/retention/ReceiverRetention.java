@@ -59,14 +59,17 @@ public final class ReceiverRetention {
             defaultValue("1048588"));
 
     private final Map<Integer, BrokerSettings> brokers = new HashMap<>();
-    /** The value that a topic inherits on each broker, by topic config key. */
+    /** By node id, then by topic config key: the value that a topic inherits on that broker. */
     private final Map<Integer, Map<String, ConfigValue>> topicDefaultsByNode = new HashMap<>();
     /** Each broker's values of the {@link #COMPARED_KEYS}, in their order. */
     private final Map<Integer, List<String>> comparedValuesByNode = new HashMap<>();
 
     private final Set<Integer> dataLossAllowedOn;
 
-    /** The brokers that may apply seven days instead of the longer time that they report: see {@link RetentionReset}. */
+    /**
+     * The brokers that may apply a retention of seven days instead of the longer time that they report. On some releases, a dynamic log
+     * config resets a retention that is set in hours or minutes ({@link RetentionReset}). This class calls that the <em>reset</em>.
+     */
     private final Set<Integer> mayHaveResetRetention = new HashSet<>();
 
     /**
@@ -84,7 +87,13 @@ public final class ReceiverRetention {
     /** A handover after which one inherited setting of the topic has a riskier value. */
     private record Suspect(Handover handover, InheritedChange change) {}
 
-    /** What the suspects that share one message have in common. */
+    /**
+     * What the suspects that share one message have in common.
+     *
+     * @param key the topic config that differs
+     * @param isReset whether it differs only because of the reset on the receiver
+     * @param losesRecords whether existing records would be deleted now
+     */
     private record Cause(
             int receiver, String key, Optional<String> leaderValue, boolean isReset, boolean losesRecords) {}
 
@@ -95,6 +104,8 @@ public final class ReceiverRetention {
             BrokerSettings broker = settings.with(ConfigValue.Source.DEFAULT, KAFKA_DEFAULTS);
             Map<String, ConfigValue> defaults = broker.inherited();
             Map<String, Long> lostTimes = RetentionReset.lost(broker);
+            // The reset would change the retention, the configured one is longer than seven days, and the broker's
+            // release may have the bug.
             if (lostTimes.containsKey(RetentionReset.RETENTION)
                     && !RetentionReset.hasShorterRetention(lostTimes)
                     && RetentionReset.mayAffect(broker)) {
@@ -150,22 +161,22 @@ public final class ReceiverRetention {
                 .toList();
     }
 
-    /** Whether all brokers keep the same records. */
+    /** Whether all brokers report the same values of the compared settings, and either all or none of them may have been reset. */
     public boolean isUniform() {
         return comparedValuesByNode.values().stream().distinct().count() <= 1
                 && (mayHaveResetRetention.isEmpty() || mayHaveResetRetention.equals(comparedValuesByNode.keySet()));
     }
 
     /**
-     * Returns the differences that matter for these handovers, one for each {@code Cause}. It calls each function at most once, and asks
-     * only about the partitions whose leader and receiver differ.
+     * Returns the differences that matter for these handovers, one for each {@code Cause}. It calls {@code topicConfigs} and
+     * {@code oldestRecords} at most once each, and only for handovers that pass step 1.
      *
      * <ol>
      *   <li>Keep the handovers whose two brokers have different defaults.
      *   <li>Find the suspects: settings that the topic does not override, and that are riskier on the receiver.
      *   <li>Read the time of the oldest record of these partitions, and decide whether records would be deleted now. That is never assumed
-     *       if the time or the topic's configs are unknown, if only the batch size differs, or if the reset of retention may be fixed on
-     *       the receiver.
+     *       if the time or the topic's configs are unknown, if the setting is the batch size, or if the cause is the reset and the
+     *       receiver's release may have the fix for it.
      * </ol>
      */
     public List<Difference> judge(
@@ -181,7 +192,8 @@ public final class ReceiverRetention {
         List<Suspect> suspects = differing.stream()
                 .flatMap(one -> findSuspects(one, state, configs))
                 .toList();
-        // A topic whose configs were not read may have its own retention.
+        // No loss is certain if the topic's configs were not read (isRead), because it may have its own retention.
+        // A smaller batch size rejects new records, but deletes none.
         Set<TopicPartition> partitionsAtRisk = suspects.stream()
                 .filter(one -> one.change().isRead() && !one.change().key().equals(BATCH_SIZE_KEY))
                 .map(one -> one.handover().partition())
@@ -198,6 +210,7 @@ public final class ReceiverRetention {
             // Some patch releases of 3.7 and 3.8 have the fix for the reset, so the loss is not certain there.
             boolean mayBeFixed = isReset
                     && BrokerRelease.mayRun(Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
+            // The lambda compares the partition with retention.bytes. An unknown size is negative, so it never exceeds.
             boolean losesRecords = oldestRecordTime != null
                     && !mayBeFixed
                     && !change.key().equals(BATCH_SIZE_KEY)
@@ -267,7 +280,8 @@ public final class ReceiverRetention {
         String leaderValue = cause.leaderValue().orElseThrow();
         String topics = Text.named("topic", topicNames(handovers.stream()));
         boolean refuses = cause.losesRecords() && !dataLossAllowedOn.contains(cause.receiver());
-        // The leader's cluster default should also apply to a receiver that has no value of its own.
+        // If the leader has the setting as a dynamic cluster default and the receiver has no dynamic value of its own,
+        // both should use that default, so one of them ignores it. Otherwise the receiver needs the leader's value.
         String remedy = !cause.isReset()
                         && isSetAt(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, leader, leaderSetting)
                         && !isSetAt(ConfigValue.Source.DYNAMIC_BROKER, cause.receiver(), receiverSetting)

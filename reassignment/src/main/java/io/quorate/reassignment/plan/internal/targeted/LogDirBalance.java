@@ -34,8 +34,8 @@ import org.apache.kafka.common.TopicPartition;
  * <ol>
  *   <li>On each broker ({@link LogDirShares}), each log dir above its limit gives replicas that are just enough to remove its excess
  *       ({@link Shedding}). Each replica goes to the log dir with the most room, if it fits below that limit and on that disk.
- *   <li>The plan is worthwhile if that reduces the excess of any log dir, on any broker, by {@link Shedding#negligibleGain} or more. Otherwise
- *       it is empty.
+ *   <li>The plan is worthwhile if that reduces the excess of any log dir, on any broker, by {@link Shedding#negligibleGain} or more.
+ *       Otherwise all moves are discarded.
  *   <li>Step 1 continues with slightly raised limits (the <em>slack</em>), to place replicas that nearly fitted.
  *   <li>A broker keeps its moves if they reduce the excess of one of its log dirs by half the threshold of step 2 or more.
  * </ol>
@@ -85,6 +85,7 @@ public final class LogDirBalance {
                 .mapToObj(broker -> sharesOfBroker(broker, slots.get(broker)))
                 .toList();
         // Steps 1 and 2: plan without slack, and judge the whole plan by these moves alone.
+        // The argument of hasGainOfAtLeast is a multiple of the negligible gain.
         sharesByBroker.forEach(shares -> shares.evenOut(0));
         boolean worthwhile = sharesByBroker.stream().anyMatch(shares -> shares.hasGainOfAtLeast(1));
         TreeSet<Integer> unevenBrokerIds = new TreeSet<>();
@@ -92,7 +93,7 @@ public final class LogDirBalance {
         for (int index = 0; index < sharesByBroker.size(); index++) {
             PlacementBroker broker = cluster.brokers().get(index);
             LogDirShares shares = sharesByBroker.get(index);
-            // Steps 3 and 4.
+            // Steps 3 and 4. If the plan is not worthwhile, the moves of step 3 are discarded with those of step 1.
             shares.evenOut(LogDirShares.slackFraction(request.limits().byteTolerance()));
             if (!worthwhile || !shares.hasGainOfAtLeast(0.5)) {
                 shares.discardMoves();
@@ -100,6 +101,7 @@ public final class LogDirBalance {
             shares.targetDirs().forEach((replica, to) -> addMove(replica.slot(), broker, to));
             if (shares.staysUneven()) {
                 unevenBrokerIds.add(broker.id());
+                // All uneven brokers share one warning. It names disk space if that blocks any one of them.
                 if (shares.isBlockedByDiskSpace()) {
                     reason = "other log dirs have too little space below " + Math.round(100 * DiskSpace.HIGH_USAGE)
                             + " %. Free disk space, or plan RelieveDisks.";
@@ -143,7 +145,8 @@ public final class LogDirBalance {
      * the most room left (worst-fit decreasing). Shares play no part.
      *
      * <p>The plan fails if the broker is offline, does not have this log dir and another one, or has no room for one of the replicas. It
-     * only warns if pinned or out-of-scope replicas stay behind, or if it fills a disk beyond {@link DiskSpace#HIGH_USAGE}.
+     * only warns if pinned or out-of-scope replicas stay behind, or if it fills a disk beyond {@link DiskSpace#HIGH_USAGE} with more than a
+     * {@link DiskSpace#NEGLIGIBLE} part of that disk.
      */
     public static Placement emptyLogDir(
             ReplicaMap cluster, ReassignmentRequest request, ReassignmentGoal.EmptyLogDir goal) {
@@ -192,7 +195,8 @@ public final class LogDirBalance {
         }
         for (int other = 0; other < room.length; other++) {
             LogDirRoom disk = broker.logDirs().get(other);
-            // The initial room less the remaining room is what the log dir receives.
+            // Only a log dir that may receive has a room of 0 or more. It receives its initial room less its remaining
+            // room. Its spare bytes are those up to HIGH_USAGE, and at least the NEGLIGIBLE part of the disk.
             if (room[other] >= 0
                     && roomForMoves(disk, largestReplica) - room[other]
                             > IncomingBytes.diskSpaceOf(disk).spare()) {
@@ -207,7 +211,10 @@ public final class LogDirBalance {
         return new Placement(cluster, bound, warnings, List.of(), balance.moves);
     }
 
-    /** The bytes that a log dir can take from the broker's other log dirs. Never negative, so that an empty replica always fits. */
+    /**
+     * The bytes that a log dir can take from the broker's other log dirs: its free space less a reserve, which depends on the size of the
+     * largest replica that moves. Never negative, so that an empty replica always fits.
+     */
     private static long roomForMoves(LogDirRoom dir, long largestReplica) {
         return Math.max(0, IncomingBytes.diskSpaceOf(dir).betweenLogDirs().room(largestReplica));
     }

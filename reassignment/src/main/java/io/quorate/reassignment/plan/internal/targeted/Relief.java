@@ -104,7 +104,10 @@ public final class Relief {
         return task.cluster.brokers().get(broker).logDirs();
     }
 
-    /** Measures each disk against a fraction of its size, and plans. A disk of unknown size has neither excess nor room. */
+    /**
+     * Measures each disk against a fraction of its size, and plans. A disk of unknown size has neither excess nor room, and a cordoned disk
+     * has no room. The plan fails if the size of no disk is known.
+     */
     private Placement relieveDisks(double maxDiskUsage) {
         boolean anyDiskSizeKnown = false;
         for (int broker = 0; broker < roomBytes.length; broker++) {
@@ -164,6 +167,7 @@ public final class Relief {
             worthwhile |= excessBytes[unit] - remainingExcess[unit]
                     > Shedding.negligibleGain(
                             sizesOf(movableSlots[unit]), task.request.limits().byteTolerance());
+            // The two sets are merged below, so overloadedBrokerIds ends with every broker that had an excess.
             (remainingExcess[unit] > 0 ? stillAboveLimit : overloadedBrokerIds)
                     .add(task.cluster.brokers().get(brokerOf(unit)).id());
         }
@@ -181,6 +185,7 @@ public final class Relief {
                     PlanWarning.Kind.BALANCE,
                     "Moves would barely relieve " + Text.named("broker", overloadedBrokerIds)
                             + ", so none is planned. A lower byteTolerance plans them.");
+            // Fresh slots hold the placement before the plan, so this discards the moves.
             return checkRacksAndFinish(
                     new ReplicaSlots(task),
                     task.cluster,
@@ -216,7 +221,8 @@ public final class Relief {
             }
             madeRoom = false;
             for (int unit : units) {
-                // A disk gains no room, because its space is free only after Kafka has deleted the replica.
+                // A negative excess means that the unit gave more than it had to. A broker (its unit is its index)
+                // gains that much room. A disk gains none: its space is free only after Kafka has deleted the replica.
                 if (remainingExcess[unit] < 0 && !relievesDisks) {
                     roomBytes[unit] = -remainingExcess[unit];
                     receivers.updateLoad(unit);
@@ -233,9 +239,9 @@ public final class Relief {
     }
 
     /**
-     * Counts the moves, and computes lower bounds for any plan that removes as much excess from each unit as this one does. For
-     * {@code RelieveBrokers}, a broker may also have received replicas. Its part is therefore capped at its net loss, which is all that the
-     * verifier can confirm.
+     * Counts the moves, and computes lower bounds for any plan that removes as much excess from each unit as this one does. Each unit adds
+     * the bounds of its {@link Cover}. For {@code RelieveBrokers}, a relieved broker may also have received replicas in step 3. What it adds
+     * is therefore capped at its net loss, which is all that {@code PlanVerifier} can confirm.
      */
     private MovementBound movementBound(
             int[][] movableSlots, long[] remainingExcess, List<Integer> overloadedBrokerIds) {
@@ -308,7 +314,10 @@ public final class Relief {
                 .toArray(int[][]::new);
     }
 
-    /** The unit that holds the replica of a slot, or -1 if its log dir is needed and not known. Valid only before any move. */
+    /**
+     * The unit that holds the replica of a slot. For {@code RelieveDisks}, it is -1 if the broker has no known log dir, or has several and
+     * it is not known which one holds the replica. Valid only before any move.
+     */
     private int unitOf(int slot) {
         int broker = slots.currentBroker(slot);
         int unitCount = firstUnit[broker + 1] - firstUnit[broker];

@@ -32,7 +32,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  *
  * <p>{@link #place} checks each listed partition and its replicas, then the disk space of the receivers, and then the limit on replicas per
  * broker and a strict rack rule. These checks are this class's own. It uses neither {@code PlacementTask} nor {@code ReplicaSlots}, so a
- * placement rule that is added there does not apply to an explicit target.
+ * placement rule that is added there does not apply to an explicit target. The request's limit per topic and broker is not checked.
  */
 public final class TargetPlacement {
     /** The most partitions that a problem about racks lists by name. */

@@ -11,8 +11,8 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.List;
 
 /**
- * Checks a plan for {@link ReassignmentPlan#verify}. It reads only the plan, with its request and its placements before and after, and
- * shares no logic with the planner.
+ * Checks a plan for {@link ReassignmentPlan#verify}. It shares no logic with the planner. Steps 1 and 2 read only the plan, with its request
+ * and its placements before and after. Only step 3 reads the current cluster.
  *
  * <ol>
  *   <li>The list of moves must match the difference between the two placements.

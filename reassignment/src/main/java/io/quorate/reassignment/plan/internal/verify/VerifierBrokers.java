@@ -31,6 +31,7 @@ final class VerifierBrokers {
 
     VerifierBrokers(ReplicaMap before, ReassignmentRequest request) {
         ReassignmentGoal goal = request.goal();
+        // The new brokers, for NEW_BROKERS_ONLY: those that the goal adds or, if it adds none, those without replicas.
         Set<Integer> arriving = new HashSet<>();
         if (goal instanceof ReassignmentGoal.Decommission decommission) {
             leaving.addAll(decommission.brokers());
@@ -53,6 +54,8 @@ final class VerifierBrokers {
                 || goal instanceof ReassignmentGoal.ChangeReplicationFactor;
         for (PlacementBroker broker : before.brokers()) {
             brokersById.put(broker.id(), broker);
+            // A receiver is available, not leaving, not excluded and, with NEW_BROKERS_ONLY, new. The last two
+            // conditions do not apply to an explicit target.
             boolean receives = isAvailable(broker.id())
                     && !leaving.contains(broker.id())
                     && !(request.excluded().contains(broker.id()) && !(goal instanceof ReassignmentGoal.ExplicitTarget))

@@ -47,6 +47,7 @@ final class VerifierDrift {
             } else if (!plannedTopic.id().equals(currentTopic.id())
                     && !plannedTopic.id().equals(Uuid.ZERO_UUID)
                     && !currentTopic.id().equals(Uuid.ZERO_UUID)) {
+                // The ids differ, and both are known: ZERO_UUID stands for an unknown id.
                 drift.add("Topic " + plannedTopic.name() + " was deleted and recreated: expected id "
                         + plannedTopic.id() + ", found " + currentTopic.id() + ".");
             } else {

@@ -18,19 +18,23 @@ import java.util.function.Predicate;
  * Recounts the replicas and bytes that a plan moves, and checks its lower bounds. {@link PlanVerifier} calls it after
  * {@link VerifierRules}.
  *
- * <p>A bound comes with a kind of proof and a cut, which is a list of brokers. It is checked against what those brokers hold after the
- * plan. No plan in which they hold as little (overflow) or as much (underflow) can move less than this:
+ * <p>A bound comes with a kind of proof and a cut, which is a list of brokers. The proof says that no plan can move less if the brokers of
+ * the cut end with as little (overflow) or as much (underflow) as in this plan. Each kind of proof supports this value:
  *
  * <ul>
  *   <li>{@code FORCED}: all replicas after the plan, minus those that the rules for brokers and racks allow to stay where they are.
  *   <li>{@code OVERFLOW}: the same, but each broker of the cut keeps no more than it has after the plan.
- *   <li>{@code UNDERFLOW}: what each broker of the cut has after the plan, minus what it may keep of its old replicas.
+ *   <li>{@code UNDERFLOW}: what each broker of the cut has after the plan, minus what it may keep of its old replicas; at least the
+ *       value of {@code FORCED}.
  *   <li>{@code POOLS} and {@code FLOW_DUAL}: these proofs are not recomputed. The bound only must not exceed what the plan moves.
  * </ul>
  *
- * <p>The plan's bound may not be above that value. It may not be below the forced moves either, which is checked only if no replica limits
- * are set and no log dirs are known. A new rule that forces replicas to move must be counted in {@code Sums.addPartition}, or be added to
- * {@code Sums.hasCapacityLimits}; otherwise correct bounds are reported as too high.
+ * <p>The plan's bound in the unit of the request's weight, replicas or bytes, may not be above that value. Neither bound may be above what
+ * the plan moves, or below the forced moves. With replica limits or known log dirs, the checks are weaker ({@code Sums.hasCapacityLimits}).
+ * For a plan with problems, the bounds are compared only with its totals.
+ *
+ * <p>A new rule that forces replicas to move must be counted in {@code Sums.addPartition}, or be added to {@code Sums.hasCapacityLimits};
+ * otherwise correct bounds are reported as too high.
  */
 final class VerifierFigures {
     private final ReassignmentPlan plan;
@@ -134,7 +138,8 @@ final class VerifierFigures {
 
         /**
          * With replica limits or known log dirs, the forced moves of a partition depend on all other partitions. That is not recomputed, so
-         * {@link #forced} may be too low, and a {@code FORCED} bound is accepted up to the amount that the plan moves.
+         * {@link #forced} is not reliable. A bound below it is then accepted. So is a {@code FORCED} bound, or an {@code OVERFLOW} bound in
+         * bytes, up to the amount that the plan moves.
          */
         private final boolean hasCapacityLimits =
                 plan.request().limits().replicasPerTopicAndBroker().isPresent()
@@ -172,7 +177,7 @@ final class VerifierFigures {
             List<Integer> from = before.replicas(partition);
             List<Integer> to = after.replicas(partition);
             ReplicaMap.Topic topic = before.topics().get(before.topicOf(partition));
-            // Nothing is forced for a fixed partition. That includes one which RepairLogDirs leaves unchanged.
+            // A fixed partition is out of scope, pinned, or left unchanged by RepairLogDirs. All its replicas may stay.
             boolean isFixed = !plan.request().inScope(topic.name())
                     || plan.request().isPinned(topic.name(), partition - topic.firstPartition())
                     || (plan.request().goal() instanceof ReassignmentGoal.RepairLogDirs && from.equals(to));
@@ -180,7 +185,8 @@ final class VerifierFigures {
             if (!isFixed && !goalForcesNoReplicaOff()) {
                 kept.removeIf(brokers::mustGiveUpReplicas);
                 int firstSlot = before.firstSlot(partition);
-                // The replacement of a replica in a failed log dir is forced only if there is an in-sync replica.
+                // The replacement of a replica in a failed log dir counts as forced only if there is an in-sync replica
+                // to copy from, and if this plan does replace it.
                 if (replacesReplicasInFailedLogDirs()
                         && from.stream().anyMatch(node -> before.isInSync(firstSlot + from.indexOf(node)))) {
                     kept.removeIf(
@@ -188,7 +194,9 @@ final class VerifierFigures {
                 }
                 dropOfflineAndOutOfSync(partition, kept, to.size());
             }
+            // A plan that may skip rack repairs has skipped them here if it leaves every keepable replica in place.
             boolean racksApply = !isFixed && racksForceMoves() && !(maySkipRackRepairs() && to.containsAll(kept));
+            // The keepable replicas that can stay together: at most the new factor, less those that must change rack.
             int staying = Math.min(kept.size(), to.size()) - (racksApply ? brokers.rackExcess(kept, to.size()) : 0);
             totalAfter += weight * to.size();
             forced += weight * (to.size() - staying);
@@ -207,7 +215,7 @@ final class VerifierFigures {
 
         /**
          * Removes from {@code kept} what a lower replication factor drops first, even if that costs moves: offline replicas, and then
-         * out-of-sync replicas other than the preferred leader.
+         * out-of-sync replicas other than the preferred leader. Does nothing unless the goal is {@code ChangeReplicationFactor}.
          */
         private void dropOfflineAndOutOfSync(int partition, List<Integer> kept, int replicationFactor) {
             if (plan.request().goal() instanceof ReassignmentGoal.ChangeReplicationFactor) {
@@ -250,8 +258,8 @@ final class VerifierFigures {
 
         /**
          * What must be copied if no broker of the cut keeps more than it holds after the plan. What can stay is limited in two ways, and
-         * the smaller limit applies. The first counts partitions with a conflict as a whole, apart from the brokers' loads. The second
-         * ignores the conflicts, and counts all keepable replicas on their brokers.
+         * the smaller limit applies. {@code stayingByPartitions} respects the conflicts, but applies the loads of the cut only to
+         * partitions without a conflict. {@code stayingByBrokers} applies those loads to all keepable replicas, but ignores the conflicts.
          */
         private long overflowBound(List<Integer> cut) {
             long stayingByPartitions = stayingDespiteConflict;
