@@ -179,6 +179,7 @@ public final class PlacementTask {
         for (int slot = first; slot < end; slot++) {
             lostSlots.set(slot, cluster.isInFailedLogDir(slot) && freeReceivers-- > 0);
         }
+        // Partitions are marked in ascending order, so a bit from here on belongs to this partition.
         return lostSlots.nextSetBit(first) >= 0;
     }
 

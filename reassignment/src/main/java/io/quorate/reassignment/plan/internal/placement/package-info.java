@@ -68,6 +68,7 @@
  *   <li>A <em>frozen</em> partition does not change, for example because it is pinned or out of scope. Its replicas still count as load.
  *   <li>A <em>locked</em> slot may not move: each slot of a frozen partition, and the preferred leader's slot while a partition's factor
  *       changes.
+ *       Only {@link Drops} may still remove such a leader, if it is offline and the factor falls.
  *   <li>A <em>lost</em> replica is in a failed log dir, and is replaced on another broker.
  *   <li>The request's <em>topic cap</em> limits the replicas of one topic on a broker, and its <em>broker cap</em> all replicas on a
  *       broker.

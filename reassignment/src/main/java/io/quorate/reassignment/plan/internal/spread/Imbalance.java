@@ -93,8 +93,9 @@ final class Imbalance {
     }
 
     /**
-     * Whether this placement is enough of an improvement to justify a plan. The criteria are in order of priority, and the first that shows
-     * a clear difference decides.
+     * Whether this placement is enough of an improvement to justify a plan. The criteria are in order of priority, and the first that applies
+     * decides. The two penalties decide in both directions. The largest deficit and the concentrated topics can only accept, and the peaks
+     * of the disks and of the main load can only reject.
      *
      * @param partitions the number of changeable partitions
      */

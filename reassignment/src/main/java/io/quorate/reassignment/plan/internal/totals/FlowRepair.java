@@ -13,7 +13,8 @@ import java.util.List;
  *
  * <p>A broker's <em>surplus</em> is what it holds above its high, and its <em>deficit</em> is what it lacks below its low. Along a path,
  * each broker gives one replica to the next, so only the counts of the first and the last broker change. The cost of a path is the change
- * in the number of moves.
+ * in the number of moves. Beside the brokers, the graph has a <em>slack node</em>, which stands for the room within the bands. A
+ * <em>slack arc</em> moves no replica: it lets a broker end with one replica more (an arc to that node) or one fewer (an arc from it).
  *
  * <ol>
  *   <li><em>Cycle cancelling</em>: while the graph has a cycle of negative cost, replicas move along it. Afterwards, no placement with the
@@ -266,6 +267,7 @@ final class FlowRepair {
      * arcs and returns false.
      */
     private boolean tryMoveAlong(List<ReplicaArc> foundArcs, boolean isCycle) {
+        // Two arcs that move the same partition between racks can crowd a rack together, so such pairs are removed.
         List<ReplicaArc> arcs = ReplicaArc.removeDetours(foundArcs, isCycle, slots, lists);
         int[] costs = arcs.stream().mapToInt(arc -> arc.cost(slots, lists)).toArray();
         List<ReplicaArc> applied = new ArrayList<>();

@@ -74,7 +74,8 @@ final class VerifierRules {
     }
 
     /**
-     * Checks one partition. A changed partition must obey all rules. An unchanged one is checked only for whether it should have changed,
+     * Checks one partition. A changed partition must obey all rules, except that an explicit target may ignore pins and scope. An unchanged
+     * one is checked only for whether it should have changed,
      * and not at all if it is pinned or out of scope, or if the plan has problems and therefore moves nothing.
      */
     private void checkPartition(ReplicaMap.Topic topic, int number, List<Integer> from, List<Integer> to) {
