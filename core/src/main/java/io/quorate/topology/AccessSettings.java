@@ -10,8 +10,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Compares who may connect to a running node, and as which principal, with what the new files allow. It compares the value in effect on
- * each listener. A difference is intended if the topology declares the key that decides it.
+ * Checks whether a topology change would alter who may connect to a running node, or as which principal. Generated files have TLS and SASL
+ * settings that the user never declared, and these could otherwise replace the running cluster's rules unnoticed.
+ *
+ * <p>The constructor does all the work: it compares the value in effect on each listener with that of the new files, and fills three sets.
+ * While a change is planned, {@link ChangeRules} reads the problems, {@link TopologyChange} the warnings, and {@link RemainingNode} the
+ * changed keys. A difference is intended, and so neither a problem nor a warning, if the topology declares the key that decides it.
  */
 final class AccessSettings {
     static final String CLIENT_AUTH = "ssl.client.auth";
@@ -30,103 +34,121 @@ final class AccessSettings {
     final Set<String> problems = new LinkedHashSet<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
-    /** The keys that decide a difference. */
+    /** The key that decides each difference, whether or not the difference is intended. The restart of the node must edit these keys. */
     final Set<String> changedKeys = new TreeSet<>();
 
     private final ClusterTopology after;
-    private final Map<String, String> running;
-    private final Map<String, String> file;
+    private final Map<String, String> runningSettings;
+    private final Map<String, String> newFile;
     private final boolean hasAuthorizer;
 
     AccessSettings(Predecessor before, FormerNode former, ClusterTopology after) {
         this.after = after;
-        this.running = new TreeMap<>(former.properties());
-        former.dynamic().forEach((key, value) -> running.put(key, value.value()));
-        // These settings are the same in the files of all nodes.
-        this.file = after.nodeProperties(after.nodes().firstKey());
-        this.hasAuthorizer = !running.getOrDefault("authorizer.class.name", "").isBlank();
-        // Between two declarations, every difference is intended.
+        this.runningSettings = new TreeMap<>(former.properties());
+        former.dynamic().forEach((key, value) -> runningSettings.put(key, value.value()));
+        // The compared settings are the same in the new files of all nodes, so any file will do.
+        this.newFile = after.nodeProperties(after.nodes().firstKey());
+        this.hasAuthorizer = !runningSettings.getOrDefault("authorizer.class.name", "").isBlank();
+        // Between two declared topologies, every difference is intended. A node that reports nothing cannot be
+        // compared.
         if (before.declared().isPresent() || !former.hasProperties()) {
             return;
         }
         for (Listener listener : after.listeners()) {
+            // Compare the listeners that this node already has, which its "listeners" setting names.
             if (Pattern.compile("(?i)(^|,)\\s*" + listener.name() + "://")
-                    .matcher(running.getOrDefault("listeners", ""))
+                    .matcher(runningSettings.getOrDefault("listeners", ""))
                     .find()) {
-                logins(listener);
-                principals(listener);
+                compareAuthentication(listener);
+                comparePrincipals(listener);
             } else if (listener.use() == Listener.Use.CONTROLLER && !before.hasControllerProperties()) {
-                // Dedicated controllers report nothing, and a restart gives them the changes of the brokers.
-                principals(listener);
+                // Dedicated controllers report no settings, and the restart gives them the same edits as the brokers.
+                // So this broker's settings stand in for theirs.
+                comparePrincipals(listener);
             }
         }
-        if (hasAuthorizer && former.unknownKeys().contains(ALLOW_EVERYONE) && !file.containsKey(ALLOW_EVERYONE)) {
+        if (hasAuthorizer && former.unknownKeys().contains(ALLOW_EVERYONE) && !newFile.containsKey(ALLOW_EVERYONE)) {
             warnings.add(
                     "The new files lack " + ALLOW_EVERYONE + ", whose value brokers do not report. If it is true,"
                             + " a node with those files denies access to resources without ACLs. Declare it with property(...).");
         }
     }
 
-    private void logins(Listener listener) {
+    /** Compares whether the listener requires client certificates, and which SASL mechanisms it accepts. */
+    private void compareAuthentication(Listener listener) {
         if (listener.usesTls()) {
-            boolean isAsked =
+            boolean topologyRequiresCertificates =
                     after.security().orElseThrow().clientCertificates() == TopologySecurity.ClientCertificates.REQUIRED;
-            boolean opens = value(running, listener, CLIENT_AUTH).equals("required");
-            compare(listener, CLIENT_AUTH, "who needs a client certificate", !isAsked && (opens || hasAuthorizer));
+            boolean requiresCertificatesToday = effectiveValue(runningSettings, listener, CLIENT_AUTH).equals("required");
+            // A difference that requireClientCertificates() asks for is only a warning. Any other is refused if it
+            // drops required certificates, or if there is an authorizer, whose principals depend on the certificates.
+            recordDifference(listener, CLIENT_AUTH, "who needs a client certificate", !topologyRequiresCertificates && (requiresCertificatesToday || hasAuthorizer));
         }
         if (listener.usesSasl()) {
-            // To name another mechanism asks for a change. To name one of several does not.
-            boolean dropsOthers = value(running, listener, MECHANISMS).contains(value(file, listener, MECHANISMS));
-            compare(
+            // Declaring a mechanism that is not enabled yet asks for a change, which is only a warning. Declaring one
+            // of several enabled mechanisms would drop the others unasked, which is refused.
+            boolean dropsOtherMechanisms = effectiveValue(runningSettings, listener, MECHANISMS).contains(effectiveValue(newFile, listener, MECHANISMS));
+            recordDifference(
                     listener,
                     MECHANISMS,
                     "who can log in (each mechanism that you declare also needs " + SecurityProperties.prefix(listener)
                             + "<mechanism>.sasl.jaas.config)",
-                    dropsOthers);
+                    dropsOtherMechanisms);
         }
     }
 
-    private void principals(Listener listener) {
+    /** Compares how the listener derives principals. A difference is refused if there is an authorizer, and is otherwise a warning. */
+    private void comparePrincipals(Listener listener) {
         String effect = "the principals that ACLs, quotas and super.users refer to";
-        boolean hasCertificates = listener.use() == Listener.Use.CONTROLLER
-                || !value(running, listener, CLIENT_AUTH).equals("none");
+        // Mapping rules matter only if a certificate decides the principal both before and after the change: on TLS
+        // without SASL, with client authentication. A controller listener is assumed to use certificates today.
+        boolean usesCertificatesToday = listener.use() == Listener.Use.CONTROLLER
+                || !effectiveValue(runningSettings, listener, CLIENT_AUTH).equals("none");
         if (listener.usesTls()
                 && !listener.usesSasl()
-                && hasCertificates
-                && !value(file, listener, CLIENT_AUTH).equals("none")) {
-            compare(listener, MAPPING_RULES, effect, hasAuthorizer);
+                && usesCertificatesToday
+                && !effectiveValue(newFile, listener, CLIENT_AUTH).equals("none")) {
+            recordDifference(listener, MAPPING_RULES, effect, hasAuthorizer);
         }
-        compare(listener, PRINCIPAL_BUILDER, effect, hasAuthorizer);
+        recordDifference(listener, PRINCIPAL_BUILDER, effect, hasAuthorizer);
     }
 
-    private void compare(Listener listener, String name, String effect, boolean refuse) {
-        String was = value(running, listener, name);
-        String now = value(file, listener, name);
-        if (name.equals(MECHANISMS) ? TopologyComparison.same(was, now) : was.equals(now)) {
+    /**
+     * Records a difference in one setting of a listener, if there is one.
+     *
+     * @param plainKey the key without a listener prefix
+     * @param effect what the setting decides, for the message
+     * @param isRefused whether a difference that is not intended is a problem; otherwise it is a warning
+     */
+    private void recordDifference(Listener listener, String plainKey, String effect, boolean isRefused) {
+        String oldValue = effectiveValue(runningSettings, listener, plainKey);
+        String newValue = effectiveValue(newFile, listener, plainKey);
+        if (plainKey.equals(MECHANISMS) ? TopologyComparison.same(oldValue, newValue) : oldValue.equals(newValue)) {
             return;
         }
-        String prefixed = SecurityProperties.prefix(listener) + name;
-        String key = running.containsKey(prefixed) || file.containsKey(prefixed) ? prefixed : name;
-        changedKeys.add(key);
-        if (after.properties().containsKey(key)) {
+        String prefixedKey = SecurityProperties.prefix(listener) + plainKey;
+        String decidingKey = runningSettings.containsKey(prefixedKey) || newFile.containsKey(prefixedKey) ? prefixedKey : plainKey;
+        changedKeys.add(decidingKey);
+        if (after.properties().containsKey(decidingKey)) {
             return;
         }
-        String text = " new files change " + effect + ", with " + key + "=" + now + ". To keep what runs, declare "
-                + Remedies.property(key, was) + ". If the change is intended, declare that key with the new value";
-        if (refuse) {
+        String text = " new files change " + effect + ", with " + decidingKey + "=" + newValue + ". To keep what runs, declare "
+                + Remedies.property(decidingKey, oldValue) + ". If the change is intended, declare that key with the new value";
+        if (isRefused) {
             problems.add("the" + text);
         } else {
             warnings.add("The" + text + ".");
         }
     }
 
-    private static String value(Map<String, String> settings, Listener listener, String name) {
-        boolean isClientAuth = name.equals(CLIENT_AUTH);
+    /** Returns the value that applies to a listener: that of the key with its prefix, or else of the plain key, or else Kafka's default. */
+    private static String effectiveValue(Map<String, String> settings, Listener listener, String plainKey) {
+        boolean isClientAuth = plainKey.equals(CLIENT_AUTH);
         // On SASL_SSL, Kafka asks for a certificate only if the key has the listener's prefix.
-        String general = isClientAuth && listener.usesSasl()
+        String valueWithoutPrefix = isClientAuth && listener.usesSasl()
                 ? "none"
-                : settings.getOrDefault(name, DEFAULTS.getOrDefault(name, ""));
-        String value = settings.getOrDefault(SecurityProperties.prefix(listener) + name, general)
+                : settings.getOrDefault(plainKey, DEFAULTS.getOrDefault(plainKey, ""));
+        String value = settings.getOrDefault(SecurityProperties.prefix(listener) + plainKey, valueWithoutPrefix)
                 .strip();
         return isClientAuth ? value.toLowerCase(Locale.ROOT) : value;
     }

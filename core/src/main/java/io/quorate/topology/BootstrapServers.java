@@ -8,14 +8,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where clients of a network begin: every broker, the first of each rack before the second of any. */
+/**
+ * Builds the {@code bootstrap.servers} of the clients in a network, for {@link ClusterTopology#bootstrapServers}. The list has every broker
+ * with a client listener in that network, and alternates between racks: first one broker of each rack, then a second, and so on.
+ */
 record BootstrapServers(ClusterTopology topology, String network) {
     String join() {
-        Map<String, Integer> seen = new TreeMap<>();
+        Map<String, Integer> brokersSoFarByRack = new TreeMap<>();
         String servers = topology.brokers().stream()
-                .flatMap(node -> client(node).map(listener -> Map.entry(node, listener)))
+                .flatMap(node -> firstClientListener(node).map(listener -> Map.entry(node, listener)))
                 .map(entry -> Map.entry(
-                        seen.merge(entry.getKey().rack().orElse(""), 1, Integer::sum),
+                        brokersSoFarByRack.merge(entry.getKey().rack().orElse(""), 1, Integer::sum),
                         topology.endpoint(entry.getKey(), entry.getValue()).toString()))
                 .sorted(Comparator.comparing(Map.Entry::getKey))
                 .map(Map.Entry::getValue)
@@ -32,7 +35,7 @@ record BootstrapServers(ClusterTopology topology, String network) {
         return servers;
     }
 
-    private Stream<Listener> client(TopologyNode node) {
+    private Stream<Listener> firstClientListener(TopologyNode node) {
         return topology.listeners(node).stream()
                 .filter(listener -> listener.use() == Listener.Use.CLIENTS)
                 .filter(listener -> listener.network().equals(network))

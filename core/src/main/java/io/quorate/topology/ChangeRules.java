@@ -11,17 +11,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the reasons why the cluster as a whole cannot be changed safely, each with the way that works. */
+/**
+ * Finds the reasons why a topology change is unsafe, each with its remedy. {@link TopologyChange#between} calls it before any step is
+ * planned, and refuses the change if there is a reason. Otherwise the steps could split the quorum, or separate a node from its data.
+ *
+ * <p>This class checks the cluster as a whole and the added nodes. It also collects the problems that {@link RemainingNode} and
+ * {@link AccessSettings} find on existing nodes.
+ */
 final class ChangeRules {
     private final Predecessor before;
     private final ClusterTopology after;
-    private final Set<Integer> controllers;
+    /** The ids of the controllers after the change. */
+    private final Set<Integer> newVoters;
     private final List<String> problems = new ArrayList<>();
 
     ChangeRules(Predecessor before, ClusterTopology after) {
         this.before = before;
         this.after = after;
-        this.controllers = Predecessor.voters(after);
+        this.newVoters = Predecessor.voters(after);
     }
 
     List<String> problems() {
@@ -37,15 +44,15 @@ final class ChangeRules {
                 .filter(declared -> !declared.name().equals(after.name()))
                 .ifPresent(declared -> problems.add("the cluster is named " + declared.name() + ", not " + after.name()
                         + ": the names of its volumes depend on that, so keep it"));
-        before.release().ifPresent(this::release);
+        before.release().ifPresent(this::addReleaseProblem);
         if (after.quorum() != QuorumKind.ZOOKEEPER) {
-            quorum();
+            addQuorumProblems();
         }
-        brokers();
+        addTooFewBrokersProblem();
         for (TopologyNode node : after.nodes().values()) {
             FormerNode former = before.nodes().get(node.nodeId());
             if (former == null) {
-                addresses(node);
+                addAddressProblems(node);
             } else {
                 problems.addAll(new RemainingNode(before, former, after, node).problems());
             }
@@ -58,7 +65,7 @@ final class ChangeRules {
         return problems;
     }
 
-    private void release(Release running) {
+    private void addReleaseProblem(Release running) {
         Release declared = after.release();
         if (running.major() != declared.major() || running.minor() != declared.minor()) {
             problems.add("the cluster runs Kafka " + running.major() + "." + running.minor() + ", not " + declared
@@ -66,36 +73,41 @@ final class ChangeRules {
         }
     }
 
-    private void quorum() {
+    /**
+     * Checks the kind of quorum and its voters. Only a dynamic quorum can change its voters, and a static one can become dynamic from Kafka
+     * 4.1.
+     */
+    private void addQuorumProblems() {
         boolean canBecomeDynamic = after.release().isAtLeast(4, 1);
-        String brokersOnly = "add brokers only, or upgrade to Kafka 4.1 or later, which can make the quorum dynamic";
+        String brokersOnlyRemedy = "add brokers only, or upgrade to Kafka 4.1 or later, which can make the quorum dynamic";
         if (after.quorum() == QuorumKind.STATIC && before.quorum() == QuorumKind.DYNAMIC) {
             problems.add("the quorum is dynamic, and cannot become static again: declare quorum(QuorumKind.DYNAMIC)");
-        } else if (after.quorum() == QuorumKind.STATIC && !controllers.equals(before.voters())) {
-            problems.add("a static quorum cannot change its voters from " + before.voters() + " to " + controllers
+        } else if (after.quorum() == QuorumKind.STATIC && !newVoters.equals(before.voters())) {
+            problems.add("a static quorum cannot change its voters from " + before.voters() + " to " + newVoters
                     + ", because two different majorities could each elect a leader: "
                     + (canBecomeDynamic
                             ? "declare quorum(QuorumKind.DYNAMIC), so that the change first makes it dynamic, or add"
                                     + " brokers only"
-                            : brokersOnly));
+                            : brokersOnlyRemedy));
         } else if (after.quorum() != before.quorum() && !canBecomeDynamic) {
             problems.add("Kafka " + after.release() + " cannot make a static quorum dynamic: keep it static and "
-                    + brokersOnly);
-        } else if (!controllers.equals(before.voters())) {
-            voters();
+                    + brokersOnlyRemedy);
+        } else if (!newVoters.equals(before.voters())) {
+            addVoterChangeProblems();
         }
     }
 
-    private void voters() {
-        if (Collections.disjoint(controllers, before.voters())) {
+    /** Checks a changed set of voters, for a quorum that is dynamic or that the change makes dynamic first. */
+    private void addVoterChangeProblems() {
+        if (Collections.disjoint(newVoters, before.voters())) {
             problems.add("none of the voters " + before.voters() + " remains, so the new nodes could not find the"
                     + " quorum: keep one of them among three controllers, and retire it in a second change");
-        } else if (controllers.size() == 1) {
+        } else if (newVoters.size() == 1) {
             problems.add("the quorum would lose its majority when the last retired controller stops: keep three"
                     + " controllers");
-        } else if (controllers.size() % 2 == 0) {
-            problems.add("a durability plan reaches only an odd number of voters, because " + controllers.size()
-                    + " survive no more failures than " + (controllers.size() - 1) + ": declare three or five"
+        } else if (newVoters.size() % 2 == 0) {
+            problems.add("a durability plan reaches only an odd number of voters, because " + newVoters.size()
+                    + " survive no more failures than " + (newVoters.size() - 1) + ": declare three or five"
                     + " controllers, and further nodes as brokers");
         }
         if (after.brokers().size() == 1) {
@@ -103,41 +115,49 @@ final class ChangeRules {
         }
     }
 
-    private void brokers() {
+    /** Adds a problem if the change retires a broker and leaves fewer brokers than the highest replication factor. */
+    private void addTooFewBrokersProblem() {
         boolean retiresBroker = before.nodes().entrySet().stream()
                 .anyMatch(node -> node.getValue().isBroker() && !after.nodes().containsKey(node.getKey()));
-        int remaining = after.brokers().size();
-        if (retiresBroker && remaining < before.replicas().highest()) {
-            problems.add(Text.count(remaining, "broker") + " cannot hold topics with "
+        int brokerCount = after.brokers().size();
+        if (retiresBroker && brokerCount < before.replicas().highest()) {
+            problems.add(Text.count(brokerCount, "broker") + " cannot hold topics with "
                     + before.replicas().highest() + " replicas: add a broker in the same change, or first lower their"
                     + " replication factors and min.insync.replicas, and use quorate.topology() as the predecessor");
         }
     }
 
-    /** A retired node runs until its replicas have moved. In Compose, its host also names its volume. */
-    private void addresses(TopologyNode added) {
+    /**
+     * Checks an added node against every existing node. It must not take an existing address, not even that of a retired node, which runs
+     * until its replicas have moved. In Compose, a node's host also names its volume. Only the address of a node that is down may be
+     * reused.
+     */
+    private void addAddressProblems(TopologyNode added) {
         for (Map.Entry<Integer, FormerNode> former : before.nodes().entrySet()) {
-            Optional<Endpoint> shared = Predecessor.endpoints(after, added).values().stream()
+            Optional<Endpoint> sharedAddress = Predecessor.endpoints(after, added).values().stream()
                     .filter(own -> former.getValue().endpoints().values().stream()
                             .anyMatch(other -> TopologyComparison.same(own, other)))
                     .findFirst();
-            isolated(added, former.getKey(), former.getValue());
-            if (shared.isPresent() && !before.offline().contains(former.getKey())) {
-                problems.add("node " + added.nodeId() + " would get the address " + shared.get() + " of node "
+            addLoopbackProblem(added, former.getKey(), former.getValue());
+            if (sharedAddress.isPresent() && !before.offline().contains(former.getKey())) {
+                problems.add("node " + added.nodeId() + " would get the address " + sharedAddress.get() + " of node "
                         + former.getKey() + ": give it another one, or keep the id " + former.getKey()
                         + " if it is the same node");
             }
         }
     }
 
-    /** Kafka's sample file advertises localhost. */
-    private void isolated(TopologyNode added, int id, FormerNode former) {
+    /**
+     * Adds a problem if an added node on another host could not reach an existing node, because that advertises a loopback address to
+     * controllers or brokers. Kafka's sample file advertises localhost.
+     */
+    private void addLoopbackProblem(TopologyNode added, int formerId, FormerNode former) {
         Stream.concat(after.controllerListener().stream(), Stream.of(after.interBrokerListener()))
                 .flatMap(listener -> Stream.ofNullable(former.endpoints().get(listener.name())))
                 .filter(endpoint -> isLoopback(endpoint.host()) && !isLoopback(added.host()))
                 .findFirst()
                 .ifPresent(endpoint -> problems.add("node " + added.nodeId() + " on " + added.host()
-                        + " could not reach node " + id + " at " + endpoint + ": first restart node " + id
+                        + " could not reach node " + formerId + " at " + endpoint + ": first restart node " + formerId
                         + " with advertised.listeners that other hosts can reach, and declare that host"));
     }
 

@@ -4,7 +4,9 @@ package io.quorate.topology;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What every broker of a topology is told about durability, and further properties. */
+/**
+ * The configs that {@link TopologyComparison} expects on running brokers: the topology's durability settings and its declared properties.
+ */
 final class DeclaredConfigs {
     private DeclaredConfigs() {}
 

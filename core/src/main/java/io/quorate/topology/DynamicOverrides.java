@@ -11,107 +11,157 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Compares the declared settings of a remaining node with the dynamic configs that override its file. */
+/**
+ * Decides how a topology change treats the declared settings of a broker that also have a dynamic value. Kafka prefers a dynamic config, of
+ * the broker or of the whole cluster, to the properties file, so writing such a setting and restarting would have no effect.
+ * {@link RemainingNode} asks this class which of these keys the restart writes, and which warnings the user gets. Only an observed
+ * predecessor has dynamic configs.
+ *
+ * <ul>
+ *   <li>If the dynamic value differs from the declared one, the restart leaves the key alone, and a warning gives the call that applies the
+ *       declared value.
+ *   <li>If the two values agree, a topic default is written where the old file differs. The file's value of any other key is unknown.
+ *   <li>As an exception, the retention and segment roll times are written where the old file differs, whatever their dynamic value.
+ *   <li>As another exception, the min ISR is never written while it has a cluster-wide dynamic value.
+ * </ul>
+ *
+ * <p>A <i>topic default</i> is a broker config that topics inherit. Some have <i>synonyms</i> in other units, of which the strongest
+ * applies: {@code log.retention.ms} overrides {@code log.retention.hours}. A <i>pin</i> is a dynamic retention or roll time that only
+ * repeats the time in the file; Quorate sets pins to avoid a bug in Kafka ({@link RetentionReset}).
+ *
+ * @param former the broker before the change, with its dynamic configs and the topic defaults of its old file
+ * @param declared all settings of the broker's new file
+ */
 record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> declared) {
     private static final String MIN_ISR = "min.insync.replicas";
 
-    /** A restart plan accepts these under any dynamic value, and changes their pins. */
-    private static final Set<String> TIMES = Set.of(RetentionReset.RETENTION, "log.roll.ms");
+    /**
+     * The retention time and the segment roll time. A restart plan accepts new values for them under any dynamic value, and can change
+     * their pins.
+     */
+    private static final Set<String> PINNABLE_KEYS = Set.of(RetentionReset.RETENTION, "log.roll.ms");
 
-    /** Returns the declared topic defaults that have a dynamic value, and another value than the declared one in the file. */
+    /** Returns the topic defaults that have a dynamic value, and that the new file adds or changes compared with the old file. */
     List<String> outdatedInFile() {
         return former.dynamic().keySet().stream()
-                .filter(key -> InheritedConfigs.topicKey(key).isPresent() && changesFile(key))
+                .filter(key -> InheritedConfigs.topicKey(key).isPresent() && isChangedByNewFile(key))
                 .toList();
     }
 
     /**
-     * Whether the restart must leave a key as it is, in all its spellings. A restart plan refuses a value that a dynamic one overrides,
-     * which would block the rest of the change. The cluster's min ISR needs no restart, and a durability step may change it first.
+     * Returns whether the restart must neither set nor remove a key. That holds if the key's strongest synonym is both declared and
+     * dynamic, is none of the {@link #PINNABLE_KEYS}, and one of these reasons applies:
+     *
+     * <ul>
+     *   <li>The dynamic value is the cluster-wide min ISR, which needs no restart, and which a durability step may change first.
+     *   <li>The two values differ. A restart plan refuses a value that a dynamic one overrides, which would block the rest of the change.
+     * </ul>
      */
     boolean keeps(String key) {
-        String name = InheritedConfigs.synonyms(key).get(0);
-        ConfigValue dynamic = former.dynamic().get(name);
-        String value = declared.get(name);
+        String strongestKey = InheritedConfigs.synonyms(key).get(0);
+        ConfigValue dynamic = former.dynamic().get(strongestKey);
+        String declaredValue = declared.get(strongestKey);
         return dynamic != null
-                && value != null
-                && !TIMES.contains(name)
-                && (isClusterMinIsr(name, dynamic) || !BrokerSettings.same(value, dynamic.value()));
+                && declaredValue != null
+                && !PINNABLE_KEYS.contains(strongestKey)
+                && (isClusterMinIsr(strongestKey, dynamic) || !BrokerSettings.same(declaredValue, dynamic.value()));
     }
 
-    /** Whether a dynamic value equals the time in the file, and the restart writes a new time that it can follow. */
-    boolean isChangedPin(String name) {
-        ConfigValue dynamic = former.dynamic().get(name);
-        String inFile = strongest(former.logDefaults(), name)
-                .map(key -> converted(former.logDefaults(), key))
+    /**
+     * Returns whether the dynamic value of a key is a pin that the restart may change to the declared time. The dynamic value must equal
+     * the time in the old file (seven days if that has none), the new file must state the time with another value or synonym, and no line
+     * that stays in the file may override it. The restart plan makes the final decision.
+     */
+    boolean isChangedPin(String dynamicKey) {
+        ConfigValue dynamic = former.dynamic().get(dynamicKey);
+        String timeInOldFile = effectiveSynonym(former.logDefaults(), dynamicKey)
+                .map(key -> valueInTopicUnit(former.logDefaults(), key))
                 .orElse(String.valueOf(RetentionReset.SEVEN_DAYS));
-        return TIMES.contains(name)
+        return PINNABLE_KEYS.contains(dynamicKey)
                 && dynamic != null
-                && BrokerSettings.same(inFile, dynamic.value())
-                && strongest(declared, name).filter(this::changesFile).isPresent()
-                && !staysInFile(name);
+                && BrokerSettings.same(timeInOldFile, dynamic.value())
+                && effectiveSynonym(declared, dynamicKey).filter(this::isChangedByNewFile).isPresent()
+                && !staysInFileUndeclared(dynamicKey);
     }
 
-    /** Names each overridden value. A step of the change raises the cluster's min ISR to {@code raisedMinIsr}, unless that is 0. */
+    /**
+     * Returns a warning for each declared value that has no effect, because a different dynamic value overrides it.
+     *
+     * @param raisedMinIsr the cluster-wide min ISR that the change's durability step sets, or 0 if there is no such step
+     */
     List<String> warnings(int raisedMinIsr) {
         return former.dynamic().entrySet().stream()
-                .filter(entry -> !isRaised(entry.getKey(), entry.getValue(), raisedMinIsr))
+                .filter(entry -> !isRaisedByDurabilityStep(entry.getKey(), entry.getValue(), raisedMinIsr))
                 .flatMap(
-                        entry -> strongest(declared, entry.getKey())
-                                .flatMap(key -> warning(key, entry.getKey(), entry.getValue()))
+                        entry -> effectiveSynonym(declared, entry.getKey())
+                                .flatMap(declaredKey -> overrideWarning(declaredKey, entry.getKey(), entry.getValue()))
                                 .stream())
                 .toList();
     }
 
-    private boolean isRaised(String name, ConfigValue dynamic, int minIsr) {
-        return isClusterMinIsr(name, dynamic)
-                && String.valueOf(minIsr).equals(declared.get(name))
+    /**
+     * Returns whether this is the cluster-wide min ISR and the durability step raises it to the declared value, so that no warning is
+     * needed.
+     */
+    private boolean isRaisedByDurabilityStep(String dynamicKey, ConfigValue dynamic, int raisedMinIsr) {
+        return isClusterMinIsr(dynamicKey, dynamic)
+                && String.valueOf(raisedMinIsr).equals(declared.get(dynamicKey))
                 && dynamic.value().matches("\\d{1,9}")
-                && Integer.parseInt(dynamic.value()) < minIsr;
+                && Integer.parseInt(dynamic.value()) < raisedMinIsr;
     }
 
-    private Optional<String> warning(String key, String name, ConfigValue dynamic) {
-        String wanted = converted(declared, key);
-        String found = InheritedConfigs.converted(name, dynamic.value());
-        if (BrokerSettings.same(wanted, found) || TopologyComparison.same(wanted, found)) {
+    /**
+     * Returns the warning for one dynamic config, or empty if it equals the declared value once both are in the same unit.
+     *
+     * @param declaredKey the strongest synonym of the dynamic key that the new file has, such as {@code log.retention.hours}
+     * @param dynamicKey the key that has the dynamic value, such as {@code log.retention.ms}
+     */
+    private Optional<String> overrideWarning(String declaredKey, String dynamicKey, ConfigValue dynamic) {
+        String declaredValue = valueInTopicUnit(declared, declaredKey);
+        String dynamicValue = InheritedConfigs.converted(dynamicKey, dynamic.value());
+        if (BrokerSettings.same(declaredValue, dynamicValue) || TopologyComparison.same(declaredValue, dynamicValue)) {
             return Optional.empty();
         }
-        boolean isOwn = dynamic.source() == Source.DYNAMIC_BROKER;
-        return Optional.of("The declared " + key + "=" + declared.get(key) + " has no effect while "
-                + (isOwn ? "broker " + nodeId : "the cluster") + " has the dynamic value " + name + "=" + found + ". "
-                + (isChangedPin(name)
+        boolean isPerBroker = dynamic.source() == Source.DYNAMIC_BROKER;
+        return Optional.of("The declared " + declaredKey + "=" + declared.get(declaredKey) + " has no effect while "
+                + (isPerBroker ? "broker " + nodeId : "the cluster") + " has the dynamic value " + dynamicKey + "=" + dynamicValue + ". "
+                + (isChangedPin(dynamicKey)
                         ? "The plan of restartFor(change) says whether its run changes this pin. If not, or if you restart in another way, call"
                         : "To apply the declared value, call")
                 + " quorate.configs().apply(quorate.configs().plan(ConfigUpdate.of(Configs."
-                + (isOwn ? "broker(" + nodeId + ")" : "cluster()") + ").set(\"" + name + "\", \"" + wanted + "\")"
-                + (isOwn ? "" : ".keepBrokerOverrides()") + ")).requireSuccess()."
-                + (staysInFile(name)
-                        ? " Also declare " + name + ", which stays in the file and overrides " + key + "."
+                + (isPerBroker ? "broker(" + nodeId + ")" : "cluster()") + ").set(\"" + dynamicKey + "\", \"" + declaredValue + "\")"
+                + (isPerBroker ? "" : ".keepBrokerOverrides()") + ")).requireSuccess()."
+                + (staysInFileUndeclared(dynamicKey)
+                        ? " Also declare " + dynamicKey + ", which stays in the file and overrides " + declaredKey + "."
                         : ""));
     }
 
-    /** An undeclared key that has a dynamic value is never removed. */
-    private boolean staysInFile(String name) {
-        return former.logDefaults().containsKey(name) && !declared.containsKey(name);
+    /**
+     * Returns whether a key that has a dynamic value is in the old file but not in the new one. The restart never removes such a key, so it
+     * goes on overriding a weaker synonym that is declared.
+     */
+    private boolean staysInFileUndeclared(String dynamicKey) {
+        return former.logDefaults().containsKey(dynamicKey) && !declared.containsKey(dynamicKey);
     }
 
-    private boolean changesFile(String key) {
-        String was = former.logDefaults().get(key);
-        String now = declared.get(key);
-        return now != null && (was == null || !TopologyComparison.same(now, was));
+    /** Returns whether the new file sets a topic default that the old file lacks or has with another value. Synonyms are not considered. */
+    private boolean isChangedByNewFile(String key) {
+        String oldValue = former.logDefaults().get(key);
+        String newValue = declared.get(key);
+        return newValue != null && (oldValue == null || !TopologyComparison.same(newValue, oldValue));
     }
 
-    private static boolean isClusterMinIsr(String name, ConfigValue dynamic) {
-        return name.equals(MIN_ISR) && dynamic.source() == Source.DYNAMIC_CLUSTER_DEFAULT;
+    private static boolean isClusterMinIsr(String dynamicKey, ConfigValue dynamic) {
+        return dynamicKey.equals(MIN_ISR) && dynamic.source() == Source.DYNAMIC_CLUSTER_DEFAULT;
     }
 
-    private static Optional<String> strongest(Map<String, String> file, String name) {
-        return InheritedConfigs.synonyms(name).stream()
+    private static Optional<String> effectiveSynonym(Map<String, String> file, String key) {
+        return InheritedConfigs.synonyms(key).stream()
                 .filter(file::containsKey)
                 .findFirst();
     }
 
-    private static String converted(Map<String, String> file, String key) {
+    private static String valueInTopicUnit(Map<String, String> file, String key) {
         return InheritedConfigs.converted(key, file.getOrDefault(key, ""));
     }
 }

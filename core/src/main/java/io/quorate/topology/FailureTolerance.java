@@ -31,7 +31,7 @@ import java.util.TreeSet;
  * those of {@link ClusterTopology#changeFrom}. A static quorum has no such protection.
  */
 public final class FailureTolerance {
-    private static final int ROWS = 3;
+    private static final int MAX_LOST_BROKERS_IN_TABLE = 3;
 
     private final ClusterTopology topology;
     private final RackSpread spread;
@@ -42,7 +42,7 @@ public final class FailureTolerance {
     private FailureTolerance(ClusterTopology topology) {
         this.topology = topology;
         int brokers = topology.brokers().size();
-        // With fewer brokers than that, topics cannot be made; what there is has at most as many replicas.
+        // A topic with more replicas than brokers cannot be created, so assume at most one replica for each broker.
         this.replicas = Math.min(topology.durability().replicationFactor(), brokers);
         this.minIsr = Math.min(topology.durability().minInSyncReplicas(), replicas);
         this.spread = RackSpread.of(topology, replicas);
@@ -65,29 +65,33 @@ public final class FailureTolerance {
         return after(losses, 0);
     }
 
-    private Outcome after(Losses losses, int moreControllers) {
+    private Outcome after(Losses losses, int extraLostControllers) {
+        // In the worst case, each lost broker or controller is a combined node, and so counts in both roles.
         int combined = (int)
                 topology.controllers().stream().filter(TopologyNode::isBroker).count();
-        Worst rack = worstRacks(losses.racks());
+        Worst rack = worstRackLoss(losses.racks());
         int lostReplicas =
                 Math.min(replicas, rack.replicas + losses.brokers() + Math.min(losses.controllers(), combined));
         int lostControllers =
                 Math.min(controllers, rack.controllers + losses.controllers() + Math.min(losses.brokers(), combined));
         boolean brokersLost = losses.brokers() > 0 || rack.brokers > 0 || (losses.controllers() > 0 && combined > 0);
-        return outcome(lostReplicas, lostControllers + moreControllers, brokersLost);
+        return outcome(lostReplicas, lostControllers + extraLostControllers, brokersLost);
     }
 
-    /** The controllers without a rack, if the quorum survives these losses only as long as they are outside the lost racks. */
+    /**
+     * Returns a finding that names the controllers without a rack, if the quorum survives these losses only as long as those controllers
+     * are outside the lost racks.
+     */
     Optional<UnknownControllerRacks> unknownRacks(Losses losses) {
-        List<Integer> unplaced = topology.controllers().stream()
+        List<Integer> controllersWithoutRack = topology.controllers().stream()
                 .filter(node -> node.rack().isEmpty())
                 .map(TopologyNode::nodeId)
                 .toList();
-        boolean decisive = losses.racks() > 0
+        boolean decidesQuorum = losses.racks() > 0
                 && topology.racks().size() > 1
                 && after(losses).quorumKept()
-                && !after(losses, unplaced.size()).quorumKept();
-        return decisive ? Optional.of(new UnknownControllerRacks(unplaced)) : Optional.empty();
+                && !after(losses, controllersWithoutRack.size()).quorumKept();
+        return decidesQuorum ? Optional.of(new UnknownControllerRacks(controllersWithoutRack)) : Optional.empty();
     }
 
     /**
@@ -121,14 +125,17 @@ public final class FailureTolerance {
 
     private record Worst(int replicas, int controllers, int brokers) {}
 
-    /** The worst of each, which may be in different racks: the promise must hold for all. */
-    private Worst worstRacks(int count) {
+    /**
+     * Returns the most replicas of one partition, controllers and brokers that are lost with the given number of racks. Each maximum is
+     * found separately, so they may come from different racks.
+     */
+    private Worst worstRackLoss(int count) {
         List<String> racks = List.copyOf(topology.racks());
         Map<String, Integer> brokers = new TreeMap<>();
         List<Integer> voters = new ArrayList<>();
         for (String rack : racks) {
-            brokers.put(rack, count(topology.brokers(), rack));
-            voters.add(count(topology.controllers(), rack));
+            brokers.put(rack, countInRack(topology.brokers(), rack));
+            voters.add(countInRack(topology.controllers(), rack));
         }
         int lostVoters = voters.stream()
                 .sorted(Comparator.reverseOrder())
@@ -143,7 +150,7 @@ public final class FailureTolerance {
         return new Worst(spread.worstRacks(count, brokers), lostVoters, lostBrokers);
     }
 
-    private static int count(List<TopologyNode> nodes, String rack) {
+    private static int countInRack(List<TopologyNode> nodes, String rack) {
         return (int) nodes.stream()
                 .filter(node -> node.rack().filter(rack::equals).isPresent())
                 .count();
@@ -153,11 +160,11 @@ public final class FailureTolerance {
     public Map<Losses, Outcome> rows() {
         Map<Losses, Outcome> rows = new LinkedHashMap<>();
         int brokers = topology.brokers().size();
-        for (int count = 1; count <= Math.min(ROWS, brokers); count++) {
+        for (int count = 1; count <= Math.min(MAX_LOST_BROKERS_IN_TABLE, brokers); count++) {
             rows.put(Losses.brokers(count), after(Losses.brokers(count)));
         }
-        boolean separate = topology.controllers().stream().anyMatch(node -> !node.isBroker());
-        for (int count = 1; separate && count <= Math.min(2, controllers); count++) {
+        boolean hasDedicatedControllers = topology.controllers().stream().anyMatch(node -> !node.isBroker());
+        for (int count = 1; hasDedicatedControllers && count <= Math.min(2, controllers); count++) {
             rows.put(Losses.controllers(count), after(Losses.controllers(count)));
         }
         if (topology.racks().size() > 1) {
@@ -168,12 +175,12 @@ public final class FailureTolerance {
 
     /** {@return how many brokers may be lost while every write continues; 0 or more} */
     public int brokersForWrites() {
-        return most(count -> after(Losses.brokers(count)).writes() == Outcome.Writes.ACCEPTED);
+        return maxLostBrokersWhile(count -> after(Losses.brokers(count)).writes() == Outcome.Writes.ACCEPTED);
     }
 
     /** {@return how many brokers can lose their disks without the loss of acknowledged records, even if the ISR had shrunk; 0 or more} */
     public int brokersForData() {
-        return most(count -> after(Losses.brokers(count)).data() == DataSafety.SAFE);
+        return maxLostBrokersWhile(count -> after(Losses.brokers(count)).data() == DataSafety.SAFE);
     }
 
     /** {@return how many controllers may be lost while the quorum keeps a majority; 0 or more} */
@@ -181,7 +188,8 @@ public final class FailureTolerance {
         return Math.max(0, (controllers - 1) / 2);
     }
 
-    private int most(java.util.function.IntPredicate holds) {
+    /** Returns how many brokers can be lost before the condition, which is tested with 1, 2 and so on, first fails. */
+    private int maxLostBrokersWhile(java.util.function.IntPredicate holds) {
         int count = 0;
         while (count < topology.brokers().size() && holds.test(count + 1)) {
             count++;
@@ -203,11 +211,14 @@ public final class FailureTolerance {
                 + (controllers == 0
                         ? ""
                         : "; the quorum tolerates " + Text.count(controllersForQuorum(), "controller failure"))
-                + "." + racks + condition().map(text -> " " + text).orElse("");
+                + "." + racks + dataSafetyCondition().map(text -> " " + text).orElse("");
     }
 
-    /** A controller that votes with an empty disk can elect a leader that lacks committed metadata, such as a topic. */
-    private Optional<String> condition() {
+    /**
+     * Returns the condition under which the statements about data hold for this kind of quorum. A controller that votes with an empty disk
+     * can elect a leader that lacks committed metadata, such as a topic.
+     */
+    private Optional<String> dataSafetyCondition() {
         return switch (topology.quorum()) {
             case STATIC ->
                 Optional.of("A static quorum lets an empty disk vote, so data is safe only if a controller"
@@ -223,20 +234,20 @@ public final class FailureTolerance {
     /** {@return the tolerance as a text table for a runbook; the table is also valid Markdown} */
     public String table() {
         StringBuilder text = new StringBuilder(
-                line("lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));
+                tableRow("lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));
         text.append("|---|---|---|---|---|\n");
         rows().forEach((losses, outcome) -> {
             Losses degraded = losses.withOneBrokerDown();
-            text.append(line(
+            text.append(tableRow(
                     losses.describe(),
                     writes(losses),
                     outcome.data().describe(),
                     quorum(losses),
-                    "writes " + writes(degraded) + "; " + words(after(degraded).data()) + "; quorum "
+                    "writes " + writes(degraded) + "; " + describeDataSafety(after(degraded).data()) + "; quorum "
                             + quorum(degraded)));
         });
         unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.reason() + ".\n"));
-        return text + condition().map(words -> "\n" + words + "\n").orElse("");
+        return text + dataSafetyCondition().map(words -> "\n" + words + "\n").orElse("");
     }
 
     String writes(Losses losses) {
@@ -249,7 +260,7 @@ public final class FailureTolerance {
         return after(losses).quorumKept() ? kept : "lost";
     }
 
-    private static String words(DataSafety data) {
+    private static String describeDataSafety(DataSafety data) {
         return switch (data) {
             case SAFE -> "data safe";
             case SAFE_IF_ISR_WAS_FULL -> "data safe if every ISR was full";
@@ -257,7 +268,7 @@ public final class FailureTolerance {
         };
     }
 
-    private static String line(String... cells) {
+    private static String tableRow(String... cells) {
         return "| " + String.join(" | ", cells) + " |\n";
     }
 }

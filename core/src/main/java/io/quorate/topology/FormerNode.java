@@ -12,17 +12,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is known of a node before a change.
+ * What is known of a node before a topology change, as part of a {@link Predecessor}. If that is a declared topology, the node's file is
+ * known completely, and the unknown keys, dynamic configs and static log defaults are empty.
  *
- * @param roles its roles; without properties, only those that the cluster shows
+ * @param roles its roles; if its properties are unknown, only the roles that the cluster shows
  * @param rack its rack, if it has one and that is known
  * @param endpoints its advertised addresses by listener name, as far as they are known
- * @param pod the name of its pod, if known
- * @param properties its static configuration; empty if that cannot be read, as for a dedicated controller
- * @param unknownKeys keys whose static value is hidden, or covered by a dynamic one
- * @param topicDefaults what its topics inherit, by their keys; Kafka's defaults may be missing
- * @param dynamic the dynamic configs in effect, except secrets
- * @param logDefaults the topic defaults in the file of a running broker, by broker key, including those that a dynamic config overrides
+ * @param pod the name of its pod on Kubernetes, if known
+ * @param properties the known settings of its properties file; empty if none can be read, as for a dedicated controller or a broker that is
+ *     down
+ * @param unknownKeys the keys that are set, but whose value in the file is unknown, because the broker hides it or reports a dynamic value
+ *     instead
+ * @param topicDefaults the values that topics inherit from it, by topic-level key such as {@code retention.ms}; Kafka's defaults may be
+ *     missing
+ * @param dynamic the dynamic configs in effect, of this broker or of the whole cluster, except secrets
+ * @param logDefaults the topic defaults in the file of a running broker, by broker-level key such as {@code log.retention.hours}, including
+ *     those that a dynamic config overrides
  */
 record FormerNode(
         Set<NodeRole> roles,
@@ -50,7 +55,7 @@ record FormerNode(
         return settings;
     }
 
-    /** The config providers that the node loads after these edits. */
+    /** Returns the names of the config providers that the node would load after these edits to its file. */
     List<String> providers(NodeEdits edits) {
         Map<String, String> file = new HashMap<>(properties);
         file.putAll(edits.set());

@@ -18,9 +18,16 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Reads the topology of a cluster that was seen. */
+/**
+ * Derives a topology from the observed state of a KRaft cluster, for {@link ClusterTopology#of}. It fails if the brokers, their configs,
+ * the quorum or the features could not be read.
+ *
+ * <p>The result is an approximation. It always has one listener CLIENT and one listener CONTROLLER, both PLAINTEXT, whatever the real names
+ * and protocols are, and it takes the durability from a single broker. A topology change therefore compares with the more exact
+ * {@link Predecessor} that is attached to the result.
+ */
 final class LiveTopology {
-    private static final String ALTERNATIVE =
+    private static final String DECLARE_INSTEAD_ADVICE =
             " If the cluster does not expose this information, declare the topology and use difference(), which"
                     + " reports what is unknown.";
 
@@ -31,20 +38,20 @@ final class LiveTopology {
     }
 
     ClusterTopology read() {
-        List<Broker> brokers = need(state.brokers(), "brokers");
-        Map<Integer, ConfigSet> configs = need(state.brokerConfigs(), "broker configs");
+        List<Broker> brokers = requireSection(state.brokers(), "brokers");
+        Map<Integer, ConfigSet> configs = requireSection(state.brokerConfigs(), "broker configs");
         requireKRaft(configs);
-        MetadataQuorum quorum = need(state.quorum(), "quorum");
-        ConfigSet any = configs.values().stream()
+        MetadataQuorum quorum = requireSection(state.quorum(), "quorum");
+        ConfigSet anyBrokerConfigs = configs.values().stream()
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("Cannot read the topology of cluster "
                         + state.clusterId() + ": no broker returned its configs: "
                         + state.brokerConfigs().gaps().stream()
                                 .map(Gap::describe)
-                                .toList() + "." + ALTERNATIVE));
+                                .toList() + "." + DECLARE_INSTEAD_ADVICE));
         ClusterTopologyBuilder builder = new ClusterTopologyBuilder(state.clusterId())
-                .quorum(need(state.features(), "features").isQuorumDynamic() ? QuorumKind.DYNAMIC : QuorumKind.STATIC)
-                .durability(durability(any));
+                .quorum(requireSection(state.features(), "features").isQuorumDynamic() ? QuorumKind.DYNAMIC : QuorumKind.STATIC)
+                .durability(durability(anyBrokerConfigs));
         Map<Integer, TopologyNode.Builder> nodes = new TreeMap<>();
         int port = brokers.stream()
                 .min(Comparator.comparing(Broker::nodeId))
@@ -60,17 +67,17 @@ final class LiveTopology {
             node.host(broker.endpoint().host())
                     .port(client.name(), broker.endpoint().port());
             Optional.ofNullable(broker.rack()).ifPresent(node::rack);
-            dirs(broker.nodeId(), node);
+            addLogDirs(broker.nodeId(), node);
             nodes.put(broker.nodeId(), node);
         }
-        quorum.voters().forEach(voter -> voter(voter, quorum, nodes));
+        quorum.voters().forEach(voter -> addVoter(voter, quorum, nodes));
         Predecessor observed = ObservedPredecessor.read(state, quorum, builder.quorum);
         nodes.values().stream()
                 .map(TopologyNode.Builder::build)
                 .forEach(node -> builder.node(node.withOrigin(observed.origin(node))));
         builder.isRead = true;
         builder.observed = observed;
-        observed.release().ifPresent(line -> builder.release = line);
+        observed.release().ifPresent(releaseLine -> builder.release = releaseLine);
         return builder.listener(client)
                 .listener(Listener.controller("CONTROLLER", controllerPort(quorum, port), SecurityProtocol.PLAINTEXT))
                 .build();
@@ -78,8 +85,8 @@ final class LiveTopology {
 
     private void requireKRaft(Map<Integer, ConfigSet> configs) {
         boolean usesZooKeeper = configs.values().stream()
-                .anyMatch(own -> !own.value("zookeeper.connect").orElse("").isBlank()
-                        && own.value("process.roles").orElse("").isBlank());
+                .anyMatch(brokerConfigs -> !brokerConfigs.value("zookeeper.connect").orElse("").isBlank()
+                        && brokerConfigs.value("process.roles").orElse("").isBlank());
         if (usesZooKeeper && state.quorum().value().isEmpty()) {
             throw new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()
                     + ": it uses ZooKeeper. It needs no topology to grow: start the new brokers with the settings of a"
@@ -88,23 +95,24 @@ final class LiveTopology {
         }
     }
 
-    private <T> T need(Observed<T> section, String what) {
+    private <T> T requireSection(Observed<T> section, String sectionName) {
         return section.value()
                 .orElseThrow(
                         () -> new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()
-                                + ": its " + what + " could not be read: "
+                                + ": its " + sectionName + " could not be read: "
                                 + section.gaps().stream().map(Gap::describe).toList()
                                 + ". Include that section in the observation, and check that the cluster is reachable."
-                                + ALTERNATIVE));
+                                + DECLARE_INSTEAD_ADVICE));
     }
 
-    private void dirs(int nodeId, TopologyNode.Builder node) {
+    private void addLogDirs(int nodeId, TopologyNode.Builder node) {
         state.logDirs().orElse(Map.of()).getOrDefault(nodeId, List.of()).forEach(dir -> node.logDir(dir.path()));
     }
 
-    private static void voter(QuorumReplica voter, MetadataQuorum quorum, Map<Integer, TopologyNode.Builder> nodes) {
+    /** Adds a voter as a dedicated controller unless it is already listed as a broker, and sets its reported address and directory id. */
+    private static void addVoter(QuorumReplica voter, MetadataQuorum quorum, Map<Integer, TopologyNode.Builder> nodes) {
         TopologyNode.Builder node = nodes.computeIfAbsent(voter.nodeId(), id -> TopologyNode.controller(id));
-        endpoint(quorum, voter.nodeId()).ifPresent(endpoint -> {
+        voterEndpoint(quorum, voter.nodeId()).ifPresent(endpoint -> {
             node.port("CONTROLLER", endpoint.port());
             node.host(endpoint.host());
         });
@@ -113,16 +121,17 @@ final class LiveTopology {
         }
     }
 
-    private static Optional<Endpoint> endpoint(MetadataQuorum quorum, int nodeId) {
+    private static Optional<Endpoint> voterEndpoint(MetadataQuorum quorum, int nodeId) {
         return quorum.endpoints().getOrDefault(nodeId, List.of()).stream()
                 .findFirst()
                 .map(ControllerEndpoint::endpoint);
     }
 
+    /** Returns the first port that the quorum reports for a voter, or else a conventional port that differs from the client port. */
     private static int controllerPort(MetadataQuorum quorum, int clientPort) {
         int usual = clientPort == 9093 ? 9094 : 9093;
         return quorum.voters().stream()
-                .flatMap(voter -> endpoint(quorum, voter.nodeId()).stream())
+                .flatMap(voter -> voterEndpoint(quorum, voter.nodeId()).stream())
                 .map(Endpoint::port)
                 .findFirst()
                 .orElse(usual);

@@ -9,24 +9,27 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the restart of a change sets and removes in the file of a remaining node. */
+/**
+ * The settings that the restart step of a topology change writes to the file of a remaining node, and the keys that it removes.
+ * {@link RemainingNode} chooses the keys, and {@link TopologyChange} publishes the edits.
+ */
 record NodeEdits(SortedMap<String, String> set, SortedSet<String> unset) {
     static final NodeEdits NONE = new NodeEdits(new TreeMap<>(), new TreeSet<>());
 
-    /** Gives each key the value that it has in the new file, or removes it. */
-    static NodeEdits of(Collection<String> keys, Map<String, String> file) {
-        NodeEdits edits = new NodeEdits(new TreeMap<>(file), new TreeSet<>(keys));
+    /** Returns edits that give each of the keys its value in the new file, and remove those keys that the new file lacks. */
+    static NodeEdits of(Collection<String> keys, Map<String, String> newFile) {
+        NodeEdits edits = new NodeEdits(new TreeMap<>(newFile), new TreeSet<>(keys));
         edits.set.keySet().retainAll(keys);
-        edits.unset.removeAll(file.keySet());
+        edits.unset.removeAll(newFile.keySet());
         return edits;
     }
 
     /** Returns the edits of each node that needs a restart. */
     static Map<Integer, NodeEdits> byNode(Map<Integer, RemainingNode> remaining) {
-        Set<String> anywhere = new TreeSet<>();
-        remaining.values().forEach(node -> anywhere.addAll(node.changedKeys()));
+        Set<String> changedOnAnyNode = new TreeSet<>();
+        remaining.values().forEach(node -> changedOnAnyNode.addAll(node.changedKeys()));
         Map<Integer, NodeEdits> edits = new TreeMap<>();
-        remaining.forEach((id, node) -> edits.put(id, node.edits(anywhere)));
+        remaining.forEach((id, node) -> edits.put(id, node.edits(changedOnAnyNode)));
         edits.values().removeIf(NONE::equals);
         return edits;
     }

@@ -26,16 +26,20 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the {@link Predecessor} of a change from a running cluster. */
+/**
+ * Builds the {@link Predecessor} of a topology change from the observed state of a running cluster. {@link LiveTopology} calls it whenever
+ * it reads a topology. It records which nodes are down and which values are unknown, so that a change does not take them for absent.
+ */
 final class ObservedPredecessor {
     /** The release line that supports each level of {@code metadata.version} as its highest. */
-    private static final Map<String, String> RELEASES =
+    private static final Map<String, String> RELEASE_BY_METADATA_LEVEL =
             DataFile.read(ObservedPredecessor.class, "release-lines.properties");
 
     private static final Pattern LISTENER = Pattern.compile("([^,\\s]+?)://([^,\\s]+):(\\d{1,5})");
     private static final Pattern VOTER = Pattern.compile("(\\d+)@([^,\\s]+):(\\d{1,5})");
+    /** A voter that is further behind than this counts as down, unless it is also an online broker. */
     private static final Duration DOWN_AFTER = Duration.ofSeconds(10);
-    private static final ConfigSet UNKNOWN = new ConfigSet(Map.of());
+    private static final ConfigSet NO_CONFIGS = new ConfigSet(Map.of());
 
     private final ClusterState state;
     private final MetadataQuorum quorum;
@@ -59,7 +63,8 @@ final class ObservedPredecessor {
 
     private Predecessor read(QuorumKind kind) {
         SortedMap<Integer, FormerNode> nodes = new TreeMap<>();
-        Stream.concat(brokers.stream(), voters.stream()).forEach(id -> nodes.computeIfAbsent(id, this::node));
+        Stream.concat(brokers.stream(), voters.stream()).forEach(id -> nodes.computeIfAbsent(id, this::readNode));
+        // Start from all brokers and the voters that lag, and then take out the brokers that are online.
         Set<Integer> offline = new TreeSet<>(brokers);
         quorum.voters().stream()
                 .filter(voter -> !quorum.isCaughtUp(voter, DOWN_AFTER))
@@ -68,40 +73,41 @@ final class ObservedPredecessor {
         Optional<Release> release = state.features()
                 .value()
                 .map(features -> features.supported().get("metadata.version"))
-                .map(levels -> RELEASES.get(String.valueOf(levels.max())))
+                .map(levels -> RELEASE_BY_METADATA_LEVEL.get(String.valueOf(levels.max())))
                 .map(Release::of);
-        return new Predecessor(state.clusterId(), Optional.empty(), release, kind, nodes, voters, offline, replicas());
+        return new Predecessor(state.clusterId(), Optional.empty(), release, kind, nodes, voters, offline, replicationFactors());
     }
 
-    private FormerNode node(int id) {
-        ConfigSet own = configs.getOrDefault(id, UNKNOWN);
+    private FormerNode readNode(int id) {
+        ConfigSet nodeConfigs = configs.getOrDefault(id, NO_CONFIGS);
         Set<NodeRole> roles = EnumSet.noneOf(NodeRole.class);
         if (brokers.contains(id)) {
             roles.add(NodeRole.BROKER);
         }
-        if (voters.contains(id) || own.value("process.roles").orElse("").contains("controller")) {
+        if (voters.contains(id) || nodeConfigs.value("process.roles").orElse("").contains("controller")) {
             roles.add(NodeRole.CONTROLLER);
         }
         Map<String, String> properties = new TreeMap<>();
-        Set<String> unknown = new HashSet<>();
-        own.values().forEach((key, value) -> {
+        Set<String> keysWithUnknownValue = new HashSet<>();
+        // A broker reports only the value in effect. If that is hidden or dynamic, the value in its file is unknown.
+        nodeConfigs.values().forEach((key, value) -> {
             if (value.source() == ConfigValue.Source.STATIC_BROKER && !value.isHidden()) {
                 properties.put(key, value.value());
             } else if (value.source() != ConfigValue.Source.DEFAULT) {
-                unknown.add(key);
+                keysWithUnknownValue.add(key);
             }
         });
-        Map<String, ConfigValue> dynamic = new TreeMap<>(own.values());
+        Map<String, ConfigValue> dynamic = new TreeMap<>(nodeConfigs.values());
         dynamic.values()
                 .removeIf(value -> value.isHidden()
                         || (value.source() != ConfigValue.Source.DYNAMIC_BROKER
                                 && value.source() != ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT));
         Map<String, String> logDefaults = new TreeMap<>();
         state.staticLogDefaults()
-                .getOrDefault(id, UNKNOWN)
+                .getOrDefault(id, NO_CONFIGS)
                 .values()
                 .forEach((key, value) -> logDefaults.put(key, value.value()));
-        Map<String, Endpoint> endpoints = endpoints(id, own);
+        Map<String, Endpoint> endpoints = endpoints(id, nodeConfigs);
         Optional<Broker> broker = state.broker(id);
         Optional<String> pod = Stream.concat(endpoints.values().stream(), broker.map(Broker::endpoint).stream())
                 .flatMap(endpoint -> Pods.Address.of(endpoint.host()).stream())
@@ -113,54 +119,58 @@ final class ObservedPredecessor {
                 endpoints,
                 pod,
                 properties,
-                unknown,
-                InheritedConfigs.withSources(own),
+                keysWithUnknownValue,
+                InheritedConfigs.withSources(nodeConfigs),
                 dynamic,
                 logDefaults);
     }
 
-    private Map<String, Endpoint> endpoints(int id, ConfigSet own) {
+    /**
+     * Returns a node's addresses by listener name, from three sources of which the later ones win: the static voters in any broker's
+     * configs, the quorum's report, and the node's own listeners.
+     */
+    private Map<String, Endpoint> endpoints(int id, ConfigSet nodeConfigs) {
         Map<String, Endpoint> endpoints = new TreeMap<>();
         // Before Kafka 3.9, the quorum reports no endpoints.
-        for (ConfigSet any : configs.values()) {
-            String listener = any.value("controller.listener.names").orElse("").replaceAll(",.*", "");
-            VOTER.matcher(any.value("controller.quorum.voters").orElse(""))
+        for (ConfigSet brokerConfigs : configs.values()) {
+            String listener = brokerConfigs.value("controller.listener.names").orElse("").replaceAll(",.*", "");
+            VOTER.matcher(brokerConfigs.value("controller.quorum.voters").orElse(""))
                     .results()
                     .filter(voter -> voter.group(1).equals(String.valueOf(id)))
-                    .forEach(voter -> put(endpoints, listener, voter.group(2), voter.group(3)));
+                    .forEach(voter -> putUnlessWildcard(endpoints, listener, voter.group(2), voter.group(3)));
         }
         quorum.endpoints()
                 .getOrDefault(id, List.of())
                 .forEach(voter -> endpoints.put(voter.listener(), voter.endpoint()));
-        LISTENER.matcher(own.value("advertised.listeners")
-                        .or(() -> own.value("listeners"))
+        LISTENER.matcher(nodeConfigs.value("advertised.listeners")
+                        .or(() -> nodeConfigs.value("listeners"))
                         .orElse(""))
                 .results()
-                .forEach(listener -> put(endpoints, listener.group(1), listener.group(2), listener.group(3)));
+                .forEach(listener -> putUnlessWildcard(endpoints, listener.group(1), listener.group(2), listener.group(3)));
         return endpoints;
     }
 
-    private static void put(Map<String, Endpoint> endpoints, String listener, String host, String port) {
+    private static void putUnlessWildcard(Map<String, Endpoint> endpoints, String listener, String host, String port) {
         if (!host.equals("0.0.0.0")) {
             endpoints.put(listener.strip().toUpperCase(Locale.ROOT), new Endpoint(host, Integer.parseInt(port)));
         }
     }
 
-    private Predecessor.Replicas replicas() {
+    private Predecessor.Replicas replicationFactors() {
         int offsets = partitions(state.topic("__consumer_offsets").stream().toList())
                 .mapToInt(Partition::targetReplicationFactor)
                 .min()
-                .orElseGet(() -> lowest("offsets.topic.replication.factor"));
+                .orElseGet(() -> lowestValueOnAnyBroker("offsets.topic.replication.factor"));
         int highest = partitions(state.topics().orElse(Map.of()).values())
                 .mapToInt(Partition::targetReplicationFactor)
                 .max()
                 .orElse(1);
-        return new Predecessor.Replicas(lowest("default.replication.factor"), offsets, highest);
+        return new Predecessor.Replicas(lowestValueOnAnyBroker("default.replication.factor"), offsets, highest);
     }
 
-    private int lowest(String key) {
+    private int lowestValueOnAnyBroker(String key) {
         return configs.values().stream()
-                .flatMapToInt(own -> own.intValue(key).stream())
+                .flatMapToInt(nodeConfigs -> nodeConfigs.intValue(key).stream())
                 .min()
                 .orElse(1);
     }

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-/** What the running cluster has shown about a node. It decides which generated files can start that node. */
+/**
+ * What the running cluster has shown about a node. {@link Predecessor#origin} assigns it, and {@link RunningNodes} uses it to decide which
+ * generated files can start that node.
+ */
 enum Origin {
-    /** The node was only declared. */
+    /** The node is only declared: it is not known to exist in a running cluster. */
     DECLARED,
-    /** It runs at its host, perhaps from generated files. */
+    /** The node exists in a running cluster, and may have been started from generated files. */
     RUNNING,
-    /** It runs at its host, and lacks settings that every generated file has. */
+    /**
+     * The node exists in a running cluster, and runs from the user's own files: it lacks, or once lacked, settings that every generated
+     * file has.
+     */
     OWN_FILES
 }

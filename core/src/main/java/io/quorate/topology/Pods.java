@@ -11,9 +11,14 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names the pods of nodes on Kubernetes. A pod's name decides its address and its volumes. */
+/**
+ * Names the Kubernetes pods of a topology's nodes, and recognizes such names in the addresses of a running cluster. It serves
+ * {@link ClusterTopology#podNames}, {@link ClusterTopology#inPods} and topology changes. A pod's name decides its address and its volumes,
+ * so a node that got another name would lose its data.
+ */
 final class Pods {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?");
+    /** Matches the DNS name that {@link #host} builds. Group 1 is the pod, group 2 the name of the cluster, and group 3 the namespace. */
     private static final Pattern HOST =
             Pattern.compile("(([a-z0-9-]+)-(?:broker|node|controller)(?:-[a-z0-9-]+)?-\\d{1,9})"
                     + "\\.\\2-nodes\\.([a-z0-9-]+)\\.svc\\.cluster\\.local");
@@ -28,36 +33,42 @@ final class Pods {
 
     private Pods() {}
 
+    /**
+     * Returns the pod of each node. In a new cluster, the nodes with the same roles and rack share a StatefulSet, and are numbered in the
+     * order of their ids: {@code kafka-broker-a-0}, {@code kafka-broker-a-1}. After a change, a remaining node keeps its known pod, and any
+     * other node gets a StatefulSet of its own: {@code kafka-broker-a-id14-0}.
+     */
     static SortedMap<Integer, String> names(ClusterTopology topology) {
-        Map<Integer, String> fixed = topology.fixedPods;
-        Map<String, Integer> sizes = new HashMap<>();
+        Map<Integer, String> fixedPods = topology.fixedPods;
+        Map<String, Integer> podsSoFarByStatefulSet = new HashMap<>();
         SortedMap<Integer, String> names = new TreeMap<>();
         topology.nodes().forEach((id, node) -> {
-            String set = statefulSet(topology.name(), node);
+            String statefulSet = statefulSet(topology.name(), node);
             names.put(
                     id,
-                    fixed == null
-                            ? set + "-" + (sizes.merge(set, 1, Integer::sum) - 1)
-                            : fixed.getOrDefault(id, set + "-id" + id + "-0"));
+                    fixedPods == null
+                            ? statefulSet + "-" + (podsSoFarByStatefulSet.merge(statefulSet, 1, Integer::sum) - 1)
+                            : fixedPods.getOrDefault(id, statefulSet + "-id" + id + "-0"));
         });
         return Collections.unmodifiableSortedMap(names);
     }
 
-    /** Returns whether a pod has the name that the node would get, as a founder or as an added node. */
+    /** Returns whether a pod's name, with any ordinal, is one that the node could have got, either in a new cluster or as an added node. */
     static boolean fits(String pod, String cluster, TopologyNode node) {
         return pod.matches(Pattern.quote(statefulSet(cluster, node)) + "(-id" + node.nodeId() + ")?-\\d+");
     }
 
+    /** Implements {@link ClusterTopology#inPods}. It refuses to give an existing node another namespace or host. */
     static ClusterTopology withHosts(ClusterTopology topology, String namespace) {
         Map<Integer, String> names = names(topology);
         ClusterTopologyBuilder builder = topology.toBuilder();
         builder.nodes.replaceAll(node -> {
-            node.rack().ifPresent(Pods::requireLabel);
-            String current = Address.of(node.host()).map(Address::namespace).orElse(namespace);
-            if (!topology.isForNewCluster() && !current.equals(namespace)) {
+            node.rack().ifPresent(Pods::requireValidRackLabel);
+            String currentNamespace = Address.of(node.host()).map(Address::namespace).orElse(namespace);
+            if (!topology.isForNewCluster() && !currentNamespace.equals(namespace)) {
                 throw new IllegalArgumentException(
-                        "Node " + node.nodeId() + " runs in the namespace " + current + ", not in " + namespace
-                                + ", and its volumes cannot move. Set namespace(\"" + current + "\").");
+                        "Node " + node.nodeId() + " runs in the namespace " + currentNamespace + ", not in " + namespace
+                                + ", and its volumes cannot move. Set namespace(\"" + currentNamespace + "\").");
             }
             String host = host(topology.name(), new Address(names.getOrDefault(node.nodeId(), ""), namespace));
             RunningNodes.requirePod(topology, node, host);
@@ -79,7 +90,7 @@ final class Pods {
         return rack.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
     }
 
-    private static void requireLabel(String rack) {
+    private static void requireValidRackLabel(String rack) {
         if (!LABEL.matcher(label(rack)).matches()) {
             throw new IllegalArgumentException("Rack \"" + rack
                     + "\" cannot be used in a StatefulSet name: use letters and digits, at most 42 characters");

@@ -15,10 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster before a change, as it was declared or observed.
+ * The cluster before a topology change, with which {@link TopologyChange#between} compares the new topology. A predecessor is either
+ * <i>declared</i>, which {@link #of} derives from an earlier topology, or <i>observed</i>, which {@link ObservedPredecessor} reads from the
+ * running cluster. A declared one has complete files, but knows no dynamic configs and no nodes that are down. An observed one has only
+ * what the cluster reports.
  *
- * @param declared the topology from which its files were generated; empty if it was read from the running cluster
- * @param release the release, if known; of an observed one, only the first two numbers
+ * @param declared the topology from which its files were generated; empty if the predecessor is observed
+ * @param release the Kafka release, if known; for an observed predecessor, only the major and minor version are meaningful
  * @param voters the ids of the quorum's voters
  * @param offline the nodes that are known to be down
  * @param replicas the replication factors that its topics have, or get by default
@@ -34,11 +37,11 @@ record Predecessor(
         Replicas replicas) {
 
     /**
-     * Replication factors.
+     * The replication factors of the cluster. For a declared predecessor, they are inferred from its defaults.
      *
-     * @param ofNewTopics the lowest default of a broker
-     * @param ofOffsets that of the topic with the groups' offsets
-     * @param highest that of the topic with the most replicas
+     * @param ofNewTopics the lowest {@code default.replication.factor} of any broker
+     * @param ofOffsets the replication factor of {@code __consumer_offsets}, or its configured one if that topic was not observed
+     * @param highest the highest replication factor of any topic
      */
     record Replicas(int ofNewTopics, int ofOffsets, int highest) {}
 
@@ -58,8 +61,8 @@ record Predecessor(
                                 topicDefaults(topology.nodeProperties(id)),
                                 Map.of(),
                                 Map.of())));
-        int usual = topology.durability().replicationFactor();
-        int internal = topology.durability().internalReplicationFactor();
+        int defaultReplicas = topology.durability().replicationFactor();
+        int internalReplicas = topology.durability().internalReplicationFactor();
         return new Predecessor(
                 topology.clusterId(),
                 Optional.of(topology),
@@ -68,15 +71,17 @@ record Predecessor(
                 nodes,
                 voters(topology),
                 Set.of(),
-                new Replicas(usual, internal, Math.min(topology.brokers().size(), Math.max(usual, internal))));
+                new Replicas(defaultReplicas, internalReplicas, Math.min(topology.brokers().size(), Math.max(defaultReplicas, internalReplicas))));
     }
 
+    /** Returns the values that topics inherit from a properties file, by topic-level key. Kafka's own defaults are not included. */
     static Map<String, ConfigValue> topicDefaults(Map<String, String> file) {
         Map<String, ConfigValue> values = new TreeMap<>();
         file.forEach((key, value) -> values.put(key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
         return InheritedConfigs.withSources(new ConfigSet(values));
     }
 
+    /** Decides whether a node of the given id exists in a running cluster, and if so, whether it may run from generated files. */
     Origin origin(TopologyNode node) {
         FormerNode former = nodes.get(node.nodeId());
         if (former == null) {
@@ -84,6 +89,7 @@ record Predecessor(
         } else if (declared.isPresent()) {
             return RunningNodes.origin(declared.get(), declared.get().node(node.nodeId()));
         }
+        // Every generated file has these three keys. A file that cannot be read may have them too.
         boolean mayBeGenerated = !former.hasProperties()
                 || Stream.of(
                                 "default.replication.factor",
@@ -91,10 +97,12 @@ record Predecessor(
                                 "auto.create.topics.enable")
                         .allMatch(key -> former.properties().containsKey(key)
                                 || former.unknownKeys().contains(key));
-        // The restart of an earlier change may have added these keys.
+        // A node that an earlier change found to have its own files stays so: that change's restart may have added the
+        // keys.
         return mayBeGenerated && node.origin != Origin.OWN_FILES ? Origin.RUNNING : Origin.OWN_FILES;
     }
 
+    /** Returns whether the settings of any controller are known. In an observed cluster, that takes a combined node. */
     boolean hasControllerProperties() {
         return nodes.values().stream()
                 .anyMatch(node -> node.hasProperties() && node.roles().contains(NodeRole.CONTROLLER));

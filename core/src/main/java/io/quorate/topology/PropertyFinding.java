@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-/** A declared property that may not have the intended effect. */
+/**
+ * A warning that a declared property or super user may not have the intended effect, from {@link TopologyChecks} or
+ * {@link GeneratedDefaults}.
+ */
 record PropertyFinding(String reason, String remedy) implements NodeFinding {
     @Override
     public Severity severity() {

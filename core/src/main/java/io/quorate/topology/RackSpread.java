@@ -8,36 +8,43 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How Kafka spreads the replicas of a partition: one to each rack in turn, while the rack has a broker that has none. What is
- * left in the last turn may go to any rack, so the worst case gives it to the racks that are lost. If a broker has no rack,
- * it may be in any of them (KRaft treats all such brokers as one more rack), so no spread is assumed.
+ * Computes how many replicas of one partition a failure can take in the worst case, for {@link FailureTolerance} and
+ * {@link TopologyChecks}.
+ *
+ * <p>Kafka places replicas in rounds: one in each rack that still has a broker without a replica. The full rounds give each rack a
+ * guaranteed number. The replicas that are left over may go to any rack with room, at most one to each, so the worst case puts them on the
+ * lost brokers. For example, with 4 replicas and 3 racks of 2 brokers, each rack is guaranteed 1 replica and 1 is left over, so losing a
+ * rack can take 2.
+ *
+ * <p>A broker without a rack may really be in any rack (KRaft treats all such brokers as one more rack). If there is such a broker, no
+ * spread is assumed, and all brokers count as one rack.
  */
 final class RackSpread {
     private static final String ANYWHERE = "";
 
-    private final boolean byRack;
+    private final boolean allBrokersHaveRacks;
     private final int replicas;
-    private final SortedMap<String, Integer> sure = new TreeMap<>();
-    private final SortedMap<String, Integer> room = new TreeMap<>();
-    private int extras;
+    private final SortedMap<String, Integer> guaranteedReplicas = new TreeMap<>();
+    private final SortedMap<String, Integer> brokerCounts = new TreeMap<>();
+    private int leftoverReplicas;
 
     private RackSpread(ClusterTopology topology, int replicas) {
         this.replicas = replicas;
-        this.byRack = topology.brokers().stream().allMatch(node -> node.rack().isPresent());
-        topology.brokers().forEach(node -> room.merge(rackOf(node), 1, Integer::sum));
-        room.keySet().forEach(rack -> sure.put(rack, 0));
-        int left = replicas;
-        while (left > 0) {
-            List<String> open = room.keySet().stream()
-                    .filter(rack -> room.getOrDefault(rack, 0) > sure.getOrDefault(rack, 0))
+        this.allBrokersHaveRacks = topology.brokers().stream().allMatch(node -> node.rack().isPresent());
+        topology.brokers().forEach(node -> brokerCounts.merge(rackOf(node), 1, Integer::sum));
+        brokerCounts.keySet().forEach(rack -> guaranteedReplicas.put(rack, 0));
+        int unplacedReplicas = replicas;
+        while (unplacedReplicas > 0) {
+            List<String> racksWithRoom = brokerCounts.keySet().stream()
+                    .filter(rack -> brokerCounts.getOrDefault(rack, 0) > guaranteedReplicas.getOrDefault(rack, 0))
                     .toList();
-            if (open.isEmpty() || open.size() > left) {
+            if (racksWithRoom.isEmpty() || racksWithRoom.size() > unplacedReplicas) {
                 break;
             }
-            open.forEach(rack -> sure.merge(rack, 1, Integer::sum));
-            left -= open.size();
+            racksWithRoom.forEach(rack -> guaranteedReplicas.merge(rack, 1, Integer::sum));
+            unplacedReplicas -= racksWithRoom.size();
         }
-        this.extras = left;
+        this.leftoverReplicas = unplacedReplicas;
     }
 
     static RackSpread of(ClusterTopology topology, int replicas) {
@@ -45,41 +52,42 @@ final class RackSpread {
     }
 
     String rackOf(TopologyNode node) {
-        return byRack ? node.rack().orElse(ANYWHERE) : ANYWHERE;
+        return allBrokersHaveRacks ? node.rack().orElse(ANYWHERE) : ANYWHERE;
     }
 
-    /** The most replicas that one partition has on lost brokers, given as a number for each rack. */
-    int worst(Map<String, Integer> lostPerRack) {
-        int lost = 0;
-        int extrasThere = 0;
-        for (Map.Entry<String, Integer> entry : lostPerRack.entrySet()) {
-            int share = sure.getOrDefault(entry.getKey(), 0);
-            lost += Math.min(entry.getValue(), share);
-            if (entry.getValue() > share) {
-                extrasThere++;
+    /** Returns the most replicas that one partition can have on the lost brokers, whose number is given for each {@link #rackOf rack}. */
+    int worst(Map<String, Integer> lostBrokersPerRack) {
+        int lostGuaranteedReplicas = 0;
+        int racksThatMayLoseLeftover = 0;
+        for (Map.Entry<String, Integer> entry : lostBrokersPerRack.entrySet()) {
+            int guaranteed = guaranteedReplicas.getOrDefault(entry.getKey(), 0);
+            lostGuaranteedReplicas += Math.min(entry.getValue(), guaranteed);
+            // This rack loses more brokers than it has guaranteed replicas, so one of them may hold a leftover replica.
+            if (entry.getValue() > guaranteed) {
+                racksThatMayLoseLeftover++;
             }
         }
-        // Without racks there is one group, and the rest is no more than it has brokers.
-        return Math.min(replicas, lost + Math.min(extras, extrasThere));
+        return Math.min(replicas, lostGuaranteedReplicas + Math.min(leftoverReplicas, racksThatMayLoseLeftover));
     }
 
-    int worstRacks(int count, Map<String, Integer> brokersPerRack) {
-        if (!byRack) {
+    /** Returns the most replicas that one partition can have in any {@code lostRackCount} racks. */
+    int worstRacks(int lostRackCount, Map<String, Integer> brokersPerRack) {
+        if (!allBrokersHaveRacks) {
             return Math.min(
                     replicas,
                     brokersPerRack.values().stream()
                             .sorted(Comparator.reverseOrder())
-                            .limit(count)
+                            .limit(lostRackCount)
                             .mapToInt(Integer::intValue)
                             .sum());
         }
-        List<String> worst = brokersPerRack.keySet().stream()
+        List<String> worstRacks = brokersPerRack.keySet().stream()
                 .sorted(Comparator.comparing((String rack) -> worst(Map.of(rack, brokersPerRack.getOrDefault(rack, 0))))
                         .reversed())
-                .limit(count)
+                .limit(lostRackCount)
                 .toList();
-        Map<String, Integer> lost = new TreeMap<>();
-        worst.forEach(rack -> lost.put(rack, brokersPerRack.getOrDefault(rack, 0)));
-        return worst(lost);
+        Map<String, Integer> lostBrokersPerRack = new TreeMap<>();
+        worstRacks.forEach(rack -> lostBrokersPerRack.put(rack, brokersPerRack.getOrDefault(rack, 0)));
+        return worst(lostBrokersPerRack);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-/** What the remedies of several findings say about a cluster that already runs. */
+/** Pieces of advice that several findings, warnings and refusals of this package share. Most concern a cluster that already runs. */
 final class Remedies {
     static final String OVERRIDES =
             " In a running cluster, topic configs and dynamic defaults override the file, so change those too.";
@@ -10,7 +10,7 @@ final class Remedies {
             + " an empty disk can erase data. Replace it from this change's topology(), and recreate containers one at"
             + " a time (docs/topology.md#after-the-first-start).";
 
-    /** For what a topology cannot express. */
+    /** The way to add nodes to a cluster whose settings a topology cannot express. */
     static final String COPY =
             "start new nodes from copies of a running node's file (docs/one-to-three.md#from-copies-of-its-file)";
 
@@ -21,8 +21,11 @@ final class Remedies {
         return "property(\"" + key + "\", \"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + "\")";
     }
 
-    /** New controllers that start from files for a new cluster can form a second quorum. */
-    static String ofControllers(String step) {
-        return "For a new cluster, " + step + ". Change a running one only with changeFrom (docs/one-to-three.md).";
+    /**
+     * Returns advice to change the controllers, limited to a new cluster. In a running cluster, controllers that start from the files for a
+     * new cluster can form a second quorum.
+     */
+    static String ofControllers(String advice) {
+        return "For a new cluster, " + advice + ". Change a running one only with changeFrom (docs/one-to-three.md).";
     }
 }

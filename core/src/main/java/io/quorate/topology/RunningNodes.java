@@ -5,27 +5,38 @@ import io.quorate.internal.text.Text;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Refuses generated files that would take a running node from its data, or found a second quorum beside it. */
+/**
+ * Refuses to generate deployment files that would restart a running node with an empty volume, or start a second quorum in a running
+ * cluster. The generators in {@code io.quorate.deploy} reach these checks through {@link ClusterTopology} before they produce files. The
+ * evidence is each node's {@link Origin}.
+ */
 final class RunningNodes {
-    private static final String OWN_MANIFEST = " Add nodes in your own manifest instead: give each its own node.id,"
+    private static final String OWN_MANIFEST_REMEDY = " Add nodes in your own manifest instead: give each its own node.id,"
             + " advertised.listeners and volume, set controller.quorum.bootstrap.servers, and format it with"
             + " --no-initial-controllers. See \"From one broker to three\" in the manual.";
 
     private RunningNodes() {}
 
-    /** A running node may also serve as the template for a new cluster. */
+    /**
+     * Returns the origin that counts for a node in this topology. In a topology that declares a new cluster, every node counts as declared,
+     * because a node that was copied from a running cluster only serves as a template there.
+     */
     static Origin origin(ClusterTopology topology, TopologyNode node) {
         return topology.isRead || !topology.isForNewCluster() ? node.origin : Origin.DECLARED;
     }
 
+    /**
+     * Refuses controllers that were added to a topology read from a running cluster, because their files could found a quorum of their own.
+     * Also refuses a new cluster whose id is not a Kafka UUID.
+     */
     static void requireNoSecondQuorum(ClusterTopology topology) {
-        List<Integer> added = topology.controllers().stream()
+        List<Integer> addedControllers = topology.controllers().stream()
                 .filter(node -> node.origin == Origin.DECLARED)
                 .map(TopologyNode::nodeId)
                 .toList();
-        if (topology.isRead && !added.isEmpty()) {
+        if (topology.isRead && !addedControllers.isEmpty()) {
             throw new IllegalArgumentException("Cannot generate files from a topology that was read from a running"
-                    + " cluster: " + Text.named("controller", added) + " could found a second quorum in it. Declare the"
+                    + " cluster: " + Text.named("controller", addedControllers) + " could found a second quorum in it. Declare the"
                     + " nodes with ClusterTopology.builder, and generate the files from"
                     + " changeFrom(quorate.topology()).topology().");
         }
@@ -50,22 +61,27 @@ final class RunningNodes {
                 + " generate its files from changeFrom(quorate.topology()).topology().");
     }
 
+    /** Refuses manifests that would move a running node from its host to a pod with another DNS name, and so to an empty volume. */
     static void requirePod(ClusterTopology topology, TopologyNode node, String podHost) {
         if (origin(topology, node) != Origin.DECLARED && !node.host().equals(podHost)) {
             throw new IllegalArgumentException(
                     "Cannot generate manifests: node " + node.nodeId() + " runs at " + node.host()
-                            + ", and they would move it to " + podHost + ", with an empty volume." + OWN_MANIFEST);
+                            + ", and they would move it to " + podHost + ", with an empty volume." + OWN_MANIFEST_REMEDY);
         }
     }
 
-    /** Kafka does not know the name of its volume, so only its settings and its address are evidence. */
+    /**
+     * Refuses a Compose file if a running node evidently was not started from a generated one. Kafka does not know the name of a node's
+     * volume, so the only evidence is the node's settings and its address.
+     */
     static void requireComposeService(ClusterTopology topology, TopologyNode node) {
         Origin origin = origin(topology, node);
-        boolean isNoService = node.host().matches("[\\d.]+|.*:.*|.*\\.svc(\\..*)?");
-        if (origin == Origin.OWN_FILES || (origin == Origin.RUNNING && isNoService)) {
+        // An IPv4 address, an IPv6 address or a Kubernetes DNS name is not the name of a Compose service.
+        boolean hasNonComposeHost = node.host().matches("[\\d.]+|.*:.*|.*\\.svc(\\..*)?");
+        if (origin == Origin.OWN_FILES || (origin == Origin.RUNNING && hasNonComposeHost)) {
             throw new IllegalArgumentException("Cannot generate a Compose file: node " + node.nodeId() + " at "
-                    + node.host() + " does not have the " + (isNoService ? "address" : "settings")
-                    + " of a generated service, so it could get an empty volume." + OWN_MANIFEST
+                    + node.host() + " does not have the " + (hasNonComposeHost ? "address" : "settings")
+                    + " of a generated service, so it could get an empty volume." + OWN_MANIFEST_REMEDY
                     + " If its Compose file was generated, pass the topology of that file to changeFrom.");
         }
     }

@@ -9,13 +9,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Gives the nodes of a declared topology the racks and pods that they have in its predecessor. */
+/**
+ * Adapts a declared topology to the existing cluster, as the first step of {@link TopologyChange#between}. The result is the topology after
+ * the change, from which the new files are generated. On its own, a topology describes a new cluster and assigns racks and pods by
+ * position, so adding or removing one node could move the others away from their volumes.
+ *
+ * <p>Remaining nodes keep their pods, and also their racks where {@code spreadOver} chose those. The result also records the existing
+ * voters and each node's {@link Origin}, and is no longer {@linkplain ClusterTopology#isForNewCluster for a new cluster}.
+ */
 final class Succession {
     private Succession() {}
 
     static ClusterTopology of(Predecessor before, ClusterTopology declared) {
         ClusterTopologyBuilder builder = declared.toBuilder();
         if (declared.durabilityDerived) {
+            // Makes the builder derive the durability again, from the new number of brokers.
             builder.durability = null;
         }
         Map<Integer, String> pods = new HashMap<>();
@@ -26,8 +34,9 @@ final class Succession {
                 .filter(id -> declared.nodes().containsKey(id))
                 .collect(Collectors.toUnmodifiableSet());
         builder.nodes.clear();
-        builder.nodes.addAll(withRacks(before, declared));
+        builder.nodes.addAll(nodesWithFinalRacks(before, declared));
         builder.nodes.replaceAll(node -> node.withOrigin(before.origin(node)));
+        // If the cluster runs from generated Kubernetes manifests, the host of every node is the DNS name of its pod.
         before.namespace().ifPresent(namespace -> {
             Map<Integer, String> names = builder.build().podNames();
             builder.nodes.replaceAll(node -> node.toBuilder()
@@ -38,38 +47,45 @@ final class Succession {
         return builder.build();
     }
 
-    private static List<TopologyNode> withRacks(Predecessor before, ClusterTopology declared) {
+    /**
+     * Returns the declared nodes with their final racks. Only a rack that {@code spreadOver} chose is replaced: by the node's current rack
+     * if that is known, and otherwise by the candidate with the fewest nodes of its role.
+     */
+    private static List<TopologyNode> nodesWithFinalRacks(Predecessor before, ClusterTopology declared) {
         List<TopologyNode> placed = new ArrayList<>();
-        List<TopologyNode> open = new ArrayList<>();
+        List<TopologyNode> unplaced = new ArrayList<>();
         for (TopologyNode node : declared.nodes().values()) {
-            List<String> choices = declared.rackChoices.get(node.nodeId());
-            if (choices == null) {
+            List<String> candidateRacks = declared.rackChoices.get(node.nodeId());
+            if (candidateRacks == null) {
                 placed.add(node);
                 continue;
             }
             Optional.ofNullable(before.nodes().get(node.nodeId()))
-                    .flatMap(former -> former.rack().or(() -> rackOfPod(former, declared.name(), node, choices)))
-                    .ifPresentOrElse(rack -> placed.add(inRack(node, rack)), () -> open.add(node));
+                    .flatMap(former -> former.rack().or(() -> rackOfPod(former, declared.name(), node, candidateRacks)))
+                    .ifPresentOrElse(rack -> placed.add(inRack(node, rack)), () -> unplaced.add(node));
         }
-        for (TopologyNode node : open) {
+        for (TopologyNode node : unplaced) {
             // Of equally full racks, min takes the first, as spreadOver does.
             String emptiest = declared.rackChoices.getOrDefault(node.nodeId(), List.of()).stream()
-                    .min(Comparator.comparingLong(rack -> peers(placed, node, rack)))
+                    .min(Comparator.comparingLong(rack -> countPeersInRack(placed, node, rack)))
                     .orElseThrow();
             placed.add(inRack(node, emptiest));
         }
         return placed;
     }
 
-    /** Kafka does not know the rack of a dedicated controller, but the name of its pod has it. */
+    /**
+     * Returns the candidate rack that the name of the node's pod contains. Kafka itself does not report the rack of a dedicated controller.
+     */
     private static Optional<String> rackOfPod(
-            FormerNode former, String cluster, TopologyNode node, List<String> choices) {
-        return former.pod().flatMap(pod -> choices.stream()
+            FormerNode former, String cluster, TopologyNode node, List<String> candidateRacks) {
+        return former.pod().flatMap(pod -> candidateRacks.stream()
                 .filter(rack -> Pods.fits(pod, cluster, inRack(node, rack)))
                 .findFirst());
     }
 
-    private static long peers(List<TopologyNode> placed, TopologyNode node, String rack) {
+    /** Counts the placed nodes in a rack that share the node's role. A combined node is compared with the controllers. */
+    private static long countPeersInRack(List<TopologyNode> placed, TopologyNode node, String rack) {
         return placed.stream()
                 .filter(other -> other.rack().equals(Optional.of(rack)))
                 .filter(other -> node.isController() ? other.isController() : other.isBroker())

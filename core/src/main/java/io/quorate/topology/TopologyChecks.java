@@ -9,13 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds what is unwise about a topology. */
+/**
+ * Finds the risks of a valid topology, for {@link ClusterTopology#check}: in its controllers, racks, durability, storage, listeners and
+ * properties. It does not contact the cluster, and refuses nothing. The findings are sorted with the most severe first.
+ */
 final class TopologyChecks {
     private static final int USUAL_REPLICAS = 3;
+    /**
+     * A quorum needs this many racks to survive the loss of any one rack, and equally many controllers to survive the loss of one
+     * controller.
+     */
     private static final int ENOUGH_RACKS = 3;
 
     private final ClusterTopology topology;
-    private final List<TopologyFinding> found = new ArrayList<>();
+    private final List<TopologyFinding> findings = new ArrayList<>();
 
     private TopologyChecks(ClusterTopology topology) {
         this.topology = topology;
@@ -24,83 +31,86 @@ final class TopologyChecks {
     static List<TopologyFinding> of(ClusterTopology topology) {
         TopologyChecks checks = new TopologyChecks(topology);
         if (topology.quorum() != QuorumKind.ZOOKEEPER) {
-            checks.controllers();
+            checks.checkControllers();
         }
-        checks.racks();
-        checks.durability();
-        checks.nodes();
-        checks.listeners();
+        checks.checkRacks();
+        checks.checkDurability();
+        checks.checkStorage();
+        checks.checkExternalListeners();
         OpenControllerListeners.find(topology.settingsOfNodes())
-                .forEach(listener -> checks.found.add(new OpenControllerListener(listener)));
-        checks.found.addAll(GeneratedDefaults.hiddenDeclarations(topology));
-        checks.properties(
+                .forEach(listener -> checks.findings.add(new OpenControllerListener(listener)));
+        checks.findings.addAll(GeneratedDefaults.hiddenDeclarations(topology));
+        checks.reportPropertiesWithVerdict(
                 BrokerKeys.Verdict.PLUGIN,
                 "only a plugin can read what Kafka " + topology.release() + " does not define: ");
-        checks.properties(
+        checks.reportPropertiesWithVerdict(
                 BrokerKeys.Verdict.NO_DATA,
                 "Quorate has no data for Kafka " + topology.release() + ", so it did not check ");
-        return checks.found.stream()
+        return checks.findings.stream()
                 .sorted(Comparator.comparing(TopologyFinding::severity))
                 .toList();
     }
 
-    private void controllers() {
-        int count = topology.controllers().size();
-        if (count < ENOUGH_RACKS) {
-            found.add(new QuorumFinding.TooFewControllers(count));
-        } else if (count % 2 == 0) {
-            found.add(new QuorumFinding.EvenControllers(count));
+    private void checkControllers() {
+        int controllerCount = topology.controllers().size();
+        if (controllerCount < ENOUGH_RACKS) {
+            findings.add(new QuorumFinding.TooFewControllers(controllerCount));
+        } else if (controllerCount % 2 == 0) {
+            findings.add(new QuorumFinding.EvenControllers(controllerCount));
         }
         List<Integer> combined = topology.controllers().stream()
                 .filter(TopologyNode::isBroker)
                 .map(TopologyNode::nodeId)
                 .toList();
         if (!combined.isEmpty()) {
-            found.add(new QuorumFinding.CombinedNodes(combined));
+            findings.add(new QuorumFinding.CombinedNodes(combined));
         }
-        topology.failureTolerance().unknownRacks(Losses.racks(1)).ifPresent(found::add);
+        topology.failureTolerance().unknownRacks(Losses.racks(1)).ifPresent(findings::add);
         Map<String, Integer> perRack = new TreeMap<>();
         topology.controllers().forEach(node -> node.rack().ifPresent(rack -> perRack.merge(rack, 1, Integer::sum)));
-        // Of two racks one always has too many, which is said once.
+        // Report each rack whose loss leaves no majority. With two racks there always is one, which TwoRacks reports.
         if (topology.racks().size() >= ENOUGH_RACKS) {
-            perRack.forEach((rack, there) -> {
-                if (there > (count - 1) / 2 && count > 1) {
-                    found.add(new QuorumFinding.ControllersInOneRack(rack, there, count));
+            perRack.forEach((rack, controllersInRack) -> {
+                if (controllersInRack > (controllerCount - 1) / 2 && controllerCount > 1) {
+                    findings.add(new QuorumFinding.ControllersInOneRack(rack, controllersInRack, controllerCount));
                 }
             });
         }
     }
 
-    private void racks() {
-        List<Integer> without = topology.brokers().stream()
+    private void checkRacks() {
+        List<Integer> brokersWithoutRack = topology.brokers().stream()
                 .filter(node -> node.rack().isEmpty())
                 .map(TopologyNode::nodeId)
                 .toList();
-        int racks = (int) topology.brokers().stream()
+        int brokerRackCount = (int) topology.brokers().stream()
                 .flatMap(node -> node.rack().stream())
                 .distinct()
                 .count();
-        if (racks > 0 && !without.isEmpty()) {
-            found.add(new NodeFinding.RackMissing(without));
+        if (brokerRackCount > 0 && !brokersWithoutRack.isEmpty()) {
+            findings.add(new NodeFinding.RackMissing(brokersWithoutRack));
         }
         if (topology.racks().size() == 2 && topology.quorum() != QuorumKind.ZOOKEEPER) {
-            found.add(new QuorumFinding.TwoRacks(List.copyOf(topology.racks())));
+            findings.add(new QuorumFinding.TwoRacks(List.copyOf(topology.racks())));
         }
-        if (racks > 1) {
+        if (brokerRackCount > 1) {
             int replicas = topology.durability().replicationFactor();
             int minIsr = topology.durability().minInSyncReplicas();
-            int worst = RackSpread.of(
+            int replicasLostWithRack = RackSpread.of(
                             topology, Math.min(replicas, topology.brokers().size()))
                     .worst(fullestRack());
-            if (without.isEmpty() && replicas - worst < minIsr && minIsr < replicas) {
-                found.add(new DurabilityFinding.WritesLostWithRack(racks, replicas, minIsr));
+            // Losing the rack with the most brokers leaves fewer replicas than the min ISR. Brokers without a rack, and
+            // a min ISR that is not below the replication factor, have findings of their own.
+            if (brokersWithoutRack.isEmpty() && replicas - replicasLostWithRack < minIsr && minIsr < replicas) {
+                findings.add(new DurabilityFinding.WritesLostWithRack(brokerRackCount, replicas, minIsr));
             }
-            if (replicas > racks) {
-                found.add(new DurabilityFinding.ReplicationFactorAboveRacks(replicas, racks));
+            if (replicas > brokerRackCount) {
+                findings.add(new DurabilityFinding.ReplicationFactorAboveRacks(replicas, brokerRackCount));
             }
         }
     }
 
+    /** Returns the rack with the most brokers and their number, as a map of at most one entry. */
     private Map<String, Integer> fullestRack() {
         Map<String, Integer> perRack = new TreeMap<>();
         topology.brokers().forEach(node -> node.rack().ifPresent(rack -> perRack.merge(rack, 1, Integer::sum)));
@@ -110,49 +120,50 @@ final class TopologyChecks {
                 .orElse(Map.of());
     }
 
-    private void durability() {
-        Durability asked = topology.durability();
-        replicas("default.replication.factor", asked.replicationFactor());
-        replicas("offsets.topic.replication.factor", asked.internalReplicationFactor());
-        minIsr("min.insync.replicas", asked.minInSyncReplicas(), asked.replicationFactor());
-        minIsr("transaction.state.log.min.isr", asked.internalMinIsr(), asked.internalReplicationFactor());
-        if (asked.uncleanElection() == Durability.UncleanElection.ALLOWED) {
-            found.add(new DurabilityFinding.UncleanElectionAllowed());
+    private void checkDurability() {
+        Durability durability = topology.durability();
+        checkReplicationFactor("default.replication.factor", durability.replicationFactor());
+        checkReplicationFactor("offsets.topic.replication.factor", durability.internalReplicationFactor());
+        checkMinIsr("min.insync.replicas", durability.minInSyncReplicas(), durability.replicationFactor());
+        checkMinIsr("transaction.state.log.min.isr", durability.internalMinIsr(), durability.internalReplicationFactor());
+        if (durability.uncleanElection() == Durability.UncleanElection.ALLOWED) {
+            findings.add(new DurabilityFinding.UncleanElectionAllowed());
         }
-        if (asked.topicCreation() == Durability.TopicCreation.AUTOMATIC) {
-            found.add(new DurabilityFinding.AutomaticTopics());
+        if (durability.topicCreation() == Durability.TopicCreation.AUTOMATIC) {
+            findings.add(new DurabilityFinding.AutomaticTopics());
         }
     }
 
-    private void replicas(String key, int value) {
+    private void checkReplicationFactor(String key, int value) {
         int brokers = topology.brokers().size();
         if (value > brokers) {
-            found.add(new DurabilityFinding.ReplicationFactorAboveBrokers(key, value, brokers));
+            findings.add(new DurabilityFinding.ReplicationFactorAboveBrokers(key, value, brokers));
         }
         if (value < USUAL_REPLICAS) {
-            found.add(new DurabilityFinding.TooFewReplicas(key, value));
+            findings.add(new DurabilityFinding.TooFewReplicas(key, value));
         }
     }
 
-    private void minIsr(String key, int minIsr, int replicas) {
+    private void checkMinIsr(String key, int minIsr, int replicas) {
         if (minIsr >= replicas && replicas > 1) {
-            found.add(new DurabilityFinding.MinIsrNotBelowReplicationFactor(key, minIsr, replicas));
+            findings.add(new DurabilityFinding.MinIsrNotBelowReplicationFactor(key, minIsr, replicas));
         } else if (minIsr == 1 && replicas >= USUAL_REPLICAS) {
-            found.add(new DurabilityFinding.MinIsrOfOne(key));
+            findings.add(new DurabilityFinding.MinIsrOfOne(key));
         }
     }
 
-    private void nodes() {
+    private void checkStorage() {
         List<Integer> ephemeral = topology.nodes().values().stream()
                 .filter(node -> node.storage() == Storage.EPHEMERAL)
                 .map(TopologyNode::nodeId)
                 .toList();
         if (!ephemeral.isEmpty()) {
-            found.add(new NodeFinding.EphemeralStorage(ephemeral));
+            findings.add(new NodeFinding.EphemeralStorage(ephemeral));
         }
     }
 
-    private void properties(BrokerKeys.Verdict verdict, String reason) {
+    /** Adds one finding that lists all declared properties with the given verdict, if there are any. */
+    private void reportPropertiesWithVerdict(BrokerKeys.Verdict verdict, String reason) {
         Release release = topology.release();
         List<String> keys = topology.properties().keySet().stream()
                 .filter(key -> BrokerKeys.judge(key, release.major(), release.minor()) == verdict)
@@ -162,25 +173,25 @@ final class TopologyChecks {
                                 .orElse(""))
                 .toList();
         if (!keys.isEmpty()) {
-            found.add(new PropertyFinding(
+            findings.add(new PropertyFinding(
                     reason + String.join(", ", keys), "Check the spelling, because brokers ignore unknown keys."));
         }
     }
 
-    private void listeners() {
+    private void checkExternalListeners() {
         for (Listener listener : topology.listeners()) {
             if (listener.network().equals(Listener.INTERNAL)) {
                 continue;
             }
             if (!listener.usesTls()) {
-                found.add(new NodeFinding.UnencryptedListener(listener.name(), listener.network()));
+                findings.add(new NodeFinding.UnencryptedListener(listener.name(), listener.network()));
             }
-            List<Integer> missing = topology.brokers().stream()
+            List<Integer> unreachableBrokers = topology.brokers().stream()
                     .filter(node -> node.host(listener.network()).isEmpty())
                     .map(TopologyNode::nodeId)
                     .toList();
-            if (!missing.isEmpty()) {
-                found.add(new NodeFinding.UnreachableBrokers(listener.network(), missing));
+            if (!unreachableBrokers.isEmpty()) {
+                findings.add(new NodeFinding.UnreachableBrokers(listener.network(), unreachableBrokers));
             }
         }
     }

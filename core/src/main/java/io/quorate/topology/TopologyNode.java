@@ -163,9 +163,9 @@ public final class TopologyNode {
         return builder;
     }
 
-    TopologyNode withOrigin(Origin seen) {
+    TopologyNode withOrigin(Origin newOrigin) {
         Builder builder = toBuilder();
-        builder.origin = seen;
+        builder.origin = newOrigin;
         return builder.build();
     }
 

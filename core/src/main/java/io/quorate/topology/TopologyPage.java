@@ -19,13 +19,16 @@ import j2html.tags.ContainerTag;
 import java.util.List;
 import java.util.Map;
 
-/** The topology as a page: a diagram of the nodes by rack, the failure tolerance and the findings. */
+/**
+ * Renders a topology as an HTML page, for {@link ClusterTopology#html}: a diagram of the nodes by rack, the failure tolerance and the
+ * findings.
+ */
 final class TopologyPage {
-    private static final int RACK = 230;
-    private static final int GAP = 18;
-    private static final int NODE = 58;
-    private static final int TOP = 38;
-    private static final String SHEET = """
+    private static final int RACK_WIDTH = 230;
+    private static final int SPACING = 18;
+    private static final int NODE_HEIGHT = 58;
+    private static final int RACK_HEADER_HEIGHT = 38;
+    private static final String STYLE_SHEET = """
             :root{--rule:#d5dbe2;--broker:#1f6fb2;--voter:#d08a18}
             @media (prefers-color-scheme:dark){:root{--rule:#38424d;--broker:#5aa9e6;--voter:#e8b04a}}
             h2{margin:28px 0 6px}.soft{color:var(--soft);margin:4px 0 20px}svg{width:100%;height:auto;font-family:inherit}svg text{fill:var(--ink)}
@@ -47,52 +50,52 @@ final class TopologyPage {
         String title = "Topology of " + topology.name();
         return HtmlPage.render(
                 title,
-                SHEET,
+                STYLE_SHEET,
                 List.of(
                         h1(title),
                         p(TopologyText.summary(topology)).withClass("soft"),
-                        picture(),
+                        rackDiagram(),
                         h2("Failure tolerance"),
                         p(topology.failureTolerance().describe()),
-                        rows(),
+                        toleranceTable(),
                         h2("Findings"),
                         findings.isEmpty() ? p("None.") : ul(each(findings, finding -> li(finding.describe())))));
     }
 
-    private ContainerTag<?> picture() {
+    private ContainerTag<?> rackDiagram() {
         Map<String, List<TopologyNode>> racks = TopologyText.byRack(topology);
-        int most = racks.values().stream().mapToInt(List::size).max().orElse(0);
-        int height = TOP + most * NODE + GAP;
-        ContainerTag<?> svg = Svg.picture(racks.size() * (RACK + GAP), height, "Nodes by rack, with their roles");
+        int maxNodesPerRack = racks.values().stream().mapToInt(List::size).max().orElse(0);
+        int height = RACK_HEADER_HEIGHT + maxNodesPerRack * NODE_HEIGHT + SPACING;
+        ContainerTag<?> svg = Svg.picture(racks.size() * (RACK_WIDTH + SPACING), height, "Nodes by rack, with their roles");
         int x = 0;
         for (Map.Entry<String, List<TopologyNode>> rack : racks.entrySet()) {
-            svg.with(rect("rack", x + 1, 1, RACK, height - 2));
+            svg.with(rect("rack", x + 1, 1, RACK_WIDTH, height - 2));
             svg.with(Svg.text("name", x + 14, 25, rack.getKey()));
-            int y = TOP;
+            int y = RACK_HEADER_HEIGHT;
             for (TopologyNode node : rack.getValue()) {
-                svg.with(node(node, x + 12, y));
-                y += NODE;
+                svg.with(nodeBox(node, x + 12, y));
+                y += NODE_HEIGHT;
             }
-            x += RACK + GAP;
+            x += RACK_WIDTH + SPACING;
         }
         return svg;
     }
 
-    private static ContainerTag<?> node(TopologyNode node, int x, int y) {
+    private static ContainerTag<?> nodeBox(TopologyNode node, int x, int y) {
         ContainerTag<?> group = tag("g");
-        group.with(rect("node", x, y, RACK - 24, NODE - 8));
-        int mark = y;
-        int each = (NODE - 8) / node.roles().size();
+        group.with(rect("node", x, y, RACK_WIDTH - 24, NODE_HEIGHT - 8));
+        int stripeTop = y;
+        int stripeHeight = (NODE_HEIGHT - 8) / node.roles().size();
         for (NodeRole role : node.roles()) {
-            group.with(rect(role.configValue(), x, mark, 7, each));
-            mark += each;
+            group.with(rect(role.configValue(), x, stripeTop, 7, stripeHeight));
+            stripeTop += stripeHeight;
         }
         group.with(Svg.text("name", x + 18, y + 21, node.nodeId() + "  " + TopologyText.roles(node)));
         group.with(Svg.text("small", x + 18, y + 39, node.host()));
         return group;
     }
 
-    private ContainerTag<?> rows() {
+    private ContainerTag<?> toleranceTable() {
         ContainerTag<?> rows = table(tr(th("lost"), th("writes"), th("acknowledged data"), th("quorum")));
         FailureTolerance tolerance = topology.failureTolerance();
         tolerance
@@ -107,8 +110,8 @@ final class TopologyPage {
         return rows;
     }
 
-    private static ContainerTag<?> cell(boolean good, String text) {
-        return good ? td(text) : td(text).withClass("no");
+    private static ContainerTag<?> cell(boolean isTolerated, String text) {
+        return isTolerated ? td(text) : td(text).withClass("no");
     }
 
     private static ContainerTag<?> rect(String style, int x, int y, int width, int height) {

@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Draws a topology in text. */
+/**
+ * Renders a topology as text, for {@link ClusterTopology#describe}: a summary, a grid with a column for each rack, the failure tolerance
+ * and the findings. {@link TopologyPage} shares the static helpers.
+ */
 final class TopologyText {
     private static final String NO_RACK = "no rack";
-    private static final int LEAST_WIDTH = 22;
+    private static final int MIN_COLUMN_WIDTH = 22;
 
     private final ClusterTopology topology;
 
@@ -19,18 +22,18 @@ final class TopologyText {
         this.topology = topology;
     }
 
-    /** In the order of racks, those without one last. */
+    /** Groups the nodes by rack, in alphabetical order. Nodes without a rack come last. */
     static Map<String, List<TopologyNode>> byRack(ClusterTopology topology) {
         Map<String, List<TopologyNode>> racks = new TreeMap<>();
-        List<TopologyNode> without = new ArrayList<>();
+        List<TopologyNode> nodesWithoutRack = new ArrayList<>();
         topology.nodes().values().forEach(node -> node.rack()
                 .ifPresentOrElse(
                         rack -> racks.computeIfAbsent(rack, name -> new ArrayList<>())
                                 .add(node),
-                        () -> without.add(node)));
+                        () -> nodesWithoutRack.add(node)));
         Map<String, List<TopologyNode>> ordered = new java.util.LinkedHashMap<>(racks);
-        if (!without.isEmpty()) {
-            ordered.put(NO_RACK, without);
+        if (!nodesWithoutRack.isEmpty()) {
+            ordered.put(NO_RACK, nodesWithoutRack);
         }
         return ordered;
     }
@@ -40,7 +43,7 @@ final class TopologyText {
     }
 
     static String summary(ClusterTopology topology) {
-        return topology.name() + ": " + release(topology)
+        return topology.name() + ": " + describeRelease(topology)
                 + switch (topology.quorum()) {
                     case STATIC -> "static quorum";
                     case DYNAMIC -> "dynamic quorum";
@@ -52,8 +55,11 @@ final class TopologyText {
                 + topology.durability().minInSyncReplicas();
     }
 
-    /** Brokers reveal only their release line, which has the patch number 0. The builder's default has another. */
-    private static String release(ClusterTopology topology) {
+    /**
+     * Returns the release for the summary. Running brokers reveal only the major and minor version, which are stored with the patch number
+     * 0. The builder's default has another patch number, so in a topology that was read it means that the release is unknown.
+     */
+    private static String describeRelease(ClusterTopology topology) {
         Release release = topology.release();
         if (topology.isRead && release.equals(new ClusterTopologyBuilder(topology.clusterId()).release)) {
             return "";
@@ -76,7 +82,7 @@ final class TopologyText {
                 .mapToInt(String::length)
                 .max()
                 .orElse(0);
-        String text = summary(topology) + "\n\n" + grid(columns, Math.max(LEAST_WIDTH, width)) + "\n"
+        String text = summary(topology) + "\n\n" + grid(columns, Math.max(MIN_COLUMN_WIDTH, width)) + "\n"
                 + topology.failureTolerance().describe() + "\n";
         return text
                 + topology.check().stream()

@@ -5,8 +5,9 @@ import io.quorate.internal.text.Text;
 import java.util.List;
 
 /**
- * Whether the quorum survives a rack depends on controllers whose racks are unknown. This is not a warning, because no change to a running
- * cluster would clear it. It is not a {@link QuorumFinding}, because a new subtype would break exhaustive switches over those.
+ * The finding that the quorum survives the loss of a rack only if the controllers without a known rack are elsewhere.
+ * {@link FailureTolerance} creates it. It is not a warning, because no change to a running cluster would clear it. It is not a
+ * {@link QuorumFinding}, because a new subtype would break users' exhaustive switches over those.
  */
 record UnknownControllerRacks(List<Integer> nodeIds) implements NodeFinding {
     @Override
