@@ -25,7 +25,13 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
-/** ACLs, quotas and SCRAM users. */
+/**
+ * The {@code Admin} calls for ACLs, client quotas and SCRAM users. Access operations, backups and restores get an instance from
+ * {@link AdminCalls}, which describes how reads and writes report errors.
+ *
+ * <p>A call that needs ZooKeeper declares a probe: a harmless request whose response shows {@link ZooKeeperGuard} that ZooKeeper is
+ * reachable again.
+ */
 public final class AccessCalls {
     private final AdminCalls calls;
     private final Admin admin;
@@ -35,7 +41,7 @@ public final class AccessCalls {
         this.admin = calls.admin();
     }
 
-    /** Fails on a cluster without an authorizer. */
+    /** Reads the ACLs that match the filter. The reply is an error on a cluster without an authorizer. */
     public Reply<Collection<AclBinding>> acls(AclBindingFilter filter) {
         return calls.read(Call.single("DescribeAcls", timeoutMs -> admin.describeAcls(
                                 filter, new DescribeAclsOptions().timeoutMs(timeoutMs))
@@ -47,7 +53,7 @@ public final class AccessCalls {
         return calls.read(Call.single("DescribeClientQuotas", timeoutMs -> admin.describeClientQuotas(
                                 ClientQuotaFilter.all(), new DescribeClientQuotasOptions().timeoutMs(timeoutMs))
                         .entities())
-                .readsZooKeeper(key -> true, (client, keys) -> readQuotas(client))
+                .readsZooKeeper(key -> true, (client, keys) -> probeWithQuotaRead(client))
                 .needsOnCluster(AclOperation.DESCRIBE_CONFIGS));
     }
 
@@ -55,29 +61,33 @@ public final class AccessCalls {
         return calls.read(Call.single("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
                                 List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
-                .readsZooKeeper(key -> true, (client, keys) -> readUsers(client))
+                .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
                 .needsOnCluster(AclOperation.DESCRIBE));
     }
 
-    private static KafkaFuture<?> readQuotas(Admin client) {
+    /** The ZooKeeper probe for reads and writes of quotas. */
+    private static KafkaFuture<?> probeWithQuotaRead(Admin client) {
         return client.describeClientQuotas(ClientQuotaFilter.all()).entities();
     }
 
-    /** Also the probe for writes of ACLs: brokers read those from memory, and ALTER on the cluster permits this. */
-    private static KafkaFuture<?> readUsers(Admin client) {
+    /**
+     * The ZooKeeper probe for reads and writes of SCRAM users, and also for writes of ACLs. A read of ACLs would show nothing about
+     * ZooKeeper, because brokers answer it from memory. ALTER on the cluster, which a write of ACLs needs, also permits this read.
+     */
+    private static KafkaFuture<?> probeWithScramUserRead(Admin client) {
         return client.describeUserScramCredentials().all();
     }
 
-    /** One at a time: a request may name a user only once. */
+    /** Sets or deletes one credential. It takes a single change, because a request may name a user only once. */
     public void alterScram(UserScramCredentialAlteration change) {
         calls.write(Call.single("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
                                 List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
-                .writesZooKeeper(key -> true, (client, keys) -> readUsers(client))
+                .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
                 .needsOnCluster(AclOperation.ALTER));
     }
 
-    /** An ACL that exists already is no failure. */
+    /** Creates the ACLs, and returns the error of each one that failed. An ACL that exists already is not a failure. */
     public Map<AclBinding, KafkaException> createAcls(Collection<AclBinding> acls) {
         return calls.write(
                 acls,
@@ -86,11 +96,11 @@ public final class AccessCalls {
                                 (batch, timeoutMs) ->
                                         admin.createAcls(batch, new CreateAclsOptions().timeoutMs(timeoutMs))
                                                 .values()::get)
-                        .writesZooKeeper(key -> true, (client, keys) -> readUsers(client))
+                        .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
                         .needsOnCluster(AclOperation.ALTER));
     }
 
-    /** Deletes exactly these. An ACL that is already gone is no failure. */
+    /** Deletes exactly these ACLs, and returns the error of each one that failed. An ACL that is already gone is not a failure. */
     public Map<AclBinding, KafkaException> deleteAcls(Collection<AclBinding> acls) {
         return calls.write(
                 acls,
@@ -103,6 +113,7 @@ public final class AccessCalls {
                                     .values();
                             return acl -> requireNonNull(futures.get(acl.toFilter()))
                                     .thenApply(matches -> {
+                                        // Kafka reports a failed deletion inside a successful result.
                                         for (var match : matches.values()) {
                                             if (match.exception() != null) {
                                                 throw match.exception();
@@ -111,7 +122,7 @@ public final class AccessCalls {
                                         return acl;
                                     });
                         })
-                        .writesZooKeeper(key -> true, (client, keys) -> readUsers(client))
+                        .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
                         .needsOnCluster(AclOperation.ALTER));
     }
 
@@ -130,7 +141,7 @@ public final class AccessCalls {
                                                         .timeoutMs(timeoutMs)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
-                        .writesZooKeeper(key -> true, (client, keys) -> readQuotas(client))
+                        .writesZooKeeper(key -> true, (client, keys) -> probeWithQuotaRead(client))
                         .needsOnCluster(AclOperation.ALTER_CONFIGS));
     }
 }

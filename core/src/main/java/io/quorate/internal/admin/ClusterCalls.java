@@ -29,7 +29,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnsupportedEndpointTypeException;
 
-/** Brokers, the metadata quorum and features. */
+/**
+ * The {@code Admin} calls about the cluster as a whole: its brokers, its metadata quorum and its features. Callers get an instance from
+ * {@link AdminCalls}, which describes how reads and writes report errors.
+ */
 public final class ClusterCalls {
     private final AdminCalls calls;
     private final Admin admin;
@@ -47,7 +50,7 @@ public final class ClusterCalls {
         return describe(DescribeClusterOptions::new);
     }
 
-    /** Needs brokers of 4.0 or newer. */
+    /** Lists the registered brokers, including the fenced ones. The client and the brokers must be Kafka 4.0 or newer. */
     public Reply<Description> describeWithFenced() {
         ClientFeature.FENCED_BROKERS.require();
         return describe(() -> new DescribeClusterOptions().includeFencedBrokers(true));
@@ -62,7 +65,10 @@ public final class ClusterCalls {
                 .bootstrapping());
     }
 
-    /** The active controller with ZooKeeper; with KRaft, a random broker. */
+    /**
+     * Reads the id of the node that the cluster reports as its controller. With ZooKeeper that is the active controller, but with KRaft it
+     * is a random broker.
+     */
     public Reply<Optional<Integer>> controller() {
         return calls.read(Call.single(
                 "DescribeCluster", timeoutMs -> admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
@@ -70,11 +76,15 @@ public final class ClusterCalls {
                         .thenApply(node -> Optional.ofNullable(node).map(Node::id))));
     }
 
-    /** Whether the client talks to controllers. Throws only if there is no response. */
+    /**
+     * Whether the client is connected to KRaft controllers and not to brokers. It describes a made-up topic id, which fails with
+     * {@code UnsupportedEndpointTypeException} on a controller endpoint. Any other response means a broker. Throws only if there is no
+     * response.
+     */
     public boolean isControllerEndpoint() {
-        TopicCollection none = TopicCollection.ofTopicIds(List.of(new Uuid(1, 1)));
+        TopicCollection madeUpTopic = TopicCollection.ofTopicIds(List.of(new Uuid(1, 1)));
         Optional<KafkaException> error = calls.read(Call.single("Metadata", timeoutMs -> admin.describeTopics(
-                                        none, new DescribeTopicsOptions().timeoutMs(timeoutMs))
+                                        madeUpTopic, new DescribeTopicsOptions().timeoutMs(timeoutMs))
                                 .allTopicIds())
                         .bootstrapping())
                 .error();
@@ -84,7 +94,7 @@ public final class ClusterCalls {
         return error.filter(UnsupportedEndpointTypeException.class::isInstance).isPresent();
     }
 
-    /** What the principal may do on the cluster; nothing before Kafka 2.3, which does not say. */
+    /** Reads what the principal may do on the cluster resource. The set is empty before Kafka 2.3, which does not report that. */
     public Reply<Set<AclOperation>> authorizedOperations() {
         return calls.read(Call.single("DescribeCluster", timeoutMs -> admin.describeCluster(
                         new DescribeClusterOptions().timeoutMs(timeoutMs).includeAuthorizedOperations(true))
@@ -99,12 +109,14 @@ public final class ClusterCalls {
                 .needsOnCluster(AclOperation.DESCRIBE));
     }
 
+    /** Reads the supported and finalized features from a node that the client chooses. */
     public Reply<FeatureMetadata> features() {
         return calls.read(Call.single(
                 "ApiVersions", timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs))
                         .featureMetadata()));
     }
 
+    /** Reads the supported and finalized features from one node. Throws if kafka-clients is older than 4.2. */
     public Reply<FeatureMetadata> features(int nodeId) {
         ClientFeature.NODE_FEATURES.require();
         return calls.read(Call.single("ApiVersions", timeoutMs -> admin.describeFeatures(
@@ -112,7 +124,10 @@ public final class ClusterCalls {
                 .featureMetadata()));
     }
 
-    /** The cheapest request that goes to one particular broker. An error that is not transient is a response, too. */
+    /**
+     * Sends the cheapest request that this kafka-clients can address to one broker, to find out whether the broker responds. Callers count
+     * an error that is not transient, such as a denial, as a response.
+     */
     Reply<?> ping(int brokerId) {
         return ClientFeature.NODE_FEATURES.isAvailable()
                 ? features(brokerId)
@@ -129,20 +144,20 @@ public final class ClusterCalls {
                 .needsOnCluster(AclOperation.ALTER));
     }
 
-    public void addVoter(String clusterId, int nodeId, Uuid directory, Set<RaftVoterEndpoint> endpoints) {
+    public void addVoter(String clusterId, int nodeId, Uuid directoryId, Set<RaftVoterEndpoint> endpoints) {
         calls.write(Call.single("AddRaftVoter", timeoutMs -> admin.addRaftVoter(
                                 nodeId,
-                                directory,
+                                directoryId,
                                 endpoints,
                                 new AddRaftVoterOptions().timeoutMs(timeoutMs).setClusterId(Optional.of(clusterId)))
                         .all())
                 .needsOnCluster(AclOperation.ALTER));
     }
 
-    public void removeVoter(String clusterId, int nodeId, Uuid directory) {
+    public void removeVoter(String clusterId, int nodeId, Uuid directoryId) {
         calls.write(Call.single("RemoveRaftVoter", timeoutMs -> admin.removeRaftVoter(
                                 nodeId,
-                                directory,
+                                directoryId,
                                 new RemoveRaftVoterOptions()
                                         .timeoutMs(timeoutMs)
                                         .setClusterId(Optional.of(clusterId)))

@@ -38,7 +38,14 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** Configs of topics, brokers, groups and metrics subscriptions. */
+/**
+ * The {@code Admin} calls for the configs of topics, brokers, groups and metrics subscriptions. Callers get an instance from
+ * {@link AdminCalls}, which describes how reads and writes report errors. The static methods convert between Kafka's config types and
+ * Quorate's.
+ *
+ * <p>The <i>synonyms</i> of a config entry are all the values that could set it, in order of precedence: for example a dynamic value, the
+ * value in the broker's file, and Kafka's default.
+ */
 public final class ConfigCalls {
     private final AdminCalls calls;
     private final Admin admin;
@@ -67,7 +74,10 @@ public final class ConfigCalls {
         };
     }
 
-    /** The client sends each broker's resource to that broker, so a dead one delays no other. */
+    /**
+     * Reads the configs of each key's resource, and converts them as they arrive. The client sends the request for a broker's configs to
+     * that broker, so a dead broker delays no other reply.
+     */
     public <K, T> Replies<K, T> describe(
             Collection<K> keys, Function<K, ConfigResource> resource, BiFunction<K, Config, T> convert) {
         return describe(keys, resource, convert, DescribeConfigsOptions::new);
@@ -82,7 +92,9 @@ public final class ConfigCalls {
             Function<K, ConfigResource> resource,
             BiFunction<K, Config, T> convert,
             Supplier<DescribeConfigsOptions> options) {
-        Map<ConfigSupport, Optional<KafkaException>> obstacles = new HashMap<>();
+        // The guard below fails a key without sending it if the brokers are too old for its type of resource. This map
+        // caches that verdict for each type, because it takes requests of its own.
+        Map<ConfigSupport, Optional<KafkaException>> unsupportedErrors = new HashMap<>();
         return calls.read(
                 keys,
                 new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
@@ -95,21 +107,24 @@ public final class ConfigCalls {
                         })
                         .guardedBy(batch -> key -> Optional.ofNullable(ConfigSupport.BY_TYPE.get(
                                         resource.apply(key).type().name()))
-                                .flatMap(type ->
-                                        obstacles.computeIfAbsent(type, any -> type.obstacle(calls.withoutRetries()))))
+                                .flatMap(support ->
+                                        unsupportedErrors.computeIfAbsent(support, any -> support.obstacle(calls.withoutRetries()))))
                         .readsZooKeeper(
                                 key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
                                 (client, batch) -> client.describeConfigs(
                                                 batch.stream().map(resource).toList())
                                         .all())
                         .translating((key, error) -> AdminErrors.ofDescribeConfigs(resource.apply(key), error))
-                        .needs(key -> acl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
+                        .needs(key -> requiredAcl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
     }
 
-    /** Whether brokers may read topic configs from ZooKeeper. Cached; true in doubt, and false for an application's own client. */
+    /**
+     * Whether brokers may be reading topic configs from ZooKeeper. The connection caches the answer, which is true in doubt. It is always
+     * false for a client that the application created itself.
+     */
     public boolean mayBeInZooKeeper() {
         return AdminConnection.of(admin)
-                .filter(own -> own.mayUseZooKeeper(calls.timeLeft()))
+                .filter(connection -> connection.mayUseZooKeeper(calls.timeLeft()))
                 .isPresent();
     }
 
@@ -130,19 +145,25 @@ public final class ConfigCalls {
                         .includeSynonyms(true));
     }
 
-    /** Returns the failures. A change of the brokers' log defaults also writes the {@link RetentionPins} that it needs. */
+    /**
+     * Applies or only validates config changes, and returns the error of each resource that failed. Applying a change of the brokers' log
+     * defaults also writes the {@link RetentionPins} that it needs; see {@link LogDefaultWrites}.
+     */
     public Map<ConfigResource, KafkaException> alter(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
         return mode == WriteMode.APPLY ? new LogDefaultWrites(calls).apply(changes) : send(changes, mode);
     }
 
-    /** Applies the edits of a caller that has just read the brokers, and has found the pins itself. */
+    /**
+     * Applies the edits of one resource together with the given pins, and returns the first error. It does not read the brokers, so the
+     * caller must have just read them and computed the pins.
+     */
     public Optional<KafkaException> alter(
             ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
         return new LogDefaultWrites(calls).apply(resource, edits, pins);
     }
 
-    /** An empty value deletes its key. */
+    /** Converts edits to Kafka's operations: a present value sets its key, and an empty {@code Optional} deletes it. */
     public static List<AlterConfigOp> operations(Map<String, Optional<String>> edits) {
         return edits.entrySet().stream()
                 .map(edit -> new AlterConfigOp(
@@ -151,6 +172,7 @@ public final class ConfigCalls {
                 .toList();
     }
 
+    /** Sends exactly these changes, without adding retention pins, and returns the error of each resource that failed. */
     Map<ConfigResource, KafkaException> send(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
         return calls.write(
@@ -166,35 +188,41 @@ public final class ConfigCalls {
                         .writesZooKeeper(
                                 resource -> resource.type() == ConfigResource.Type.TOPIC
                                         || resource.type() == ConfigResource.Type.BROKER,
-                                ConfigCalls::validateNoChange)
+                                ConfigCalls::probeWithEmptyChange)
                         .records(resource -> requireNonNull(changes.get(resource)).stream()
-                                .mapToInt(ConfigCalls::records)
+                                .mapToInt(ConfigCalls::estimateMetadataRecords)
                                 .sum())
-                        .needs(resource -> acl(AclOperation.ALTER_CONFIGS, resource)));
+                        .needs(resource -> requiredAcl(AclOperation.ALTER_CONFIGS, resource)));
     }
 
-    /** A broker reads the stored configs for this. The cluster's defaults stand for those of one broker, which may be dead. */
-    private static KafkaFuture<?> validateNoChange(Admin client, List<ConfigResource> resources) {
-        Map<ConfigResource, Collection<AlterConfigOp>> none = new HashMap<>();
-        resources.forEach(one -> none.put(
-                one.type() == ConfigResource.Type.BROKER ? new ConfigResource(one.type(), "") : one, List.of()));
-        return client.incrementalAlterConfigs(none, new AlterConfigsOptions().validateOnly(true))
+    /**
+     * The {@link ZooKeeperGuard}'s probe for config writes. It validates an empty change, for which a broker must read the stored configs.
+     * A broker's resource is replaced by the cluster's defaults, because the request would go to that broker, which may be dead.
+     */
+    private static KafkaFuture<?> probeWithEmptyChange(Admin client, List<ConfigResource> resources) {
+        Map<ConfigResource, Collection<AlterConfigOp>> emptyChanges = new HashMap<>();
+        resources.forEach(resource -> emptyChanges.put(
+                resource.type() == ConfigResource.Type.BROKER ? new ConfigResource(resource.type(), "") : resource, List.of()));
+        return client.incrementalAlterConfigs(emptyChanges, new AlterConfigsOptions().validateOnly(true))
                 .all();
     }
 
-    /** A controller's batch is also limited to 8 MiB, and a list of throttled replicas can have 32 KB, so long values count as several. */
-    private static int records(AlterConfigOp operation) {
+    /**
+     * Estimates how many metadata records an operation counts as when a write is cut into batches. A long value counts as several, because
+     * a controller's batch is also limited to 8 MiB, and a list of throttled replicas can have 32 KB.
+     */
+    private static int estimateMetadataRecords(AlterConfigOp operation) {
         return 1 + String.valueOf(operation.configEntry().value()).length() / 256;
     }
 
-    /** The resources of a type that have configs. */
+    /** Lists the names of the resources of this type that have configs. */
     public Reply<List<String>> names(ConfigResource.Type type) {
         ClientFeature.CONFIG_RESOURCES.require();
         return calls.read(Call.single("ListConfigResources", timeoutMs -> admin.listConfigResources(
                                         Set.of(type), new ListConfigResourcesOptions().timeoutMs(timeoutMs))
                                 .all())
                         .needsOnCluster(AclOperation.DESCRIBE_CONFIGS))
-                .map(all -> all.stream().map(ConfigResource::name).toList());
+                .map(resources -> resources.stream().map(ConfigResource::name).toList());
     }
 
     @SuppressWarnings({"deprecation", "removal"}) // the only listing before 4.1
@@ -206,33 +234,42 @@ public final class ConfigCalls {
                                         new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
                                 .all())
                         .needsOnCluster(AclOperation.DESCRIBE_CONFIGS))
-                .map(all -> all.stream().map(ClientMetricsResourceListing::name).toList());
+                .map(subscriptions -> subscriptions.stream().map(ClientMetricsResourceListing::name).toList());
     }
 
-    /** Adds the effective values of these configs on each online broker. */
-    public ClusterState withBrokerValues(ClusterState state, Predicate<String> keys) {
+    /**
+     * Reads the effective values of the matching keys from each online broker, and returns a copy of the state with these broker configs.
+     */
+    public ClusterState withBrokerValues(ClusterState state, Predicate<String> isWantedKey) {
         Replies<Integer, ConfigSet> replies =
-                describeBrokersWithSynonyms(state.onlineBrokers(), config -> inUse(config, keys));
+                describeBrokersWithSynonyms(state.onlineBrokers(), config -> inUse(config, isWantedKey));
         return state.toBuilder()
                 .brokerConfigs(replies.observed(nodeId -> "configs of broker " + nodeId))
                 .build();
     }
 
-    /** The values with which a broker runs. {@link #bySource} also has the dynamic values that it rejected. */
-    public static ConfigSet inUse(Config config, Predicate<String> keys) {
+    /**
+     * Returns the values with which a broker runs, for the matching keys. Unlike {@link #bySource}, it lacks the dynamic values that the
+     * broker has rejected.
+     */
+    public static ConfigSet inUse(Config config, Predicate<String> isWantedKey) {
         Map<String, ConfigValue> values = new HashMap<>();
         for (ConfigEntry entry : config.entries()) {
             String value = configuredValue(entry);
-            if (value != null && keys.test(entry.name())) {
+            if (value != null && isWantedKey.test(entry.name())) {
                 values.put(entry.name(), new ConfigValue(value, source(entry.source())));
-            } else if (entry.name().equals(FirstAcls.OPEN_WITHOUT_ACLS) && keys.test(entry.name())) {
+            } else if (entry.name().equals(FirstAcls.OPEN_WITHOUT_ACLS) && isWantedKey.test(entry.name())) {
+                // Brokers hide the value of allow.everyone.if.no.acl.found. FirstAcls needs to know that it is set.
                 values.put(entry.name(), ConfigValue.hidden(source(entry.source())));
             }
         }
         return brokerSet(config, values);
     }
 
-    /** The selected values of a broker, and the keys by which {@link BrokerRelease} recognizes its release. */
+    /**
+     * Returns the selected values of a broker, plus the keys by which {@link BrokerRelease} recognizes its release. Those keys are added
+     * only for a broker that has {@code inter.broker.protocol.version}, which Kafka 4.0 removed.
+     */
     public static ConfigSet brokerSet(Config broker, Map<String, ConfigValue> selected) {
         Map<String, ConfigValue> values = new HashMap<>(selected);
         if (broker.get(BrokerRelease.PROTOCOL) != null) {
@@ -246,7 +283,10 @@ public final class ConfigCalls {
         return new ConfigSet(values);
     }
 
-    /** An entry's value. Under a dynamic value in milliseconds, only the synonyms show the hours or minutes of the broker's file. */
+    /**
+     * Returns an entry's value, which for a key in hours or minutes is taken from its synonyms if they have one. While the corresponding
+     * key in milliseconds is set dynamically, only the synonyms show the hours or minutes that are in the broker's file.
+     */
     public static @Nullable String configuredValue(ConfigEntry entry) {
         if (entry.name().endsWith(".hours") || entry.name().endsWith(".minutes")) {
             for (ConfigEntry.ConfigSynonym synonym : entry.synonyms()) {
@@ -258,7 +298,10 @@ public final class ConfigCalls {
         return entry.value();
     }
 
-    /** One of an entry's values. Brokers also call a sensitive config that nobody has set sensitive. */
+    /**
+     * Converts the value of an entry, or of one of its synonyms; empty if there is no value. A sensitive config becomes a hidden value,
+     * unless its source is Kafka's default: brokers mark a config as sensitive even if nobody has set it.
+     */
     public static Optional<ConfigValue> value(
             ConfigEntry entry, @Nullable String value, ConfigEntry.ConfigSource source) {
         if (entry.isSensitive() && source != ConfigEntry.ConfigSource.DEFAULT_CONFIG) {
@@ -268,28 +311,29 @@ public final class ConfigCalls {
     }
 
     /**
-     * The values of exactly each key, strongest first. They come from the synonyms: while {@code log.retention.ms} is set dynamically,
-     * the entry of {@code log.retention.hours} shows Kafka's default instead of the value in the broker's file.
+     * Returns for each key the values that are set under exactly that name, highest precedence first. They come from the synonyms, if the
+     * entry has any: while {@code log.retention.ms} is set dynamically, the entry of {@code log.retention.hours} shows Kafka's default
+     * instead of the value in the broker's file.
      */
     public static Map<String, List<ConfigValue>> bySource(Config broker) {
         Map<String, List<ConfigValue>> values = new HashMap<>();
         for (ConfigEntry entry : broker.entries()) {
-            Stream<Optional<ConfigValue>> all = entry.synonyms().isEmpty()
+            Stream<Optional<ConfigValue>> valuesOfKey = entry.synonyms().isEmpty()
                     ? Stream.of(value(entry, entry.value(), entry.source()))
                     : entry.synonyms().stream()
                             .filter(synonym -> synonym.name().equals(entry.name()))
                             .map(synonym -> value(entry, synonym.value(), synonym.source()));
             values.put(
                     entry.name(),
-                    all.flatMap(Optional::stream)
+                    valuesOfKey.flatMap(Optional::stream)
                             .sorted(Comparator.comparing(ConfigValue::source))
                             .toList());
         }
         return values;
     }
 
-    private static RequiredAcl acl(AclOperation operation, ConfigResource resource) {
-        // By name: old clients have no GROUP.
+    private static RequiredAcl requiredAcl(AclOperation operation, ConfigResource resource) {
+        // Compares names, because old versions of kafka-clients lack the constant GROUP.
         return switch (resource.type().name()) {
             case "TOPIC" -> RequiredAcl.topic(operation, resource.name());
             case "GROUP" -> RequiredAcl.group(operation, resource.name());

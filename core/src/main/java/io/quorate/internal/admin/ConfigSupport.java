@@ -9,41 +9,56 @@ import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** The release, and its first {@code metadata.version}, that added a type of config resource. An older broker logs an ERROR if asked for it. */
+/**
+ * Decides whether the brokers are new enough to be asked for a type of config resource. {@link ConfigCalls} checks this before it describes
+ * the configs of groups or metrics subscriptions, because an older broker logs an ERROR for each such request.
+ *
+ * @param release the Kafka release that added the type
+ * @param level the level of the first {@code metadata.version} of that release
+ */
 record ConfigSupport(String release, int level) {
-    /** By name, because old clients lack the constants. */
+    /** The types that need a check, by the name of their {@code ConfigResource.Type}, because old clients lack these constants. */
     static final Map<String, ConfigSupport> BY_TYPE =
             Map.of("GROUP", new ConfigSupport("4.0", 22), "CLIENT_METRICS", new ConfigSupport("3.7", 15));
 
-    private static final String FEATURE = "metadata.version";
+    private static final String METADATA_VERSION = "metadata.version";
 
-    /** Returns why the request must not be sent. Without evidence it is sent, so that no config is missed. */
+    /**
+     * Reads the brokers' features, and returns an error if the request must not be sent. Without evidence of an old broker the result is
+     * empty, so that no config is missed.
+     */
     Optional<KafkaException> obstacle(AdminCalls calls) {
-        FeatureMetadata any =
-                calls.cluster().features().observed(FEATURE).value().orElse(null);
-        var finalized = any == null ? null : any.finalizedFeatures().get(FEATURE);
-        if (any == null || (finalized != null && finalized.maxVersionLevel() >= level)) {
+        FeatureMetadata featuresOfAnyBroker =
+                calls.cluster().features().observed(METADATA_VERSION).value().orElse(null);
+        var finalized = featuresOfAnyBroker == null ? null : featuresOfAnyBroker.finalizedFeatures().get(METADATA_VERSION);
+        // Send if the features could not be read, or if the finalized level proves that all brokers are new enough.
+        if (featuresOfAnyBroker == null || (finalized != null && finalized.maxVersionLevel() >= level)) {
             return Optional.empty();
         }
-        String need = "these configs need Kafka " + release + " or later with KRaft";
-        if (!any.supportedFeatures().containsKey(FEATURE)) {
-            // ZooKeeper, or another implementation of Kafka. The client rejects this API of 3.7 without a request.
+        String requirement = "these configs need Kafka " + release + " or later with KRaft";
+        if (!featuresOfAnyBroker.supportedFeatures().containsKey(METADATA_VERSION)) {
+            // A broker without metadata.version uses ZooKeeper, or is another implementation of Kafka. Test it with
+            // the listing of metrics subscriptions (Kafka 3.7): if the broker lacks that API, the client fails the
+            // call without sending a request.
             return calls.configs()
                     .metricsSubscriptions()
                     .error()
                     .filter(UnsupportedVersionException.class::isInstance)
-                    .map(error -> new UnsupportedVersionException(need));
+                    .map(error -> new UnsupportedVersionException(requirement));
         }
-        // The client chooses the broker, so the cluster has these configs only when every broker has them.
-        return isIn(any)
-                        && ofEachBroker(calls).stream()
-                                .flatMap(reply -> reply.observed(FEATURE).value().stream())
-                                .allMatch(this::isIn)
+        // The finalized level is lower or unknown, but the brokers may already run a newer release. The client chooses
+        // which broker it asks, so every broker must support the type. A broker whose features cannot be read is not
+        // counted.
+        return isSupportedBy(featuresOfAnyBroker)
+                        && requestFeaturesOfEachBroker(calls).stream()
+                                .flatMap(reply -> reply.observed(METADATA_VERSION).value().stream())
+                                .allMatch(this::isSupportedBy)
                 ? Optional.empty()
-                : Optional.of(new UnsupportedVersionException(need + " on every broker"));
+                : Optional.of(new UnsupportedVersionException(requirement + " on every broker"));
     }
 
-    private static List<Reply<FeatureMetadata>> ofEachBroker(AdminCalls calls) {
+    /** Requests the features of each unfenced broker. The list is empty if the client cannot ask a particular node, or list the brokers. */
+    private static List<Reply<FeatureMetadata>> requestFeaturesOfEachBroker(AdminCalls calls) {
         return !ClientFeature.NODE_FEATURES.isAvailable()
                 ? List.of()
                 : calls.cluster().describe().observed("brokers").value().stream()
@@ -52,8 +67,8 @@ record ConfigSupport(String release, int level) {
                         .toList();
     }
 
-    private boolean isIn(FeatureMetadata broker) {
-        var supported = broker.supportedFeatures().get(FEATURE);
+    private boolean isSupportedBy(FeatureMetadata broker) {
+        var supported = broker.supportedFeatures().get(METADATA_VERSION);
         return supported != null && supported.maxVersion() >= level;
     }
 }

@@ -12,45 +12,50 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
 /**
- * Which log dirs are cordoned, for a kafka-clients that leaves it out of their descriptions: brokers compare the paths with
- * their own config (LogManager of Kafka 4.3.1), and so does this.
+ * Finds out from the config {@code cordoned.log.dirs} which log dirs are cordoned, that is, closed to new replicas. {@link LogDirReader}
+ * uses it if kafka-clients is older than 4.3, and so leaves that flag out of a log dir's description. Paths are compared with the config in
+ * the same way as in the broker ({@code LogManager} of Kafka 4.3.1).
  */
 final class Cordons {
-    private static final String KEY = "cordoned.log.dirs";
-    private static final String ALL = "*";
+    private static final String CORDONED_LOG_DIRS_KEY = "cordoned.log.dirs";
+    private static final String ALL_DIRS = "*";
 
-    private final Replies<Integer, Set<String>> replies;
+    private final Replies<Integer, Set<String>> pathsByBroker;
 
-    private Cordons(Replies<Integer, Set<String>> replies) {
-        this.replies = replies;
+    private Cordons(Replies<Integer, Set<String>> pathsByBroker) {
+        this.pathsByBroker = pathsByBroker;
     }
 
-    static Cordons ask(AdminCalls calls, Collection<Integer> online) {
-        return new Cordons(calls.configs().describe(online, ConfigCalls::broker, (nodeId, config) -> paths(config)));
+    /** Sends the requests for the brokers' configs. {@link #mark} waits for the replies. */
+    static Cordons ask(AdminCalls calls, Collection<Integer> onlineBrokers) {
+        return new Cordons(calls.configs().describe(onlineBrokers, ConfigCalls::broker, (nodeId, config) -> cordonedPaths(config)));
     }
 
-    /** Brokers before 4.3 have no such config, and cordon nothing. */
-    private static Set<String> paths(Config config) {
-        ConfigEntry entry = config.get(KEY);
+    /** Brokers before 4.3 do not have this config, and cordon nothing. */
+    private static Set<String> cordonedPaths(Config config) {
+        ConfigEntry entry = config.get(CORDONED_LOG_DIRS_KEY);
         return entry == null || entry.value() == null
                 ? Set.of()
                 : Set.of(entry.value().split("\\s*,\\s*"));
     }
 
-    /** Marks what is cordoned; returns the brokers that did not tell. */
-    List<Gap> mark(Map<Integer, List<LogDir>> dirs) {
-        List<Gap> untold = replies.collect(
+    /**
+     * Replaces each cordoned log dir in the map with a copy that is marked as cordoned. Returns a gap for each broker whose config could
+     * not be read. That gap names the old kafka-clients as its cause, and not the error of the read.
+     */
+    List<Gap> mark(Map<Integer, List<LogDir>> dirsByBroker) {
+        List<Gap> failedReads = pathsByBroker.collect(
                 nodeId -> "cordoned log dirs of broker " + nodeId,
-                (nodeId, paths) -> dirs.computeIfPresent(nodeId, (any, all) -> all.stream()
-                        .map(dir -> marked(dir, paths))
+                (nodeId, cordonedPaths) -> dirsByBroker.computeIfPresent(nodeId, (any, dirs) -> dirs.stream()
+                        .map(dir -> markedIfCordoned(dir, cordonedPaths))
                         .toList()));
-        return untold.stream()
+        return failedReads.stream()
                 .map(gap -> ClientFeature.CORDONED_LOG_DIRS.gap(gap.subject()))
                 .toList();
     }
 
-    private static LogDir marked(LogDir dir, Set<String> paths) {
-        return paths.contains(ALL) || paths.contains(dir.path())
+    private static LogDir markedIfCordoned(LogDir dir, Set<String> cordonedPaths) {
+        return cordonedPaths.contains(ALL_DIRS) || cordonedPaths.contains(dir.path())
                 ? new LogDir(dir.path(), dir.problem(), dir.space(), true, dir.sizes())
                 : dir;
     }

@@ -15,17 +15,19 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
- * Asks the controller what it would make of a new topic, by a CreateTopics request with {@code validateOnly}. That needs only CREATE on
- * the topic, and spends one unit of mutation quota.
+ * The controller's answer to how it would create a topic, from a CreateTopics request with {@code validateOnly}. {@code DefaultsReader}
+ * uses it to learn the cluster's defaults before topics are created. The request needs only CREATE on the topic, and spends one unit of
+ * mutation quota.
  *
- * @param error why the controller would not create the topic
- * @param replicationFactor empty without DESCRIBE_CONFIGS on the topic, and before Kafka 2.4
- * @param configs the effective configs, under the same conditions
+ * @param error why the controller would not create the topic, or why the request failed
+ * @param replicationFactor the factor that the topic would get; empty after an error, without DESCRIBE_CONFIGS on the topic, and before
+ *     Kafka 2.4
+ * @param configs the effective configs that the topic would get; empty in the same cases
  */
 public record CreationPreview(Optional<KafkaException> error, OptionalInt replicationFactor, Optional<Config> configs) {
-    /** A topic with one partition; a factor of -1 asks for the cluster's default. */
+    /** Validates the creation of a topic with one partition, and waits for the answer. A factor of -1 asks for the cluster's default. */
     public static CreationPreview of(AdminCalls calls, String topic, int replicationFactor) {
-        AtomicReference<CreateTopicsResult> sent = new AtomicReference<>();
+        AtomicReference<CreateTopicsResult> lastResult = new AtomicReference<>();
         Call<String, Void> call = Call.single("CreateTopics", timeoutMs -> {
                     CreateTopicsResult result = calls.admin()
                             .createTopics(
@@ -34,23 +36,23 @@ public record CreationPreview(Optional<KafkaException> error, OptionalInt replic
                                             .timeoutMs(timeoutMs)
                                             .retryOnQuotaViolation(false)
                                             .validateOnly(true));
-                    sent.set(result);
+                    lastResult.set(result);
                     return result.all();
                 })
                 .needs(key -> RequiredAcl.topic(AclOperation.CREATE, topic));
         Optional<KafkaException> error =
                 calls.write(List.of(topic), call).values().stream().findFirst();
-        CreateTopicsResult result = sent.get();
+        CreateTopicsResult result = lastResult.get();
         if (error.isPresent() || result == null) {
             return new CreationPreview(error, OptionalInt.empty(), Optional.empty());
         }
         return new CreationPreview(
                 error,
-                value(result.replicationFactor(topic)).stream()
+                valueIfSucceeded(result.replicationFactor(topic)).stream()
                         .mapToInt(Integer::intValue)
                         .filter(factor -> factor > 0)
                         .findFirst(),
-                value(result.config(topic)));
+                valueIfSucceeded(result.config(topic)));
     }
 
     /** Whether the controller knows fewer brokers than the topic would have replicas. */
@@ -58,8 +60,8 @@ public record CreationPreview(Optional<KafkaException> error, OptionalInt replic
         return error.filter(InvalidReplicationFactorException.class::isInstance).isPresent();
     }
 
-    /** The future is complete: it derives from the one that was awaited. */
-    private static <T> Optional<T> value(KafkaFuture<T> future) {
+    /** Returns the future's value, or empty if it failed. It does not block, because the future derives from the one that was awaited. */
+    private static <T> Optional<T> valueIfSucceeded(KafkaFuture<T> future) {
         return future.toCompletionStage()
                 .handle((value, failure) -> Optional.ofNullable(value))
                 .toCompletableFuture()

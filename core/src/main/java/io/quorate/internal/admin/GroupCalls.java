@@ -45,29 +45,41 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Groups, their members and their committed offsets. */
+/**
+ * The {@code Admin} calls for groups, their members and their committed offsets. Callers get an instance from {@link AdminCalls}, which
+ * describes how reads and writes report errors.
+ *
+ * <p>For a group whose coordinator is offline, {@code Admin} repeats its lookup without a pause until the call times out. Most writes here
+ * check for that first. Reads do not, and neither do the writes whose caller has just read the group. So before reading a group that no
+ * broker has listed, use {@link #offlineCoordinator} or {@link #mayHaveCoordinator}.
+ */
 public final class GroupCalls {
-    /** Without batching a group costs two round trips; this many fit into a timeout on a slow link too. */
-    private static final int UNBATCHED_GROUPS = 16;
+    /** Without batching, each group costs two round trips. This many groups fit into one call timeout even on a slow link. */
+    private static final int MAX_UNBATCHED_GROUPS = 16;
 
     private final AdminCalls calls;
     private final Admin admin;
-    private final boolean batched;
+    /** Whether reads may name many groups in one request. If not, they are sent for 16 groups at a time, one batch after another. */
+    private final boolean batchesReads;
 
     GroupCalls(AdminCalls calls) {
         this(calls, false);
     }
 
-    private GroupCalls(AdminCalls calls, boolean batched) {
+    private GroupCalls(AdminCalls calls, boolean batchesReads) {
         this.calls = calls;
         this.admin = calls.admin();
-        this.batched = batched;
+        this.batchesReads = batchesReads;
     }
 
     /**
-     * Reads many groups in one request if the cluster is known to support that. Before OffsetFetch 8 (Kafka 3.0) a request has one group,
-     * and a call for many spends its timeout looking for coordinators. {@code Admin} does not expose API versions, so support is inferred
-     * from group types in the listing (3.8), or else from {@code metadata.version} (KRaft 3.3).
+     * Returns an instance that reads many groups in one request, if the cluster is known to support that. Before OffsetFetch 8 (Kafka 3.0)
+     * a request has one group, and a call for many spends its timeout looking for coordinators.
+     *
+     * <p>{@code Admin} does not expose API versions, so support is inferred: from a listing in which every group has a type (Kafka 3.8), or
+     * else from a finalized {@code metadata.version} (KRaft 3.3), which takes a request. With at most one group, support does not matter.
+     *
+     * @param listedTypes the type of each group that will be read, as the listing reported it
      */
     public GroupCalls batchedIfSupported(List<GroupType> listedTypes) {
         return new GroupCalls(
@@ -86,7 +98,7 @@ public final class GroupCalls {
 
     public Listing<GroupListing> list() {
         ClientFeature.GROUPS_OF_EVERY_TYPE.require();
-        return listing(timeoutMs -> {
+        return listAndRepeatIfSlow(timeoutMs -> {
             ListGroupsResult result = admin.listGroups(new ListGroupsOptions().timeoutMs(timeoutMs));
             return Call.both(result.valid(), result.errors(), Listing::new);
         });
@@ -94,7 +106,7 @@ public final class GroupCalls {
 
     @SuppressWarnings({"deprecation", "removal"}) // the only listing before 4.0
     public Listing<ConsumerGroupListing> listConsumerGroups() {
-        return listing(timeoutMs -> {
+        return listAndRepeatIfSlow(timeoutMs -> {
             ListConsumerGroupsResult result =
                     admin.listConsumerGroups(new ListConsumerGroupsOptions().timeoutMs(timeoutMs));
             return Call.both(result.valid(), result.errors(), Listing::new);
@@ -102,13 +114,14 @@ public final class GroupCalls {
     }
 
     /**
-     * Each broker lists the groups that it coordinates when it answers. If one is late, as after a restart, its groups may have moved to a
-     * broker that has answered already, and no error says so. So a slow listing is joined with a second one, and may name a group twice.
+     * Lists the groups, and does so again if the first listing had no errors but took a second or more. Each broker lists the groups that
+     * it coordinates at the moment when it answers. If one broker is late, as after a restart, its groups may have moved to a broker that
+     * has already answered, and no error reports that. The two listings are joined, so the result may name a group twice.
      */
-    private <L> Listing<L> listing(IntFunction<KafkaFuture<Listing<L>>> send) {
-        Deadline prompt = Deadline.after(Duration.ofSeconds(1));
+    private <L> Listing<L> listAndRepeatIfSlow(IntFunction<KafkaFuture<Listing<L>>> send) {
+        Deadline slowAfter = Deadline.after(Duration.ofSeconds(1));
         Listing<L> first = listOnce(send);
-        if (!prompt.hasPassed() || !first.errors().isEmpty()) {
+        if (!slowAfter.hasPassed() || !first.errors().isEmpty()) {
             return first;
         }
         Listing<L> second = listOnce(send);
@@ -116,32 +129,39 @@ public final class GroupCalls {
                 Stream.concat(first.groups().stream(), second.groups().stream()).toList(), second.errors());
     }
 
-    /** Errors come inside a successful result. They are raised so that the read is repeated, and the last result is kept. */
+    /**
+     * Kafka reports the errors of single brokers inside a successful result. A transient one is thrown here, so that the read is retried.
+     * Returns the last listing that arrived, even if it still has errors, and throws only if none arrived.
+     */
     private <L> Listing<L> listOnce(IntFunction<KafkaFuture<Listing<L>>> send) {
-        AtomicReference<Listing<L>> last = new AtomicReference<>();
+        AtomicReference<Listing<L>> lastListing = new AtomicReference<>();
         Optional<KafkaException> error = calls.read(Call.single(
                                 "ListGroups", timeoutMs -> send.apply(timeoutMs).thenApply(listing -> {
-                                    last.set(listing);
+                                    lastListing.set(listing);
                                     for (Throwable failure : listing.errors()) {
-                                        if (failure instanceof KafkaException known && AdminErrors.isTransient(known)) {
-                                            throw known;
+                                        if (failure instanceof KafkaException kafkaError && AdminErrors.isTransient(kafkaError)) {
+                                            throw kafkaError;
                                         }
                                     }
                                     return listing;
                                 }))
                         .bootstrapping())
                 .error();
-        return Optional.ofNullable(last.get()).orElseThrow(error::orElseThrow);
+        return Optional.ofNullable(lastListing.get()).orElseThrow(error::orElseThrow);
     }
 
-    /** Why a group that was not listed must not be requested, if its coordinator is offline. */
+    /**
+     * Returns an error if the group's coordinator is known to be offline, in which case no request for the group should be sent. Each call
+     * describes {@code __consumer_offsets}.
+     */
     public Optional<KafkaException> offlineCoordinator(String groupId) {
         return Coordinators.ofGroups(calls).apply(groupId);
     }
 
     /**
-     * False for a group whose coordinator is offline, or if looking for it would create {@code __consumer_offsets}. Old brokers, such as 2.6,
-     * create that topic even when it is described.
+     * Returns a test that is false for a group whose coordinator is offline. It is false for all groups if describing
+     * {@code __consumer_offsets} fails for another reason than a missing ACL, because a lookup of a coordinator would create that topic if
+     * it is missing. Old brokers, such as 2.6, create the topic even when it is only described.
      */
     public Predicate<String> mayHaveCoordinator() {
         return Coordinators.mayExist(calls);
@@ -149,7 +169,7 @@ public final class GroupCalls {
 
     public <T> Replies<String, T> describeConsumerGroups(
             Collection<String> ids, Function<ConsumerGroupDescription, T> convert) {
-        return read(
+        return readGroups(
                 ids,
                 "DescribeGroups",
                 (batch, timeoutMs) -> Call.converted(
@@ -161,7 +181,7 @@ public final class GroupCalls {
     public <T> Replies<String, T> describeClassicGroups(
             Collection<String> ids, Function<ClassicGroupDescription, T> convert) {
         ClientFeature.GROUPS_OF_EVERY_TYPE.require();
-        return read(
+        return readGroups(
                 ids,
                 "DescribeGroups",
                 (batch, timeoutMs) -> Call.converted(
@@ -173,7 +193,7 @@ public final class GroupCalls {
     public <T> Replies<String, T> describeShareGroups(
             Collection<String> ids, Function<ShareGroupDescription, T> convert) {
         ClientFeature.GROUPS_OF_EVERY_TYPE.require();
-        return read(
+        return readGroups(
                 ids,
                 "DescribeGroups",
                 (batch, timeoutMs) -> Call.converted(
@@ -185,7 +205,7 @@ public final class GroupCalls {
     public <T> Replies<String, T> describeStreamsGroups(
             Collection<String> ids, Function<StreamsGroupDescription, T> convert) {
         ClientFeature.STREAMS_GROUPS.require();
-        return read(
+        return readGroups(
                 ids,
                 "DescribeGroups",
                 (batch, timeoutMs) -> Call.converted(
@@ -194,37 +214,44 @@ public final class GroupCalls {
                         convert));
     }
 
-    /** All committed offsets of each group. */
+    /** Reads all committed offsets of each group. */
     public Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids) {
         return offsets(ids, false);
     }
 
-    /** Leaves out the partitions that have a pending transactional commit. Brokers before 2.5 return them all. */
+    /**
+     * Reads the committed offsets of each group, except in partitions that have a pending transactional commit. Brokers before 2.5 return
+     * those too.
+     */
     public Replies<String, Map<TopicPartition, OffsetAndMetadata>> stableOffsets(Collection<String> ids) {
         return offsets(ids, true);
     }
 
-    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids, boolean stable) {
-        return read(
+    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids, boolean requireStable) {
+        return readGroups(
                 ids,
                 "OffsetFetch",
-                (batch, timeoutMs) -> batched
-                        ? fetch(batch, stable, timeoutMs)
-                        : id -> fetch(List.of(id), stable, timeoutMs).of(id));
+                (batch, timeoutMs) -> batchesReads
+                        ? sendOffsetFetch(batch, requireStable, timeoutMs)
+                        : id -> sendOffsetFetch(List.of(id), requireStable, timeoutMs).of(id));
     }
 
-    private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> fetch(
-            List<String> ids, boolean stable, int timeoutMs) {
+    private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> sendOffsetFetch(
+            List<String> ids, boolean requireStable, int timeoutMs) {
         var specs = ids.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
         return admin.listConsumerGroupOffsets(
                         specs,
                         new ListConsumerGroupOffsetsOptions()
-                                .requireStable(stable)
+                                .requireStable(requireStable)
                                 .timeoutMs(timeoutMs))::partitionsToOffsetAndMetadata;
     }
 
-    private <T> Replies<String, T> read(Collection<String> ids, String name, Call.Sender<String, T> sender) {
-        Call<String, T> call = new Call<>(name, sender)
+    /**
+     * Sends a read for each group. A member whose assignment cannot be parsed makes {@code Admin} fail the whole batch, so the call is
+     * splittable: a batch is halved until only the groups of such members have the error.
+     */
+    private <T> Replies<String, T> readGroups(Collection<String> ids, String requestName, Call.Sender<String, T> sender) {
+        Call<String, T> call = new Call<>(requestName, sender)
                 .needs(id -> RequiredAcl.group(AclOperation.DESCRIBE, id))
                 .splittable()
                 .translating((id, error) -> AdminErrors.isUnparsable(error)
@@ -232,10 +259,13 @@ public final class GroupCalls {
                                 "A member's assignment cannot be parsed; fix or stop its client. " + error.getMessage(),
                                 error)
                         : error);
-        return calls.read(ids, batched ? call : call.maxKeys(UNBATCHED_GROUPS).sequential());
+        return calls.read(ids, batchesReads ? call : call.maxKeys(MAX_UNBATCHED_GROUPS).sequential());
     }
 
-    /** Commits in one request; Kafka accepts or rejects each partition separately. The caller has just read the group. */
+    /**
+     * Commits offsets for one group in one request, and returns the error of each partition that Kafka rejected. It does not check the
+     * coordinator, so the caller must have just read the group.
+     */
     public Map<TopicPartition, KafkaException> commit(String groupId, Map<TopicPartition, OffsetAndMetadata> offsets) {
         return AdminErrors.ofGroupWrite(calls.write(
                 offsets.keySet(),
@@ -251,9 +281,9 @@ public final class GroupCalls {
                                         ::partitionResult))));
     }
 
-    /** Commits for many groups. A group fails if any of its partitions does. */
+    /** Commits offsets for many groups, and returns the error of each group that failed. A group fails if any of its partitions does. */
     public Map<String, KafkaException> commit(Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets) {
-        return writeGroups(
+        return writeToGroups(
                 offsets.keySet(),
                 new Call<String, Void>(
                                 "OffsetCommit",
@@ -273,7 +303,7 @@ public final class GroupCalls {
     }
 
     public Map<String, KafkaException> delete(Collection<String> ids) {
-        return writeGroups(
+        return writeToGroups(
                 ids,
                 new Call<String, Void>(
                                 "DeleteGroups",
@@ -283,17 +313,18 @@ public final class GroupCalls {
                         .needs(id -> RequiredAcl.group(AclOperation.DELETE, id)));
     }
 
-    private Map<String, KafkaException> writeGroups(Collection<String> ids, Call<String, Void> call) {
+    /** Sends a write whose keys are group ids. A group whose coordinator is offline fails without being sent. */
+    private Map<String, KafkaException> writeToGroups(Collection<String> ids, Call<String, Void> call) {
         if (ids.isEmpty()) {
             return Map.of();
         }
-        Function<String, Optional<KafkaException>> offline = Coordinators.ofGroups(calls);
+        Function<String, Optional<KafkaException>> offlineError = Coordinators.ofGroups(calls);
         return AdminErrors.ofGroupWrite(
-                calls.write(ids, call.maxKeys(UNBATCHED_GROUPS).guardedBy(keys -> offline)));
+                calls.write(ids, call.maxKeys(MAX_UNBATCHED_GROUPS).guardedBy(keys -> offlineError)));
     }
 
     public Map<TopicPartition, KafkaException> deleteOffsets(String groupId, Collection<TopicPartition> partitions) {
-        return writeGroup(
+        return writeToOneGroup(
                 groupId,
                 partitions,
                 ofPartitions(
@@ -308,8 +339,9 @@ public final class GroupCalls {
                                         ::partitionResult)));
     }
 
+    /** Removes static members by their {@code group.instance.id}, and returns the error of each id that failed. */
     public Map<String, KafkaException> removeMembers(String groupId, Collection<String> instanceIds, String reason) {
-        return writeGroup(
+        return writeToOneGroup(
                 groupId,
                 instanceIds,
                 new Call<String, Void>("LeaveGroup", (batch, timeoutMs) -> {
@@ -322,7 +354,7 @@ public final class GroupCalls {
                         .needs(id -> RequiredAcl.group(AclOperation.READ, groupId)));
     }
 
-    /** The caller has just read the group, and it has members. */
+    /** Removes every member of the group. The caller must have just read the group, and found that it has members. */
     public void removeAllMembers(String groupId, String reason) {
         var call = Call.single("LeaveGroup", timeoutMs -> {
                     var options = new RemoveMembersFromConsumerGroupOptions().timeoutMs(timeoutMs);
@@ -334,19 +366,23 @@ public final class GroupCalls {
         AdminErrors.throwFirst(AdminErrors.ofGroupWrite(calls.write(List.of(call.name()), call)));
     }
 
-    private <K> Map<K, KafkaException> writeGroup(String groupId, Collection<K> keys, Call<K, Void> call) {
+    /** Sends a write whose keys are partitions or members of one group. If its coordinator is offline, all keys fail without being sent. */
+    private <K> Map<K, KafkaException> writeToOneGroup(String groupId, Collection<K> keys, Call<K, Void> call) {
         return AdminErrors.ofGroupWrite(calls.write(keys, call.guardedBy(batch -> {
-            Optional<KafkaException> offline = offlineCoordinator(groupId);
-            return key -> offline;
+            Optional<KafkaException> offlineError = offlineCoordinator(groupId);
+            return key -> offlineError;
         })));
     }
 
-    /** A change to one group's offsets is one request, so that no member can join in the middle of it. */
+    /**
+     * Lifts the batch limits of a change to one group's offsets, so that it is one request and no member can join in the middle of it. Also
+     * declares the ACLs that the change needs: the given operation on the group, and READ on each topic.
+     */
     static Call<TopicPartition, Void> ofPartitions(
-            String groupId, AclOperation onGroup, Call<TopicPartition, Void> call) {
+            String groupId, AclOperation groupOperation, Call<TopicPartition, Void> call) {
         return call.maxKeys(Integer.MAX_VALUE)
                 .records(partition -> 0)
-                .needs(partition -> RequiredAcl.group(onGroup, groupId))
+                .needs(partition -> RequiredAcl.group(groupOperation, groupId))
                 .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic()));
     }
 }

@@ -41,33 +41,43 @@ import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Calls that go to the leaders of partitions. For a partition that has no leader or does not exist, {@code Admin} requests metadata
- * without a pause until the call times out, so such a partition fails here at once and is never sent.
+ * The {@code Admin} calls that go to the leaders of partitions: listing offsets, describing producers and deleting records. An operation
+ * gets an instance from {@link AdminCalls#leaders}. The instance remembers the leaders, so use it for one operation only. Not thread-safe.
  *
- * <p>A broker that has just died stays the leader until it is fenced. A partition with no other in-sync replica would then go offline
- * during the call, which cannot be cancelled, so its leader is pinged first. A topic may also be deleted during the call, so the
- * first attempt is short.
+ * <p>For a partition that has no leader or does not exist, {@code Admin} requests metadata without a pause until the call times out, and a
+ * call cannot be cancelled. So such a partition fails here at once, and is never sent. Reads take two more precautions against a partition
+ * that gets into this state during the call:
  *
- * <p>Remembers the leaders, so use it for one operation only. Not thread-safe.
+ * <ul>
+ *   <li>A broker that has just died stays the leader until it is fenced, and a partition with no other in-sync replica then goes offline.
+ *     So the leader of such a partition is pinged first.
+ *   <li>A topic may be deleted. So the first attempt is short, and the topics are described again before each retry.
+ * </ul>
  */
 public final class LeaderCalls {
     private static final int MAX_PARTITIONS = 1000;
 
-    /** A Kafka 4 broker takes 110 look-ups by time in tiered logs at once by default, and consumers share that queue. */
+    /**
+     * The batch size for resending lookups that have overflowed a broker's queue. By default a Kafka 4 broker accepts 110 lookups by time
+     * in tiered logs at once, and consumers share that queue.
+     */
     private static final int MAX_REMOTE_LOOKUPS = 50;
 
     private final AdminCalls calls;
-    private final Map<String, Reply<Layout>> topics = new HashMap<>();
+    /** For each topic name, its leaders as the caller observed them or as they were described here, or the error of that description. */
+    private final Map<String, Reply<Layout>> leadersByTopic = new HashMap<>();
 
+    /** By broker id. Each broker is pinged at most once by this instance. */
     private final Map<Integer, Reply<?>> pings = new HashMap<>();
 
+    /** A topic's partition count, and functions from a partition's number to its leader's id and to the size of its ISR. */
     private record Layout(int partitions, IntUnaryOperator leader, IntUnaryOperator isrSize) {}
 
     LeaderCalls(AdminCalls calls, Collection<Topic> observed) {
         this.calls = calls;
         for (Topic topic : observed) {
-            Layout layout = new Layout(topic.partitionCount(), topic::leader, topic::inSyncCount);
-            topics.put(topic.name(), () -> layout);
+            Layout topicLeaders = new Layout(topic.partitionCount(), topic::leader, topic::inSyncCount);
+            leadersByTopic.put(topic.name(), () -> topicLeaders);
         }
     }
 
@@ -75,10 +85,10 @@ public final class LeaderCalls {
             OffsetQuery query,
             Collection<TopicPartition> partitions,
             Function<ListOffsetsResult.ListOffsetsResultInfo, T> convert) {
-        return read(partitions, listOffsets(query, convert), !query.equals(OffsetQuery.START));
+        return readFromLeaders(partitions, listOffsetsCall(query, convert), !query.equals(OffsetQuery.START));
     }
 
-    private <T> Call<TopicPartition, T> listOffsets(
+    private <T> Call<TopicPartition, T> listOffsetsCall(
             OffsetQuery query, Function<ListOffsetsResult.ListOffsetsResultInfo, T> convert) {
         return new Call<TopicPartition, T>("ListOffsets", (batch, timeoutMs) -> {
                     Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
@@ -92,20 +102,26 @@ public final class LeaderCalls {
     }
 
     /**
-     * The first offset of each log that is not known to be older than its time; -1 if all are older. The result is partial if records
-     * from that offset on may have no timestamp, with an {@code UNSUPPORTED} gap if none with a timestamp was found.
+     * Finds in each partition the first offset whose record is not known to be older than the partition's time; -1 if all records are
+     * older. The result is partial if records from that offset on may have no timestamp. Its gap is {@code UNSUPPORTED} if no record with
+     * a timestamp was found at all. {@link TimeLookup} explains the search.
      */
     public Map<TopicPartition, Observed<Long>> firstNotOlder(
             Collection<TopicPartition> partitions, Function<TopicPartition, Long> millis) {
         return firstNotOlder(partitions, millis, offsets -> Map.of());
     }
 
-    /** Also checks the record before each offset. A {@code NOT_ASKED} gap means that it is in doubt, and counted as old. */
+    /**
+     * Finds the same offsets as the method above, and confirms each one by the timestamp of the record before it. A result with a
+     * {@code NOT_ASKED} gap means that this record could not be checked, and was assumed to be old.
+     *
+     * @param readPrecedingTimestamps reads the timestamp of the last record before each of the offsets that it is given
+     */
     public Map<TopicPartition, Observed<Long>> firstNotOlder(
             Collection<TopicPartition> partitions,
             Function<TopicPartition, Long> millis,
-            Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> preceding) {
-        return new TimeLookup(this, partitions.stream().collect(Collectors.toMap(one -> one, millis))).run(preceding);
+            Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> readPrecedingTimestamps) {
+        return new TimeLookup(this, partitions.stream().collect(Collectors.toMap(partition -> partition, millis))).run(readPrecedingTimestamps);
     }
 
     public Replies<TopicPartition, Long> offsets(OffsetQuery query, Collection<TopicPartition> partitions) {
@@ -114,7 +130,7 @@ public final class LeaderCalls {
 
     public Replies<TopicPartition, DescribeProducersResult.PartitionProducerState> producers(
             Collection<TopicPartition> partitions) {
-        return read(
+        return readFromLeaders(
                 partitions,
                 new Call<TopicPartition, DescribeProducersResult.PartitionProducerState>(
                                 "DescribeProducers",
@@ -126,15 +142,18 @@ public final class LeaderCalls {
                 false);
     }
 
-    /** Deletes the records before each offset. Kafka takes -1 for the high watermark: pass only offsets that were read. */
-    public Map<TopicPartition, KafkaException> deleteRecords(Map<TopicPartition, Long> before) {
-        describeUnknown(before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+    /**
+     * Deletes the records before each offset, and returns the error of each partition that failed. Pass only offsets that were read from
+     * the log: Kafka takes -1 to mean the high watermark, and would delete everything.
+     */
+    public Map<TopicPartition, KafkaException> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {
+        describeUncachedTopics(beforeOffsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         return calls.write(
-                before.keySet(),
+                beforeOffsets.keySet(),
                 new Call<TopicPartition, DeletedRecords>("DeleteRecords", (batch, timeoutMs) -> {
                             Map<TopicPartition, RecordsToDelete> records = new HashMap<>();
                             batch.forEach(partition -> records.put(
-                                    partition, RecordsToDelete.beforeOffset(requireNonNull(before.get(partition)))));
+                                    partition, RecordsToDelete.beforeOffset(requireNonNull(beforeOffsets.get(partition)))));
                             return calls.admin()
                                     .deleteRecords(records, new DeleteRecordsOptions().timeoutMs(timeoutMs))
                                     .lowWatermarks()::get;
@@ -144,7 +163,7 @@ public final class LeaderCalls {
                         .needs(partition -> RequiredAcl.topic(AclOperation.DELETE, partition.topic())));
     }
 
-    /** The partitions of a topic that have no leader; none if it cannot be described. */
+    /** Returns the numbers of the topic's partitions that have no leader. The list is empty if the topic cannot be described. */
     public List<Integer> offlinePartitions(String topic) {
         int count = partitionCounts(Set.of(topic)).orElse(Map.of()).getOrDefault(topic, 0);
         return IntStream.range(0, count)
@@ -153,27 +172,34 @@ public final class LeaderCalls {
                 .toList();
     }
 
-    /** The partition count of each topic that can be described. */
+    /** Returns the partition count of each topic that can be described, and a gap for each other topic. */
     public Observed<Map<String, Integer>> partitionCounts(Set<String> names) {
-        describeUnknown(names);
+        describeUncachedTopics(names);
         Map<String, Integer> counts = new HashMap<>();
         List<Gap> gaps = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {
-            Observed<Layout> layout = requireNonNull(topics.get(name)).observed(() -> Gap.topicSubject(name));
-            layout.value().ifPresent(found -> counts.put(name, found.partitions()));
-            gaps.addAll(layout.gaps());
+            Observed<Layout> topicLeaders = requireNonNull(leadersByTopic.get(name)).observed(() -> Gap.topicSubject(name));
+            topicLeaders.value().ifPresent(found -> counts.put(name, found.partitions()));
+            gaps.addAll(topicLeaders.gaps());
         }
         return Observed.of(counts, gaps);
     }
 
-    private <T> Replies<TopicPartition, T> read(
-            Collection<TopicPartition> partitions, Call<TopicPartition, T> call, boolean needsEnd) {
+    /**
+     * Sends a read to the leaders, with a short first attempt and up to two retries. Before each attempt, a guard fails the partitions
+     * that should not be sent: those that do not exist or have no leader, those whose leader is the only in-sync replica and does not
+     * respond, and on retries those whose leader cannot report the end of its log.
+     *
+     * @param needsLogEnd whether a leader can answer the call only if it knows the end of its log
+     */
+    private <T> Replies<TopicPartition, T> readFromLeaders(
+            Collection<TopicPartition> partitions, Call<TopicPartition, T> call, boolean needsLogEnd) {
         // Partitions of a topic go into the same batch, so that a request names the topic once.
-        ByPartition<TopicPartition> grouped = new ByPartition<>();
-        partitions.forEach(partition -> grouped.put(partition, partition));
+        ByPartition<TopicPartition> groupedByTopic = new ByPartition<>();
+        partitions.forEach(partition -> groupedByTopic.put(partition, partition));
         AtomicInteger attempts = new AtomicInteger();
         return calls.read(
-                grouped.values(),
+                groupedByTopic.values(),
                 call.maxKeys(MAX_PARTITIONS)
                         .withTrial(Duration.ofSeconds(1).plusMillis(partitions.size() / 5))
                         .guardedBy(keys -> {
@@ -181,30 +207,37 @@ public final class LeaderCalls {
                                     keys.stream().map(TopicPartition::topic).collect(Collectors.toSet());
                             int attempt = attempts.incrementAndGet();
                             if (attempt > 1) {
-                                names.forEach(
-                                        topics::remove); // the first attempt may have failed because a leader was lost
+                                // Forget the leaders: the previous attempt may have failed because one was lost.
+                                names.forEach(leadersByTopic::remove);
                             }
-                            describeUnknown(names);
-                            keys.forEach(partition -> soleLeader(partition)
+                            describeUncachedTopics(names);
+                            // Send all pings before waiting for any of them.
+                            keys.forEach(partition -> leaderIfAloneInIsr(partition)
                                     .ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
-                            Function<TopicPartition, Optional<KafkaException>> down = partition -> obstacle(partition)
-                                    .or(() -> soleLeader(partition).flatMap(leader -> unresponsive(leader, partition)));
-                            // With followers in sync, the end is usually known again soon: those get the whole timeout.
-                            var endless = withoutEnd(keys.stream()
-                                    .filter(key -> needsEnd
+                            Function<TopicPartition, Optional<KafkaException>> leaderError = partition -> obstacle(partition)
+                                    .or(() -> leaderIfAloneInIsr(partition).flatMap(leader -> errorIfPingFailed(leader, partition)));
+                            // On a retry, test whether a reachable leader cannot report the end of its log. A leader
+                            // that is alone in the ISR is tested before the second attempt. Other leaders usually know
+                            // the end again soon, so they get the whole timeout, and are tested only before the third.
+                            var unknownEndErrors = probeForUnknownLogEnds(keys.stream()
+                                    .filter(key -> needsLogEnd
                                             && attempt > 1
-                                            && down.apply(key).isEmpty()
-                                            && (attempt > 2 || soleLeader(key).isPresent()))
+                                            && leaderError.apply(key).isEmpty()
+                                            && (attempt > 2 || leaderIfAloneInIsr(key).isPresent()))
                                     .toList());
-                            return key -> down.apply(key).or(() -> Optional.ofNullable(endless.get(key)));
+                            return key -> leaderError.apply(key).or(() -> Optional.ofNullable(unknownEndErrors.get(key)));
                         }));
     }
 
-    /** {@code Admin} retries OFFSET_NOT_AVAILABLE and reports only a timeout. Its sign is a leader that tells the start but not the end. */
-    private Map<TopicPartition, KafkaException> withoutEnd(List<TopicPartition> suspects) {
+    /**
+     * Returns an error for each of these partitions whose leader cannot report the end of its log yet. Such a leader answers
+     * OFFSET_NOT_AVAILABLE, but {@code Admin} retries that and reports only a timeout. So the state is recognized by two reads that share
+     * one second: the read of the log's start succeeds, while the read of its end fails with a transient error.
+     */
+    private Map<TopicPartition, KafkaException> probeForUnknownLogEnds(List<TopicPartition> suspects) {
         AdminCalls probe = calls.withoutRetries().within(Duration.ofSeconds(1));
-        var ends = probe.read(suspects, listOffsets(OffsetQuery.END, answer -> answer));
-        var starts = probe.read(suspects, listOffsets(OffsetQuery.START, answer -> answer));
+        var ends = probe.read(suspects, listOffsetsCall(OffsetQuery.END, answer -> answer));
+        var starts = probe.read(suspects, listOffsetsCall(OffsetQuery.START, answer -> answer));
         Map<TopicPartition, KafkaException> errors = ends.failures();
         errors.keySet().removeAll(starts.failures().keySet());
         errors.values().removeIf(error -> !AdminErrors.isTransient(error));
@@ -214,44 +247,49 @@ public final class LeaderCalls {
         return errors;
     }
 
-    /** The leader, if no other replica is in sync. */
-    private Optional<Integer> soleLeader(TopicPartition partition) {
+    /** Returns the id of the partition's leader, if the ISR has no other replica. */
+    private Optional<Integer> leaderIfAloneInIsr(TopicPartition partition) {
         if (obstacle(partition).isPresent()) {
             return Optional.empty();
         }
-        Layout layout = requireNonNull(topics.get(partition.topic())).get();
-        return layout.isrSize().applyAsInt(partition.partition()) == 1
-                ? Optional.of(layout.leader().applyAsInt(partition.partition()))
+        Layout topicLeaders = requireNonNull(leadersByTopic.get(partition.topic())).get();
+        return topicLeaders.isrSize().applyAsInt(partition.partition()) == 1
+                ? Optional.of(topicLeaders.leader().applyAsInt(partition.partition()))
                 : Optional.empty();
     }
 
-    private Optional<KafkaException> unresponsive(int leader, TopicPartition partition) {
+    /**
+     * Waits for the ping that was sent to this leader. Returns an error for the partition if the ping failed with a transient error; any
+     * other error shows that the broker responds.
+     */
+    private Optional<KafkaException> errorIfPingFailed(int leader, TopicPartition partition) {
         return requireNonNull(pings.get(leader))
                 .error()
                 .filter(AdminErrors::isTransient)
                 .map(error -> {
-                    String seen = "Broker " + leader + ", the leader and only in-sync replica of " + partition
+                    String message = "Broker " + leader + ", the leader and only in-sync replica of " + partition
                             + ", does not respond.";
                     return new LeaderNotAvailableException(
                             DiagnosedGap.in(String.valueOf(calls.explain(error).getMessage()))
-                                    .map(why -> why.addTo(seen))
-                                    .orElse(seen),
+                                    .map(diagnosis -> diagnosis.addTo(message))
+                                    .orElse(message),
                             error);
                 });
     }
 
-    private void describeUnknown(Set<String> names) {
+    /** Requests the descriptions of the topics that are not cached yet, and caches the replies without waiting for them. */
+    private void describeUncachedTopics(Set<String> names) {
         calls.topics()
                 .describe(
                         names.stream()
-                                .filter(name -> !topics.containsKey(name))
+                                .filter(name -> !leadersByTopic.containsKey(name))
                                 .sorted()
                                 .toList(),
-                        LeaderCalls::layout)
-                .forEach(topics::put);
+                        LeaderCalls::toTopicLeaders)
+                .forEach(leadersByTopic::put);
     }
 
-    private static Layout layout(TopicDescription topic) {
+    private static Layout toTopicLeaders(TopicDescription topic) {
         int[] leaders = new int[topic.partitions().size()];
         int[] isrSizes = new int[leaders.length];
         for (TopicPartitionInfo info : topic.partitions()) {
@@ -263,26 +301,28 @@ public final class LeaderCalls {
         return new Layout(leaders.length, index -> leaders[index], index -> isrSizes[index]);
     }
 
-    /** Why a partition of a described topic cannot be sent. */
+    /**
+     * Returns why no request for the partition may be sent: its topic could not be described, it does not exist, or it has no leader. The
+     * topic must already be in the cache, for example through {@link #partitionCounts}.
+     */
     Optional<KafkaException> obstacle(TopicPartition partition) {
-        Layout layout;
+        Layout topicLeaders;
         try {
-            layout = requireNonNull(topics.get(partition.topic())).get();
+            topicLeaders = requireNonNull(leadersByTopic.get(partition.topic())).get();
         } catch (KafkaException e) {
             return Optional.of(e);
         }
-        if (partition.partition() < 0 || partition.partition() >= layout.partitions()) {
+        if (partition.partition() < 0 || partition.partition() >= topicLeaders.partitions()) {
             return Optional.of(new UnknownTopicOrPartitionException("Partition " + partition
-                    + " does not exist: the topic's partition count is " + layout.partitions()));
+                    + " does not exist: the topic's partition count is " + topicLeaders.partitions()));
         }
-        return layout.leader().applyAsInt(partition.partition()) != Partition.NO_LEADER
+        return topicLeaders.leader().applyAsInt(partition.partition()) != Partition.NO_LEADER
                 ? Optional.empty()
                 : Optional.of(new LeaderNotAvailableException(
                         "Partition " + partition + " has no leader. Start a broker that hosts one of its replicas."
                                 + " If no in-sync replica returns, run an unclean election."));
     }
 
-    /** Every partition of the topics. */
     public static List<TopicPartition> partitions(Collection<Topic> topics) {
         return topics.stream()
                 .flatMap(topic -> IntStream.range(0, topic.partitionCount()).mapToObj(topic::topicPartition))

@@ -20,7 +20,15 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the brokers' log defaults together with their {@link RetentionPins}. ALTER_CONFIGS implies the right to read them first. */
+/**
+ * Applies config changes so that they do not reset the brokers' retention. {@link ConfigCalls} passes every change that it applies through
+ * this class.
+ *
+ * <p>A <i>log default</i> is a broker config that topics inherit, such as {@code log.segment.bytes}. When one is changed dynamically, a
+ * broker with the bug that {@link RetentionReset} describes replaces a retention or roll time in hours or minutes with seven days, and so
+ * may delete records. To prevent that, this class reads the brokers first, and also writes the {@link RetentionPins}: the same times in
+ * milliseconds. The read needs no further ACL, because ALTER_CONFIGS implies DESCRIBE_CONFIGS.
+ */
 final class LogDefaultWrites {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogDefaultWrites.class);
 
@@ -30,35 +38,42 @@ final class LogDefaultWrites {
         this.calls = calls;
     }
 
-    /** Applies any config changes, and returns the failures. Brokers are read only if a log default changes. */
+    /**
+     * Applies changes of any resources, and returns the error of each resource that failed. It reads the brokers only if a log default
+     * changes.
+     */
     Map<ConfigResource, KafkaException> apply(Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes) {
-        // The cluster's defaults come first, because a pin there makes one on a broker unnecessary.
-        Map<ConfigResource, Map<String, Optional<String>>> defaults =
+        // Sorting by name puts the cluster's defaults (the empty name) first, because a pin there makes a pin on a
+        // single broker unnecessary.
+        Map<ConfigResource, Map<String, Optional<String>>> logDefaultEdits =
                 new TreeMap<>(Comparator.comparing(ConfigResource::name));
-        Map<ConfigResource, Collection<AlterConfigOp>> others = new HashMap<>();
+        Map<ConfigResource, Collection<AlterConfigOp>> otherChanges = new HashMap<>();
         changes.forEach((resource, operations) -> {
             if (resource.type() == ConfigResource.Type.BROKER
                     && operations.stream()
-                            .anyMatch(one ->
-                                    RetentionReset.isTrigger(one.configEntry().name()))) {
-                defaults.put(resource, edits(operations));
+                            .anyMatch(operation ->
+                                    RetentionReset.isTrigger(operation.configEntry().name()))) {
+                logDefaultEdits.put(resource, toEdits(operations));
             } else {
-                others.put(resource, operations);
+                otherChanges.put(resource, operations);
             }
         });
         Map<ConfigResource, KafkaException> failures = new HashMap<>();
         Map<Integer, BrokerSettings> brokers = new TreeMap<>();
-        Optional<KafkaException> error = defaults.isEmpty() ? Optional.empty() : read(defaults.keySet(), brokers);
-        if (error.isEmpty() && !mayBeAffected(brokers)) {
+        Optional<KafkaException> error = logDefaultEdits.isEmpty() ? Optional.empty() : readBrokerSettings(logDefaultEdits.keySet(), brokers);
+        // No log default changes, or no broker can have the bug: no pins are needed.
+        if (error.isEmpty() && !anyMayResetRetention(brokers)) {
             return calls.configs().send(changes, WriteMode.APPLY);
         }
-        failures.putAll(calls.configs().send(others, WriteMode.APPLY));
-        for (var change : defaults.entrySet()) {
-            // After a failure the brokers' settings are unknown, so the remaining defaults fail too.
+        failures.putAll(calls.configs().send(otherChanges, WriteMode.APPLY));
+        for (var change : logDefaultEdits.entrySet()) {
+            // After a failed read or write the brokers' settings are unknown, so no pins can be computed. The
+            // remaining changes of log defaults are not sent, and fail with the same error.
             if (error.isEmpty()) {
                 RetentionPins pins =
                         RetentionPins.of(brokers, Map.of(change.getKey().name(), change.getValue()));
                 error = apply(change.getKey(), change.getValue(), pins);
+                // The pins of the next resource must take this write into account.
                 brokers.putAll(pins.after());
             }
             error.ifPresent(cause -> failures.put(change.getKey(), cause));
@@ -66,52 +81,59 @@ final class LogDefaultWrites {
         return failures;
     }
 
-    /** Applies the edits of one resource with its pins in the same request, after the pins of other resources. */
+    /**
+     * Writes the pins of all other resources, and then the edits and the pins of this resource in one request. Returns the first error. If
+     * a pin of another resource fails, the edits are not sent.
+     */
     Optional<KafkaException> apply(ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
         if (!pins.values().isEmpty()) {
             LOGGER.info("Pinning {} because of {}", pins, RetentionReset.BUG);
         }
-        Map<ConfigResource, Collection<AlterConfigOp>> first = new HashMap<>();
+        Map<ConfigResource, Collection<AlterConfigOp>> pinsOfOtherResources = new HashMap<>();
         for (String name : pins.values().keySet()) {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, name);
-            first.put(broker, ConfigCalls.operations(pins.addTo(broker, Map.of())));
+            pinsOfOtherResources.put(broker, ConfigCalls.operations(pins.addTo(broker, Map.of())));
         }
-        first.remove(resource);
-        return send(first).or(() -> send(Map.of(resource, ConfigCalls.operations(pins.addTo(resource, edits)))));
+        pinsOfOtherResources.remove(resource);
+        return writeAndGetFirstError(pinsOfOtherResources).or(() -> writeAndGetFirstError(Map.of(resource, ConfigCalls.operations(pins.addTo(resource, edits)))));
     }
 
-    private Optional<KafkaException> send(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+    private Optional<KafkaException> writeAndGetFirstError(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
         return calls.configs().send(changes, WriteMode.APPLY).values().stream().findFirst();
     }
 
-    /** Returns an error if a running broker that may be affected could not be read. */
-    private Optional<KafkaException> read(Set<ConfigResource> resources, Map<Integer, BrokerSettings> into) {
+    /**
+     * Reads the settings of the brokers that the changes reach, and puts them into the map: all unfenced brokers if the cluster's defaults
+     * change, and otherwise the named ones. Returns an error if the brokers cannot be listed, or if one cannot be read. The latter is
+     * ignored if other brokers were read and none of those can have the bug.
+     */
+    private Optional<KafkaException> readBrokerSettings(Set<ConfigResource> resources, Map<Integer, BrokerSettings> settingsByBroker) {
         List<Integer> nodeIds;
         try {
             nodeIds = resources.stream().anyMatch(ConfigResource::isDefault)
                     ? calls.cluster().describe().get().nodes().stream()
                             .map(Node::id)
                             .toList()
-                    : resources.stream().map(one -> Integer.valueOf(one.name())).toList();
+                    : resources.stream().map(resource -> Integer.valueOf(resource.name())).toList();
         } catch (KafkaException e) {
             return Optional.of(e);
         }
         Map<Integer, KafkaException> errors = new TreeMap<>();
         calls.configs().describeBrokersWithSynonyms(nodeIds).forEach((nodeId, reply) -> {
             try {
-                into.put(nodeId, new BrokerSettings(ConfigCalls.bySource(reply.get())));
+                settingsByBroker.put(nodeId, new BrokerSettings(ConfigCalls.bySource(reply.get())));
             } catch (KafkaException e) {
                 errors.put(nodeId, e);
             }
         });
-        return errors.values().stream().findFirst().filter(any -> into.isEmpty() || mayBeAffected(into));
+        return errors.values().stream().findFirst().filter(any -> settingsByBroker.isEmpty() || anyMayResetRetention(settingsByBroker));
     }
 
-    private static boolean mayBeAffected(Map<Integer, BrokerSettings> brokers) {
+    private static boolean anyMayResetRetention(Map<Integer, BrokerSettings> brokers) {
         return brokers.values().stream().anyMatch(RetentionReset::mayAffect);
     }
 
-    private static Map<String, Optional<String>> edits(Collection<AlterConfigOp> operations) {
+    private static Map<String, Optional<String>> toEdits(Collection<AlterConfigOp> operations) {
         Map<String, Optional<String>> edits = new TreeMap<>();
         for (AlterConfigOp operation : operations) {
             ConfigEntry entry = operation.configEntry();

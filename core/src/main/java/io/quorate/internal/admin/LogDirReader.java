@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the log dirs of online brokers: a dead one answers with its time-out. */
+/**
+ * Reads the brokers' log dirs and converts them to {@link LogDir} values, with their free space and the sizes of their replicas. It is used
+ * to observe the cluster, to find topics that the principal cannot list, and to plan and run reassignments.
+ */
 public final class LogDirReader {
     private final AdminCalls calls;
 
@@ -24,34 +27,40 @@ public final class LogDirReader {
         this.calls = calls;
     }
 
-    public Supplier<Observed<Map<Integer, List<LogDir>>>> ask(Collection<Integer> online) {
-        // Each broker names its topics again: kept once, or a big cluster has more names than sizes.
-        Map<String, String> names = new ConcurrentHashMap<>();
+    /**
+     * Sends the requests, and returns a supplier that waits for the log dirs by broker id, with a gap for each broker that failed. Pass
+     * only online brokers, because the request to a dead one fails only when it times out.
+     */
+    public Supplier<Observed<Map<Integer, List<LogDir>>>> ask(Collection<Integer> onlineBrokers) {
+        // Every broker's response has its own copies of the topic names. This map keeps one string for each name, so
+        // that a big cluster's names do not outweigh the sizes.
+        Map<String, String> internedTopicNames = new ConcurrentHashMap<>();
         Replies<Integer, List<LogDir>> replies =
-                calls.replicas().logDirs(online, descriptions -> logDirs(descriptions, names));
+                calls.replicas().logDirs(onlineBrokers, descriptions -> toLogDirs(descriptions, internedTopicNames));
         Optional<Cordons> cordons = ClientFeature.CORDONED_LOG_DIRS.isAvailable()
                 ? Optional.empty()
-                : Optional.of(Cordons.ask(calls, online));
+                : Optional.of(Cordons.ask(calls, onlineBrokers));
         return () -> {
             Map<Integer, List<LogDir>> dirs = new LinkedHashMap<>();
             List<Gap> gaps = replies.collect(nodeId -> "log dirs of broker " + nodeId, dirs::put);
-            cordons.ifPresent(all -> gaps.addAll(all.mark(dirs)));
+            cordons.ifPresent(cordoned -> gaps.addAll(cordoned.mark(dirs)));
             return Observed.of(dirs, gaps);
         };
     }
 
-    private static List<LogDir> logDirs(Map<String, LogDirDescription> descriptions, Map<String, String> names) {
+    private static List<LogDir> toLogDirs(Map<String, LogDirDescription> descriptions, Map<String, String> internedTopicNames) {
         return descriptions.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .map(entry -> logDir(entry.getKey(), entry.getValue(), names))
+                .map(entry -> toLogDir(entry.getKey(), entry.getValue(), internedTopicNames))
                 .toList();
     }
 
-    private static LogDir logDir(String path, LogDirDescription description, Map<String, String> names) {
+    private static LogDir toLogDir(String path, LogDirDescription description, Map<String, String> internedTopicNames) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         description.replicaInfos().forEach((partition, replica) -> {
+            // A future replica is the unfinished copy of a move between log dirs of this broker.
             if (!replica.isFuture()) {
-                String name = names.computeIfAbsent(partition.topic(), topic -> topic);
+                String name = internedTopicNames.computeIfAbsent(partition.topic(), topic -> topic);
                 sizes.put(new TopicPartition(name, partition.partition()), replica.size());
             }
         });

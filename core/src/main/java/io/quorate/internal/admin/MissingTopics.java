@@ -11,16 +11,22 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** Words the errors of one operation about topics that do not exist. Lists the topics once, when first asked. Not thread-safe. */
+/**
+ * Writes the error text for a topic that does not exist, with a similar name as a suggestion if there is one. An operation creates one
+ * instance for all such errors. The instance lists the cluster's topics once, when it first needs them. Not thread-safe.
+ */
 public final class MissingTopics {
     private final AdminCalls calls;
-    private @Nullable Set<String> existing;
+    private @Nullable Set<String> existingTopics;
 
     public MissingTopics(AdminCalls calls) {
         this.calls = calls;
     }
 
-    /** What to say after the name of the topic: a clause that begins with "does not exist". */
+    /**
+     * Returns the text that follows the topic's name in a message; it begins with "does not exist". The string is marked with
+     * {@code UnknownTopicOrPartitionException} as its cause, so extend it with {@link Reasons}, since {@code +} loses the mark.
+     */
     public String describe(String topic) {
         String text = "does not exist; "
                 + nearest(topic).map(name -> "did you mean " + name + "?").orElse("check the name and the cluster");
@@ -31,16 +37,19 @@ public final class MissingTopics {
         return new Gap(subject, Gap.Kind.VANISHED, Reasons.concat("it ", describe(topic)));
     }
 
-    /** The topic that was probably meant, among those that the principal may describe. */
+    /** Returns the topic that was probably meant, among those that the principal may describe. */
     public Optional<String> nearest(String topic) {
-        if (existing == null) {
-            existing = list();
+        if (existingTopics == null) {
+            existingTopics = listTopicsOrNone();
         }
-        return NearestName.of(topic, existing);
+        return NearestName.of(topic, existingTopics);
     }
 
-    /** The caller has an error to report, which a hint must neither replace nor delay by retries. An interrupt stays set. */
-    private Set<String> list() {
+    /**
+     * Lists the topics without a retry, and returns none if that fails: the caller already has an error to report, which a suggestion must
+     * neither replace nor delay. After an interrupt, the thread's interrupt flag stays set.
+     */
+    private Set<String> listTopicsOrNone() {
         try {
             return calls.withoutRetries().topics().names().get();
         } catch (KafkaException | OperationInterruptedException e) {

@@ -11,43 +11,44 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A question about offsets of logs. It is asked in requests of at most 1000 partitions; one without a leader has no answer, and
- * holds up no other.
+ * Says which offset a ListOffsets request asks for: the start of a log, its end, or the offset at a time. Callers pass it to
+ * {@link LeaderCalls}, which sends requests for at most 1000 partitions. A partition without a leader fails at once, and delays no other.
  *
- * @param subject what is asked for, before the name of a partition
- * @param spec the question to each partition
- * @param isolation where a log ends for who asks: for readers of committed records, where the oldest open transaction begins
+ * @param subject the beginning of a gap's subject, to which the partition's name is appended
+ * @param spec gives the offset to ask for in each partition
+ * @param isolation decides where a log ends: with {@code READ_COMMITTED}, where its oldest open transaction begins
  */
 public record OffsetQuery(String subject, Function<TopicPartition, OffsetSpec> spec, IsolationLevel isolation) {
 
-    /** Where a log begins. */
+    /** Asks for the log start offset. */
     public static final OffsetQuery START = of("start of the log of ", partition -> OffsetSpec.earliest());
 
-    /** Where a log ends, open transactions included. */
+    /** Asks for the high watermark, so the records of open transactions are included. */
     public static final OffsetQuery END = end(IsolationLevel.READ_UNCOMMITTED);
 
-    /** The highest timestamp of a log. */
+    /** Asks for the record with the highest timestamp in a log. */
     public static final OffsetQuery HIGHEST_TIMESTAMP =
             of("highest timestamp of ", partition -> OffsetSpec.maxTimestamp());
 
-    /** Where a log ends. */
+    /** Asks for the end of a log as a consumer with this isolation level sees it. */
     public static OffsetQuery end(IsolationLevel isolation) {
         return new OffsetQuery("end of the log of ", partition -> OffsetSpec.latest(), isolation);
     }
 
     /**
-     * The first record with that timestamp or a later one; {@link RecordTime} makes milliseconds that Kafka does not take for something
-     * else. The records before it need not be older: see {@link LeaderCalls#firstNotOlder}.
+     * Asks for the first record with the given timestamp or a later one. Get the milliseconds from {@code RecordTime}, because Kafka takes
+     * negative timestamps for other queries. The records before the answer need not be older, since Kafka skips records without a
+     * timestamp: see {@link LeaderCalls#firstNotOlder}.
      */
     public static OffsetQuery atTime(Function<TopicPartition, Long> millis) {
         return of("offset by time of ", partition -> OffsetSpec.forTimestamp(millis.apply(partition)));
     }
 
-    private static OffsetQuery of(String subject, Function<TopicPartition, OffsetSpec> spec) {
-        return new OffsetQuery(subject, spec, IsolationLevel.READ_UNCOMMITTED);
+    private static OffsetQuery of(String subjectPrefix, Function<TopicPartition, OffsetSpec> spec) {
+        return new OffsetQuery(subjectPrefix, spec, IsolationLevel.READ_UNCOMMITTED);
     }
 
-    /** Sends the query, and returns what waits for the offset of each partition. */
+    /** Sends the query, and returns for each partition a supplier that waits for its offset. */
     public ByPartition<Supplier<Observed<Long>>> send(LeaderCalls leaders, Collection<TopicPartition> partitions) {
         ByPartition<Supplier<Observed<Long>>> replies = new ByPartition<>();
         leaders.offsets(this, partitions)

@@ -14,25 +14,34 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The cluster and the topics that a plan was made for. Offsets mean nothing in any other. */
+/**
+ * The ids of the cluster and of the topics that a plan was made for. Plans that contain offsets (offset resets, record deletions, ends of
+ * transactions) are bound to these ids, because an offset means nothing in another cluster, or in a topic that was deleted and created
+ * again.
+ *
+ * @param topicIds the id of each topic, by name
+ */
 public record PlanOrigin(String clusterId, Map<String, Uuid> topicIds) {
-    /** For a plan that was refused or put together by hand. */
+    /** The origin of a plan whose ids were not read, such as one that was refused or built by hand. */
     public static final PlanOrigin UNKNOWN = new PlanOrigin("", Map.of());
 
-    /** Topics that do not exist are left out. */
+    /** Reads the ids of the cluster and of the partitions' topics. Topics that do not exist are left out. */
     public static Observed<PlanOrigin> read(AdminCalls calls, Stream<TopicPartition> partitions) {
         Set<String> topics = partitions.map(TopicPartition::topic).collect(Collectors.toSet());
         return ask(calls, topics).apply(topics);
     }
 
-    /** Reads once, and gives the origin for any of these topics. One that cannot be described affects only the plans that name it. */
-    public static Function<Set<String>, Observed<PlanOrigin>> ask(AdminCalls calls, Set<String> all) {
+    /**
+     * Requests the ids once for several plans, and returns a function that gives the origin for any subset of these topics. A topic that
+     * does not exist is left out. Any other error of a topic makes only those origins unavailable whose subset names it.
+     */
+    public static Function<Set<String>, Observed<PlanOrigin>> ask(AdminCalls calls, Set<String> allTopics) {
         Reply<ClusterCalls.Description> cluster = calls.cluster().describe();
         Map<String, Reply<Uuid>> ids = new TreeMap<>();
-        calls.topics().describe(all, TopicDescription::topicId).forEach(ids::put);
-        return some -> cluster.map(found -> {
+        calls.topics().describe(allTopics, TopicDescription::topicId).forEach(ids::put);
+        return topicsOfPlan -> cluster.map(description -> {
                     Map<String, Uuid> topics = new TreeMap<>();
-                    for (String topic : some) {
+                    for (String topic : topicsOfPlan) {
                         Reply<Uuid> id = Objects.requireNonNull(ids.get(topic));
                         if (id.error()
                                 .filter(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)
@@ -40,11 +49,12 @@ public record PlanOrigin(String clusterId, Map<String, Uuid> topicIds) {
                             topics.put(topic, id.get());
                         }
                     }
-                    return new PlanOrigin(found.clusterId(), topics);
+                    return new PlanOrigin(description.clusterId(), topics);
                 })
                 .observed("ids of the cluster and its topics");
     }
 
+    /** Starts the {@link PlanFacts} of a plan of this kind with the ids of the cluster and the topics. */
     public PlanFacts facts(String kind) {
         PlanFacts facts = new PlanFacts(kind, clusterId);
         topicIds.forEach(facts::topic);

@@ -11,24 +11,29 @@ import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** One round of a preferred leader election. */
+/**
+ * Chooses the partitions for one round of a preferred leader election, and sends that round. The election loops of this module and of a
+ * reassignment share it, and call it with each new cluster state.
+ */
 public final class PreferredLeaders {
-    /** Each change of a leader makes clients look for the new one, so they do not all come at once. */
+    /** Limits a round, because each change of a leader makes clients look for the new one, and they should not all do so at once. */
     public static final int MOST_AT_ONCE = 500;
 
     private PreferredLeaders() {}
 
-    /** Those of the partitions whose preferred leader is in sync and does not lead. */
+    /** Returns the partitions whose preferred leader is in the ISR, but is not the leader. */
     public static List<TopicPartition> due(ClusterState state, Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .filter(name -> Partitions.find(state, name)
-                        .filter(now -> now.leader() != now.preferredLeader()
-                                && now.isr().contains(now.preferredLeader()))
+                        .filter(partition -> partition.leader() != partition.preferredLeader()
+                                && partition.isr().contains(partition.preferredLeader()))
                         .isPresent())
                 .toList();
     }
 
-    /** Sends the election for the first {@link #MOST_AT_ONCE}, if there are any, and returns its errors. */
+    /**
+     * Sends the election for the first {@link #MOST_AT_ONCE} partitions, if there are any, and returns the error of each one that failed.
+     */
     public static Map<TopicPartition, KafkaException> electSome(
             List<TopicPartition> due, Function<Set<TopicPartition>, Map<TopicPartition, KafkaException>> elect) {
         return due.isEmpty() ? Map.of() : elect.apply(Set.copyOf(due.subList(0, Math.min(due.size(), MOST_AT_ONCE))));

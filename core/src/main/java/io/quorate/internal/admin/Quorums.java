@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.QuorumInfo;
 
-/** Translates the client's description of the metadata quorum into the model. */
+/**
+ * Converts Kafka's description of the metadata quorum to a {@link MetadataQuorum}, whether it was read through a broker or a controller.
+ */
 public final class Quorums {
     private Quorums() {}
 
@@ -19,22 +21,22 @@ public final class Quorums {
         return new MetadataQuorum(
                 new MetadataQuorum.Leadership(
                         info.leaderId(), Math.toIntExact(info.leaderEpoch()), info.highWatermark()),
-                info.voters().stream().map(Quorums::replica).toList(),
-                info.observers().stream().map(Quorums::replica).toList(),
+                info.voters().stream().map(Quorums::toQuorumReplica).toList(),
+                info.observers().stream().map(Quorums::toQuorumReplica).toList(),
                 endpoints);
     }
 
-    private static QuorumReplica replica(QuorumInfo.ReplicaState state) {
+    private static QuorumReplica toQuorumReplica(QuorumInfo.ReplicaState state) {
         return new QuorumReplica(
                 state.replicaId(),
                 state.replicaDirectoryId(),
                 new QuorumReplica.Progress(
                         state.logEndOffset(),
-                        instant(state.lastFetchTimestamp()),
-                        instant(state.lastCaughtUpTimestamp())));
+                        toInstantIfKnown(state.lastFetchTimestamp()),
+                        toInstantIfKnown(state.lastCaughtUpTimestamp())));
     }
 
-    private static Optional<Instant> instant(OptionalLong millis) {
+    private static Optional<Instant> toInstantIfKnown(OptionalLong millis) {
         return millis.isPresent() && millis.getAsLong() >= 0
                 ? Optional.of(Instant.ofEpochMilli(millis.getAsLong()))
                 : Optional.empty();

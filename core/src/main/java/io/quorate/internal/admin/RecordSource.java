@@ -5,16 +5,24 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What another package needs to open its own consumer for a {@code Records}, whose API does not reveal its settings. */
+/**
+ * Lets {@code RecordWindows} open its own consumer with the settings of a {@code Records} instance, whose public API does not reveal them.
+ *
+ * @param requireOpen throws if the connection behind that instance has been closed
+ */
 public record RecordSource(ClientSettings settings, Runnable requireOpen) {
-    private static volatile @Nullable Function<Object, RecordSource> access;
+    private static volatile @Nullable Function<Object, RecordSource> extractor;
 
-    /** Called when {@code Records} is initialized. Naming that class here would make a cycle of packages. */
+    /**
+     * Stores the function that extracts the source. {@code Records} calls this from its static initializer, because naming that class here
+     * would create a cycle of packages.
+     */
     public static <T> void register(Class<T> type, Function<T, RecordSource> source) {
-        access = source.compose(type::cast);
+        extractor = source.compose(type::cast);
     }
 
+    /** Returns the source of the argument, which must be a {@code Records} instance. */
     public static RecordSource of(Object records) {
-        return Objects.requireNonNull(access).apply(records);
+        return Objects.requireNonNull(extractor).apply(records);
     }
 }

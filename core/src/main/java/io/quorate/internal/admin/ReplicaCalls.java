@@ -31,12 +31,15 @@ import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.NotControllerException;
 
-/** Reassignments, leader elections and log dirs. */
+/**
+ * The {@code Admin} calls about replicas: reassignments, leader elections, log dirs and producer state. Callers get an instance from
+ * {@link AdminCalls}, which describes how reads and writes report errors.
+ */
 public final class ReplicaCalls {
-    /** A request for 10,000 partitions is applied in part and answered with an unknown error (seen on 4.3.1). */
+    /** Kafka applies a request for 10,000 partitions only in part, and answers it with an unknown error (observed on 4.3.1). */
     private static final int MAX_PARTITIONS = 500;
 
-    private static final String REASSIGNMENTS = "reassignments";
+    private static final String REASSIGNMENTS_SUBJECT = "reassignments";
 
     private final AdminCalls calls;
     private final Admin admin;
@@ -53,7 +56,7 @@ public final class ReplicaCalls {
                 .needsOnCluster(AclOperation.DESCRIBE));
     }
 
-    /** Lists only these partitions, so that the response does not grow with the reassignments of other topics. */
+    /** Lists the reassignments of only these partitions, so that the response does not grow with the reassignments of other topics. */
     public Reply<Map<TopicPartition, PartitionReassignment>> reassignments(Set<TopicPartition> partitions) {
         if (partitions.isEmpty()) {
             return Map::of;
@@ -64,19 +67,19 @@ public final class ReplicaCalls {
                 .needsOnCluster(AclOperation.DESCRIBE));
     }
 
-    /** Sends the request for all reassignments, and returns what waits for them. */
+    /** Sends the request for all reassignments, and returns a supplier that waits for them. */
     public Supplier<Observed<List<OngoingReassignment>>> allOngoing() {
-        return reassignments().map(ReplicaCalls::sorted).later(REASSIGNMENTS);
+        return reassignments().map(ReplicaCalls::toSortedReassignments).later(REASSIGNMENTS_SUBJECT);
     }
 
-    /** Waits for the reassignments of these topics: one request, or none without topics. */
+    /** Reads the reassignments of these topics and waits for them. That takes one request, or none if there are no topics. */
     public Observed<List<OngoingReassignment>> ongoing(Collection<Topic> topics) {
         return reassignments(new HashSet<>(LeaderCalls.partitions(topics)))
-                .map(ReplicaCalls::sorted)
-                .observed(REASSIGNMENTS);
+                .map(ReplicaCalls::toSortedReassignments)
+                .observed(REASSIGNMENTS_SUBJECT);
     }
 
-    private static List<OngoingReassignment> sorted(Map<TopicPartition, PartitionReassignment> listed) {
+    private static List<OngoingReassignment> toSortedReassignments(Map<TopicPartition, PartitionReassignment> listed) {
         return listed.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey(ByPartition.ORDER))
                 .map(entry -> new OngoingReassignment(
@@ -87,7 +90,7 @@ public final class ReplicaCalls {
                 .toList();
     }
 
-    /** An empty target cancels the partition's reassignment. */
+    /** Starts reassignments, and returns the error of each partition that failed. An empty target cancels the partition's reassignment. */
     public Map<TopicPartition, KafkaException> reassign(
             Map<TopicPartition, Optional<NewPartitionReassignment>> targets,
             Supplier<AlterPartitionReassignmentsOptions> options) {
@@ -103,22 +106,26 @@ public final class ReplicaCalls {
                         .needsOnCluster(AclOperation.ALTER));
     }
 
-    /** Kafka reports the errors of partitions inside a successful result. An election that is not needed is no failure. */
     public Map<TopicPartition, KafkaException> electPreferredLeaders(Collection<TopicPartition> partitions) {
         return electLeaders(ElectionType.PREFERRED, partitions);
     }
 
-    /** An election that is not needed is no error. An unclean one takes the first live replica in the list. */
+    /**
+     * Requests an election, and returns the error of each partition that failed. An election that is not needed is not a failure. An
+     * unclean election takes the first live replica in the partition's replica list.
+     */
     public Map<TopicPartition, KafkaException> electLeaders(ElectionType type, Collection<TopicPartition> partitions) {
         Map<TopicPartition, KafkaException> failures = sendElection(type, partitions);
         if (failures.values().stream().anyMatch(NotControllerException.class::isInstance)) {
             // Admin would send the caller's next attempts to the former controller too, until its metadata expires.
-            // This read makes it find the new one. ALTER implies the ACL for it.
+            // Listing a reassignment makes Admin find the new controller. The listing needs DESCRIBE on the cluster,
+            // which the election's ALTER implies.
             var unused = reassignments(Set.of(partitions.iterator().next())).error();
         }
         return failures;
     }
 
+    /** Kafka reports the errors of partitions inside a successful result. This turns them into failures, except ELECTION_NOT_NEEDED. */
     private Map<TopicPartition, KafkaException> sendElection(ElectionType type, Collection<TopicPartition> partitions) {
         return calls.write(
                 partitions,
@@ -130,7 +137,7 @@ public final class ReplicaCalls {
                                 Throwable error = errors.getOrDefault(partition, Optional.empty())
                                         .orElse(null);
                                 if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
-                                    throw error instanceof KafkaException known ? known : new KafkaException(error);
+                                    throw error instanceof KafkaException kafkaError ? kafkaError : new KafkaException(error);
                                 }
                                 return partition;
                             });
@@ -153,7 +160,7 @@ public final class ReplicaCalls {
                         .needsOnCluster(AclOperation.DESCRIBE));
     }
 
-    /** The producer state of one broker's replicas. It needs no leader, so it can be read while a partition is offline. */
+    /** Reads the producer state of one broker's replicas. The request needs no leader, so it also works while a partition is offline. */
     public Replies<TopicPartition, PartitionProducerState> producers(
             int broker, Collection<TopicPartition> partitions) {
         return calls.read(

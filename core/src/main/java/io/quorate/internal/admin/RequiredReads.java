@@ -5,16 +5,20 @@ import io.quorate.error.ClusterReadException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
-/** For reads whose caller cannot continue without the value. */
+/** Turns a failed read into an exception, for public methods that return a plain value and so cannot report a gap. */
 public final class RequiredReads {
     private RequiredReads() {}
 
-    /** Returns what a read returns, and translates its error into a {@link ClusterReadException}. */
-    public static <V> V orThrow(String what, Supplier<V> read) {
+    /**
+     * Returns the value of the read, or throws its {@code KafkaException} as the cause of a {@link ClusterReadException}.
+     *
+     * @param subject names what is read, such as "ACLs"
+     */
+    public static <V> V orThrow(String subject, Supplier<V> read) {
         try {
             return read.get();
         } catch (KafkaException e) {
-            throw new ClusterReadException(AdminErrors.gap(what, e), e);
+            throw new ClusterReadException(AdminErrors.gap(subject, e), e);
         }
     }
 }

@@ -17,16 +17,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Where share groups are: they commit nothing, and the brokers keep the offset before which every record is done with. Ask for {@link
- * ClientFeature#SHARE_OFFSETS} first; without it, each of these throws.
+ * The {@code Admin} calls for the start offsets of share groups. A share group commits no offsets. Instead the brokers keep a start offset
+ * for each partition, before which the group has finished with every record. Group operations, restores and the evidence for unclean
+ * elections use these calls in place of those for committed offsets.
+ *
+ * <p>Check {@link ClientFeature#SHARE_OFFSETS} first: each call throws if kafka-clients lacks that feature.
  */
 public final class ShareOffsets {
     private ShareOffsets() {}
 
-    /** Where a share group continues in a partition, and how far behind the brokers say that it is. */
+    /** The start offset of a share group in one partition, and the lag that the brokers report for it. */
     public record Start(long offset, Optional<Integer> leaderEpoch, Optional<Long> lag) {}
 
-    /** Asks for all partitions of each group; one in which the group has not begun has nothing. */
+    /** Reads the start offsets of each group in all its partitions. The value is empty for a partition in which the group has not begun. */
     public static Replies<String, Map<TopicPartition, Optional<Start>>> read(
             AdminCalls calls, Collection<String> groupIds) {
         ClientFeature.SHARE_OFFSETS.require();
@@ -43,22 +46,22 @@ public final class ShareOffsets {
                                                                     new ListShareGroupOffsetsOptions()
                                                                             .timeoutMs(timeoutMs))
                                                     ::partitionsToOffsetInfo,
-                                            ShareOffsets::starts);
+                                            ShareOffsets::toStarts);
                                 })
                         .needs(id -> RequiredAcl.group(AclOperation.DESCRIBE, id)));
     }
 
-    private static Map<TopicPartition, Optional<Start>> starts(Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
+    private static Map<TopicPartition, Optional<Start>> toStarts(Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
         Map<TopicPartition, Optional<Start>> starts = new HashMap<>();
-        offsets.forEach((partition, found) -> starts.put(
+        offsets.forEach((partition, offsetInfo) -> starts.put(
                 partition,
-                found == null || found.startOffset() < 0
+                offsetInfo == null || offsetInfo.startOffset() < 0
                         ? Optional.empty()
-                        : Optional.of(new Start(found.startOffset(), found.leaderEpoch(), found.lag()))));
+                        : Optional.of(new Start(offsetInfo.startOffset(), offsetInfo.leaderEpoch(), offsetInfo.lag()))));
         return starts;
     }
 
-    /** Sets the start offsets of a group without members. */
+    /** Sets the start offsets of a group, which must have no members. Returns the error of each partition that failed. */
     public static Map<TopicPartition, KafkaException> write(
             AdminCalls calls, String groupId, Map<TopicPartition, Long> offsets) {
         ClientFeature.SHARE_OFFSETS.require();
@@ -77,7 +80,7 @@ public final class ShareOffsets {
                                         ::partitionResult))));
     }
 
-    /** Deletes the offsets of a group without members in these topics. */
+    /** Deletes a group's start offsets in these topics. The group must have no members. Returns the error of each topic that failed. */
     public static Map<String, KafkaException> delete(AdminCalls calls, String groupId, Collection<String> topics) {
         ClientFeature.SHARE_OFFSETS.require();
         return AdminErrors.ofGroupWrite(calls.write(

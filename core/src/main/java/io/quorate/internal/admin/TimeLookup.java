@@ -16,136 +16,191 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Searches logs by time. Kafka's search passes over records without a timestamp as if they were old, and finds nothing at all if it
- * meets a recent segment that has only such records. Here the record before Kafka's answer decides: if it is old, all before it arrived
- * earlier. Where it cannot be read, Kafka's answer stands unless something indicates that the log has records without timestamps.
+ * Finds in each partition the first offset that is not known to be older than a given time. {@link LeaderCalls#firstNotOlder} creates one
+ * instance for each search, for example to reset offsets or to delete records by time.
+ *
+ * <p>Kafka's own search is not enough. It skips records without a timestamp as if they were old, and it finds nothing at all if it meets a
+ * recent segment that has only such records. A deletion or a reset that trusted it could delete or skip recent records.
+ *
+ * <p>Here a record is <i>old</i> if it has a timestamp before the given time. The <i>cut</i> is the offset that Kafka's search returns, or
+ * the end of the log if it returns none. The steps are:
+ *
+ * <ol>
+ *   <li>Ask Kafka for the cut.
+ *   <li>Accept the cut if no record precedes it, or if the record just before it is old: all earlier records arrived before that one.
+ *   <li>If the caller cannot read that record, accept the cut unless something indicates records without timestamps.
+ *   <li>Otherwise bisect by time for the newest old record, and return the offset after it. If that offset is before the cut, the result
+ *     has a gap for the records of unknown age.
+ * </ol>
+ *
+ * <p>For example, offsets 0 to 4 have the timestamps 100, 200, none, none and 900, and the time is 500. Kafka returns 4. Offset 3 has no
+ * timestamp, so the bisection runs and finds offset 1. The result is 2, with a gap.
  */
 final class TimeLookup {
-    private static final ListOffsetsResultInfo NONE = new ListOffsetsResultInfo(-1, -1, Optional.empty());
+    private static final ListOffsetsResultInfo NO_RECORD = new ListOffsetsResultInfo(-1, -1, Optional.empty());
 
     private final LeaderCalls leaders;
-    private final Map<TopicPartition, Long> times;
-    private final Map<TopicPartition, Long> cuts = new HashMap<>();
+    private final Map<TopicPartition, Long> targetTimes;
+    /** The cuts that step 2 has not confirmed. */
+    private final Map<TopicPartition, Long> unconfirmedCuts = new HashMap<>();
     private final Map<TopicPartition, Observed<Long>> results = new HashMap<>();
 
-    /** A bisection for the last old record that a search can find: {@code low} is its timestamp, and {@code next} follows it. */
-    private record Search(long low, long high, long next) {
-        long middle() {
-            return low + (high - low) / 2;
+    /**
+     * The state of one partition's bisection for its newest old record.
+     *
+     * @param lowTime the timestamp of the newest old record found so far; equal to {@code highTime} if there is no old record to start from
+     * @param highTime a time for which Kafka's search returns no old record
+     * @param offsetAfterOld the offset after that old record, or else the start of the log
+     */
+    private record Search(long lowTime, long highTime, long offsetAfterOld) {
+        long middleTime() {
+            return lowTime + (highTime - lowTime) / 2;
         }
     }
 
-    TimeLookup(LeaderCalls leaders, Map<TopicPartition, Long> times) {
+    TimeLookup(LeaderCalls leaders, Map<TopicPartition, Long> targetTimes) {
         this.leaders = leaders;
-        this.times = times;
+        this.targetTimes = targetTimes;
     }
 
+    /**
+     * Returns each partition's offset, or -1 if all its records are old. A partition for which a required read fails is unavailable.
+     *
+     * @param readPrecedingTimestamps reads the timestamp of the last record before each cut. It returns a {@code NOT_ASKED} gap if it lacks
+     *     the settings or the ACL for that, and no entries if the caller does not want this check
+     */
     Map<TopicPartition, Observed<Long>> run(
-            Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> precedingTimestamps) {
-        // The order of the reads allows for concurrent writes.
-        var ends = ask(OffsetQuery.END, times.keySet());
-        // Optional evidence, like the producers: these need Kafka 3.0, and READ on the topic.
-        var highest = leaders.offsets(OffsetQuery.HIGHEST_TIMESTAMP, ends.keySet(), answer -> answer)
+            Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> readPrecedingTimestamps) {
+        // Step 1. The ends and the highest timestamps are read before the search by time, so that a record which is
+        // written meanwhile does not look like one that the search has covered or missed.
+        var ends = listOffsetsAndRecordFailures(OffsetQuery.END, targetTimes.keySet());
+        // The highest timestamps and, below, the producers are optional evidence, so their errors are ignored. The
+        // former need Kafka 3.0, and the latter READ on the topic.
+        var highestTimestamps = leaders.offsets(OffsetQuery.HIGHEST_TIMESTAMP, ends.keySet(), answer -> answer)
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
-        var found = ask(OffsetQuery.atTime(this::time), ends.keySet());
-        var starts = ask(OffsetQuery.START, found.keySet());
+        var kafkaAnswers = listOffsetsAndRecordFailures(OffsetQuery.atTime(this::targetTime), ends.keySet());
+        var starts = listOffsetsAndRecordFailures(OffsetQuery.START, kafkaAnswers.keySet());
         starts.forEach((partition, start) -> {
-            long offset = requireNonNull(found.get(partition)).offset();
-            long cut = offset < 0 ? requireNonNull(ends.get(partition)).offset() : offset;
-            var top = highest.getOrDefault(partition, NONE);
-            results.put(partition, Observed.present(offset));
-            if (cut > start.offset() && !(top.offset() == cut - 1 && isOld(partition, top.timestamp()))) {
-                cuts.put(partition, cut);
+            long kafkaOffset = requireNonNull(kafkaAnswers.get(partition)).offset();
+            long cut = kafkaOffset < 0 ? requireNonNull(ends.get(partition)).offset() : kafkaOffset;
+            var newestRecord = highestTimestamps.getOrDefault(partition, NO_RECORD);
+            results.put(partition, Observed.present(kafkaOffset));
+            // Step 2 without reading a record: the cut needs no check if no record precedes it, or if the record with
+            // the highest timestamp is just before it and is old.
+            if (cut > start.offset() && !(newestRecord.offset() == cut - 1 && isOld(partition, newestRecord.timestamp()))) {
+                unconfirmedCuts.put(partition, cut);
             }
         });
-        var preceding = precedingTimestamps.apply(cuts);
-        Predicate<TopicPartition> noNewerMissed =
-                partition -> requireNonNull(found.get(partition)).offset() >= 0
-                        || highest.getOrDefault(partition, NONE).timestamp() < time(partition);
-        // These need no search from the start of the log, which may read remote storage.
-        preceding.forEach((partition, last) -> {
-            if (last.isComplete() && isOld(partition, last.orElse(-1L)) && noNewerMissed.test(partition)) {
-                cuts.remove(partition);
+        var precedingTimestamps = readPrecedingTimestamps.apply(unconfirmedCuts);
+        // False if Kafka's search found nothing although the highest timestamp shows a record that is not old.
+        Predicate<TopicPartition> searchMissedNoNewerRecord =
+                partition -> requireNonNull(kafkaAnswers.get(partition)).offset() >= 0
+                        || highestTimestamps.getOrDefault(partition, NO_RECORD).timestamp() < targetTime(partition);
+        // Step 2: an old record just before the cut confirms it, unless the search has missed a newer record. That
+        // also saves the search from the start of the log below, which may read remote storage.
+        precedingTimestamps.forEach((partition, precedingTimestamp) -> {
+            if (precedingTimestamp.isComplete() && isOld(partition, precedingTimestamp.orElse(-1L)) && searchMissedNoNewerRecord.test(partition)) {
+                unconfirmedCuts.remove(partition);
             }
         });
-        var producers = leaders.producers(cuts.keySet())
+        var producers = leaders.producers(unconfirmedCuts.keySet())
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
-        Map<TopicPartition, Search> open = new HashMap<>();
-        Map<TopicPartition, Observed<Long>> unchecked = new HashMap<>();
-        ask(OffsetQuery.atTime(partition -> 0L), cuts.keySet()).forEach((partition, first) -> {
-            long offset = requireNonNull(found.get(partition)).offset();
+        Map<TopicPartition, Search> openSearches = new HashMap<>();
+        Map<TopicPartition, Observed<Long>> uncheckedAnswers = new HashMap<>();
+        // For each cut that is still in doubt, a search for time 0 finds the first record that has a timestamp.
+        listOffsetsAndRecordFailures(OffsetQuery.atTime(partition -> 0L), unconfirmedCuts.keySet()).forEach((partition, firstTimestamped) -> {
+            long kafkaOffset = requireNonNull(kafkaAnswers.get(partition)).offset();
             long start = requireNonNull(starts.get(partition)).offset();
-            var last = preceding.get(partition);
-            var writers = producers.get(partition);
-            boolean firstIsOld = isOld(partition, first.timestamp());
-            boolean mixed = (last != null && last.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
-                    ? !isOld(partition, last.orElse(-1L))
+            var precedingTimestamp = precedingTimestamps.get(partition);
+            var producerState = producers.get(partition);
+            boolean firstIsOld = isOld(partition, firstTimestamped.timestamp());
+            // If a read of the preceding record was tried, it decides: there is doubt if the record is not old, or if
+            // the read failed. Otherwise (step 3) there are two signs of records without timestamps: records precede
+            // the cut although the first one with a timestamp is not old, or a producer's last write had none.
+            boolean mayLackTimestamps = (precedingTimestamp != null && precedingTimestamp.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
+                    ? !isOld(partition, precedingTimestamp.orElse(-1L))
                     : !firstIsOld
-                            || (writers != null
-                                    && writers.activeProducers().stream().anyMatch(one -> one.lastTimestamp() < 0));
-            if (!mixed && noNewerMissed.test(partition)) {
-                if (last == null) {
+                            || (producerState != null
+                                    && producerState.activeProducers().stream().anyMatch(producer -> producer.lastTimestamp() < 0));
+            if (!mayLackTimestamps && searchMissedNoNewerRecord.test(partition)) {
+                if (precedingTimestamp == null) {
+                    // The caller does not check preceding records, so Kafka's answer stands.
                     return;
                 }
-                // The bisection may still find the preceding record.
-                unchecked.put(partition, Observed.of(offset, last.gaps()));
+                // The caller wanted the check, but could not read the record. The bisection may still confirm the cut.
+                // If it does not, Kafka's answer is returned with the NOT_ASKED gap.
+                uncheckedAnswers.put(partition, Observed.of(kafkaOffset, precedingTimestamp.gaps()));
             }
-            if (first.offset() < 0 && offset < 0) {
-                results.put(partition, unknown(partition, start, Gap.Kind.UNSUPPORTED));
+            if (firstTimestamped.offset() < 0 && kafkaOffset < 0) {
+                // Neither search found a record with a timestamp, so the age of the whole log is unknown.
+                results.put(partition, unknownAgeFrom(partition, start, Gap.Kind.UNSUPPORTED));
             } else {
-                long low = firstIsOld ? first.timestamp() : time(partition);
-                open.put(partition, new Search(low, time(partition), firstIsOld ? first.offset() + 1 : start));
+                // Step 4. Without an old record to start from, the range is empty and the result is the log's start.
+                long lowTime = firstIsOld ? firstTimestamped.timestamp() : targetTime(partition);
+                openSearches.put(partition, new Search(lowTime, targetTime(partition), firstIsOld ? firstTimestamped.offset() + 1 : start));
             }
         });
-        bisect(open);
-        cuts.forEach((partition, cut) -> {
-            if (results.get(partition) instanceof Observed.Partial<Long> kept) {
+        bisect(openSearches);
+        // A partial result now holds the offset from which the age is unknown. If that offset has reached the cut, the
+        // cut is confirmed after all. If not, the partial result stays, unless the only doubt was that the preceding
+        // record could not be read.
+        unconfirmedCuts.forEach((partition, cut) -> {
+            if (results.get(partition) instanceof Observed.Partial<Long> partialResult) {
                 var confirmed =
-                        Observed.present(requireNonNull(found.get(partition)).offset());
-                results.put(partition, kept.orElse(-1L) >= cut ? confirmed : unchecked.getOrDefault(partition, kept));
+                        Observed.present(requireNonNull(kafkaAnswers.get(partition)).offset());
+                results.put(partition, partialResult.orElse(-1L) >= cut ? confirmed : uncheckedAnswers.getOrDefault(partition, partialResult));
             }
         });
         return results;
     }
 
     private boolean isOld(TopicPartition partition, long timestamp) {
-        return timestamp >= 0 && timestamp < time(partition);
+        return timestamp >= 0 && timestamp < targetTime(partition);
     }
 
-    private void bisect(Map<TopicPartition, Search> open) {
-        while (!open.isEmpty()) {
-            open.forEach(
-                    (partition, search) -> results.put(partition, unknown(partition, search.next, Gap.Kind.FAILED)));
-            open.values().removeIf(search -> search.high - search.low <= 1);
-            var answers = ask(
+    /**
+     * Halves the time range of each search until it is at most one millisecond, with one round of requests for all partitions in each step.
+     * It empties the map, and leaves in {@code results} the offset after each partition's newest old record, as a partial result. A
+     * partition that stops answering becomes unavailable.
+     */
+    private void bisect(Map<TopicPartition, Search> openSearches) {
+        while (!openSearches.isEmpty()) {
+            openSearches.forEach(
+                    (partition, search) -> results.put(partition, unknownAgeFrom(partition, search.offsetAfterOld, Gap.Kind.FAILED)));
+            openSearches.values().removeIf(search -> search.highTime - search.lowTime <= 1);
+            var answers = listOffsetsAndRecordFailures(
                     OffsetQuery.atTime(
-                            partition -> requireNonNull(open.get(partition)).middle()),
-                    open.keySet());
-            open.keySet().retainAll(answers.keySet());
-            open.replaceAll((partition, search) -> {
+                            partition -> requireNonNull(openSearches.get(partition)).middleTime()),
+                    openSearches.keySet());
+            openSearches.keySet().retainAll(answers.keySet());
+            openSearches.replaceAll((partition, search) -> {
                 ListOffsetsResultInfo answer = requireNonNull(answers.get(partition));
+                // An old record at or after the middle raises the lower bound. Otherwise search the earlier half.
                 return isOld(partition, answer.timestamp())
-                        ? new Search(Math.max(search.middle(), answer.timestamp()), search.high, answer.offset() + 1)
-                        : new Search(search.low, search.middle(), search.next);
+                        ? new Search(Math.max(search.middleTime(), answer.timestamp()), search.highTime, answer.offset() + 1)
+                        : new Search(search.lowTime, search.middleTime(), search.offsetAfterOld);
             });
         }
     }
 
-    private static Observed<Long> unknown(TopicPartition partition, long from, Gap.Kind kind) {
+    /** Returns the offset as a partial result, whose gap says that the age of the records from that offset on is unknown. */
+    private static Observed<Long> unknownAgeFrom(TopicPartition partition, long from, Gap.Kind kind) {
         String cause = kind == Gap.Kind.UNSUPPORTED
                 ? "a search by time finds no record with a timestamp"
                 : "records there may have no timestamp, or could not be read";
         return Observed.of(from, List.of(new Gap("age of " + partition + " from offset " + from, kind, cause)));
     }
 
-    private long time(TopicPartition partition) {
-        return requireNonNull(times.get(partition));
+    private long targetTime(TopicPartition partition) {
+        return requireNonNull(targetTimes.get(partition));
     }
 
-    /** A partition that does not answer gets the gap as its result. */
-    private Map<TopicPartition, ListOffsetsResultInfo> ask(OffsetQuery query, Set<TopicPartition> partitions) {
+    /**
+     * Sends the query and waits for the answers. A partition that fails is omitted, and its entry in {@code results} becomes unavailable.
+     */
+    private Map<TopicPartition, ListOffsetsResultInfo> listOffsetsAndRecordFailures(OffsetQuery query, Set<TopicPartition> partitions) {
         Map<TopicPartition, ListOffsetsResultInfo> answers = new HashMap<>();
         leaders.offsets(query, partitions, answer -> answer).forEach((partition, reply) -> {
             var answer = reply.observed(() -> query.subject() + partition);

@@ -24,7 +24,13 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Topics and their partitions. */
+/**
+ * The {@code Admin} calls that list, describe, create, grow and delete topics. Callers get an instance from {@link AdminCalls}, which
+ * describes how reads and writes report errors.
+ *
+ * <p>Writes turn off the client's own retries after a violation of the mutation quota, because {@link AdminCalls} waits for that quota.
+ * Each write also declares a probe: a harmless request whose response shows {@link ZooKeeperGuard} that ZooKeeper is reachable again.
+ */
 public final class TopicCalls {
     private final AdminCalls calls;
     private final Admin admin;
@@ -34,14 +40,17 @@ public final class TopicCalls {
         this.admin = calls.admin();
     }
 
-    /** The topics that the principal may describe, internal ones too. */
+    /** Lists the topics that the principal may describe, including internal topics. */
     public Reply<Set<String>> names() {
         return calls.read(Call.single("Metadata", timeoutMs -> admin.listTopics(
                         new ListTopicsOptions().timeoutMs(timeoutMs).listInternal(true))
                 .names()));
     }
 
-    /** What the principal may do on each topic; nothing where the cluster does not report it. Unsupported before Kafka 2.3. */
+    /**
+     * Reads what the principal may do on each topic. The set is empty if the cluster does not report that, and before Kafka 2.3 the call
+     * fails as unsupported.
+     */
     public Replies<String, Set<AclOperation>> authorizedOperations(Collection<String> names) {
         return describe(
                 names,
@@ -87,11 +96,12 @@ public final class TopicCalls {
                                                 .retryOnQuotaViolation(false)
                                                 .validateOnly(true))
                                 .all())
-                        .records(name -> records(requireNonNull(byName.get(name))))
+                        .records(name -> estimateMetadataRecords(requireNonNull(byName.get(name))))
                         .needs(name -> RequiredAcl.topic(AclOperation.CREATE, name)));
     }
 
-    private static int records(NewTopic topic) {
+    /** Estimates the metadata records that creating the topic writes: one for the topic, and one for each partition and each config. */
+    private static int estimateMetadataRecords(NewTopic topic) {
         int partitions = topic.replicasAssignments() == null
                 ? Math.max(1, topic.numPartitions())
                 : topic.replicasAssignments().size();
@@ -120,7 +130,7 @@ public final class TopicCalls {
                         .needs(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
     }
 
-    /** Deletes by id, or by name if the id is {@code Uuid.ZERO_UUID}. */
+    /** Deletes a topic by its id, or by its name if the id is {@code Uuid.ZERO_UUID}. */
     public void delete(String name, Uuid id) {
         TopicCollection topic = id.equals(Uuid.ZERO_UUID)
                 ? TopicCollection.ofTopicNames(List.of(name))

@@ -15,7 +15,10 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Transactions, as their coordinators know them. */
+/**
+ * The {@code Admin} calls that list, describe and end transactions. Callers get an instance from {@link AdminCalls}, which describes how
+ * reads and writes report errors.
+ */
 public final class TransactionCalls {
     private final AdminCalls calls;
     private final Admin admin;
@@ -31,6 +34,7 @@ public final class TransactionCalls {
                 .all()));
     }
 
+    /** Reads the state of each transactional id. An id whose coordinator is known to be offline fails without being sent. */
     public Replies<String, TransactionDescription> describe(Collection<String> ids) {
         return calls.read(
                 ids,
@@ -42,14 +46,18 @@ public final class TransactionCalls {
                         .needs(id -> RequiredAcl.transaction(AclOperation.DESCRIBE, id)));
     }
 
-    /** {@code Admin.forceTerminateTransaction} sends the same request, but older clients lack it. */
-    public void fenceProducer(String id) {
+    /**
+     * Fences the producer of a transactional id, which makes the coordinator abort its open transaction.
+     * {@code Admin.forceTerminateTransaction} sends the same request, but older clients lack that method.
+     */
+    public void fenceProducer(String transactionalId) {
         calls.write(Call.single("InitProducerId", timeoutMs -> admin.fenceProducers(
-                                List.of(id), new FenceProducersOptions().timeoutMs(timeoutMs))
+                                List.of(transactionalId), new FenceProducersOptions().timeoutMs(timeoutMs))
                         .all())
-                .needs(key -> RequiredAcl.transaction(AclOperation.WRITE, id)));
+                .needs(key -> RequiredAcl.transaction(AclOperation.WRITE, transactionalId)));
     }
 
+    /** Writes an abort marker directly to one partition, without the coordinator. */
     public void abort(AbortTransactionSpec spec) {
         calls.write(Call.single("WriteTxnMarkers", timeoutMs -> admin.abortTransaction(
                                 spec, new AbortTransactionOptions().timeoutMs(timeoutMs))
@@ -59,7 +67,10 @@ public final class TransactionCalls {
                         AclOperation.DESCRIBE, spec.topicPartition().topic())));
     }
 
-    /** Whether a transaction is within its own timeout, plus a minute for its coordinator, which checks every 10 s by default. */
+    /**
+     * Whether a transaction is younger than its own timeout plus one minute. That minute is for the coordinator, which checks for expired
+     * transactions every 10 s by default. False if the transaction has no start time.
+     */
     public static boolean isWithinTimeout(TransactionDescription transaction, Instant now) {
         return transaction.transactionStartTimeMs().stream()
                 .anyMatch(start -> now.toEpochMilli() - start < transaction.transactionTimeoutMs() + 60_000);

@@ -23,19 +23,22 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether listings are complete. Kafka silently leaves out what the principal may not describe, so that a cluster looks empty
- * to somebody who may see nothing. A request for one name is denied whether or not the thing exists. So this asks for a name that
- * nobody has and no prefix covers: a principal who may not describe it does not see everything.
+ * Finds out whether a listing of topics, groups or transactions may be incomplete. Kafka silently leaves out what the principal may not
+ * describe, so a cluster looks empty to a principal without ACLs. Readers of groups, commits and transactions ask this class before they
+ * treat a listing as complete, and add the {@link Gap} that it returns to their result.
  *
- * <p>A principal who may describe all but some, by an ACL that denies those, is not detected.
+ * <p>A request for one name is denied whether or not that resource exists. So this class describes {@link #UNUSED_NAME}. The answer "not
+ * found" ({@code Gap.Kind.VANISHED}) shows that the principal may describe any name. A denial, or any other error, becomes the gap.
+ *
+ * <p>This test does not detect a DENY ACL that hides only some resources. For topics, {@code VisibilityCheck} does, with more requests.
  */
 public final class Visibility {
-    /** A name that no resource has and no prefix covers. */
+    /** A name chosen so that no resource has it, and no usual prefix of an ACL covers it. */
     public static final String UNUSED_NAME = "_.quorate-asks-whether-listings-are-whole._";
 
-    private static final String TOPICS = "topics that this principal may not describe";
-    private static final String COMMITS = "commits in " + TOPICS;
-    private static final String GROUPS = "groups that this principal may not describe";
+    private static final String HIDDEN_TOPICS_SUBJECT = "topics that this principal may not describe";
+    private static final String HIDDEN_COMMITS_SUBJECT = "commits in " + HIDDEN_TOPICS_SUBJECT;
+    private static final String HIDDEN_GROUPS_SUBJECT = "groups that this principal may not describe";
 
     private final AdminCalls calls;
 
@@ -43,89 +46,106 @@ public final class Visibility {
         this.calls = calls;
     }
 
-    /** Returns why the list of topics, and of commits in them, may lack some; empty if it does not. */
+    /** Returns why the list of topics may be incomplete; empty if the principal may describe the unused name. */
     public Optional<Gap> topics() {
-        return topic(UNUSED_NAME).filter(gap -> gap.kind() != Gap.Kind.VANISHED);
+        return gapOfDescribingTopic(UNUSED_NAME).filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }
 
     /**
-     * Whether a search of all ACLs and log dirs could find a hidden topic although {@link #topics} found no gap. It cannot if nothing
-     * is denied, and the principal is a super user or has a wildcard ACL; nor if the principal may not describe the cluster.
+     * Whether the expensive search of {@code VisibilityCheck}, through all ACLs and log dirs, could find a hidden topic although
+     * {@link #topics} found no gap. It cannot if no ACL denies describing a topic, and the principal is a super user or has a wildcard ACL.
+     * In doubt the result is true.
      */
     public boolean mayFindHiddenTopics() {
         try {
-            if (topicAcls(null, AclPermissionType.DENY).stream()
+            if (readTopicAcls(null, AclPermissionType.DENY).stream()
                     .map(acl -> acl.entry().operation())
                     .anyMatch(Set.of(AclOperation.DESCRIBE, AclOperation.ALL)::contains)) {
                 return true;
             }
-            Collection<AclBinding> matching = topicAcls(UNUSED_NAME, AclPermissionType.ALLOW);
-            return matching.isEmpty()
+            // Work out why the principal may describe the unused name. If no ACL matches that name, it is a super
+            // user, or topics without ACLs are open to everyone. If an ACL other than the wildcard matches, the
+            // permission may come from that ACL, which does not cover all topics.
+            Collection<AclBinding> aclsAllowingUnusedName = readTopicAcls(UNUSED_NAME, AclPermissionType.ALLOW);
+            return aclsAllowingUnusedName.isEmpty()
                     ? mayAllowWithoutAcls()
-                    : matching.stream().anyMatch(acl -> !acl.pattern().name().equals("*"));
+                    : aclsAllowingUnusedName.stream().anyMatch(acl -> !acl.pattern().name().equals("*"));
         } catch (KafkaException e) {
+            // Without an authorizer nothing is hidden, and without DESCRIBE on the cluster the search cannot run.
             return !AdminErrors.isSecurityDisabled(e) && !AdminErrors.isMissingAcl(e);
         }
     }
 
-    private Collection<AclBinding> topicAcls(@Nullable String name, AclPermissionType permission) {
+    /**
+     * Reads the ACLs of all principals that apply to a topic name, including wildcard and prefixed ones. A null name matches all topics.
+     */
+    private Collection<AclBinding> readTopicAcls(@Nullable String name, AclPermissionType permission) {
         var topics = new ResourcePatternFilter(ResourceType.TOPIC, name, PatternType.MATCH);
         var entries = new AccessControlEntryFilter(null, null, AclOperation.ANY, permission);
         return calls.access().acls(new AclBindingFilter(topics, entries)).get();
     }
 
-    /** Then another team's ACL hides its topic. Brokers report only that the property is set, not its value. */
+    /**
+     * Whether {@code allow.everyone.if.no.acl.found} may be true. In that case the unused name is open to everyone, while a topic that has
+     * only other principals' ACLs is hidden. This asks one broker, which reports only that the property is set, and not its value. The
+     * result is also true if the broker's configs cannot be read.
+     */
     private boolean mayAllowWithoutAcls() {
         return calls.cluster().describe().get().nodes().stream()
                 .findFirst()
                 .flatMap(node -> calls.configs()
                         .describe(ConfigCalls.broker(node.id()))
-                        .observed(TOPICS)
+                        .observed(HIDDEN_TOPICS_SUBJECT)
                         .value())
                 .map(config -> config.get("allow.everyone.if.no.acl.found") != null)
                 .orElse(true);
     }
 
-    /** Whether no group has ever existed. A request for one would make the brokers create {@code __consumer_offsets}. */
+    /**
+     * Whether it is certain that no group has ever existed: {@code __consumer_offsets} does not exist, and the principal may describe the
+     * cluster. A caller can then skip its request for a group, which would make the brokers create that topic.
+     */
     public boolean hasNoGroups() {
         return lacksOffsetsTopic() && mayDescribeCluster();
     }
 
     private boolean lacksOffsetsTopic() {
-        return topic("__consumer_offsets")
+        return gapOfDescribingTopic("__consumer_offsets")
                 .filter(gap -> gap.kind() == Gap.Kind.VANISHED)
                 .isPresent();
     }
 
-    /** Returns why the commits of a group may lack some topics; empty if they do not. */
+    /** Returns why a group's committed offsets may be incomplete: Kafka omits those in topics that the principal may not describe. */
     public Optional<Gap> commits() {
-        return topics().map(gap -> new Gap(COMMITS, gap.kind(), gap.cause()));
+        return topics().map(gap -> new Gap(HIDDEN_COMMITS_SUBJECT, gap.kind(), gap.cause()));
     }
 
-    /** Whether the gap is that of {@link #commits}. */
+    /** Whether the gap is one that {@link #commits} returns. */
     public static boolean isOfHiddenCommits(Gap gap) {
-        return gap.subject().equals(COMMITS);
+        return gap.subject().equals(HIDDEN_COMMITS_SUBJECT);
     }
 
-    /** Returns why the list of groups may lack some; empty if it does not. */
+    /** Returns why the list of groups may be incomplete; empty if the principal sees all groups. */
     public Optional<Gap> groups() {
-        // Asking about a group makes the brokers create the topic of the commits. Without that topic there are no
-        // groups.
+        // DESCRIBE on the cluster lists all groups. Without __consumer_offsets there are no groups, and describing the
+        // unused name below would make the brokers create that topic.
         if (mayDescribeCluster() || lacksOffsetsTopic()) {
             return Optional.empty();
         }
-        return failure(
+        return toGap(
                         calls.groups().offlineCoordinator(UNUSED_NAME).or(() -> calls.groups()
                                 .describeConsumerGroups(List.of(UNUSED_NAME), group -> group)
                                 .only()
                                 .error()),
-                        GROUPS)
+                        HIDDEN_GROUPS_SUBJECT)
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }
 
-    /** Returns why the list of transactions may lack some; empty if it does not. */
+    /**
+     * Returns why the list of transactions may be incomplete; empty if the principal may describe the unused name as a transactional id.
+     */
     public Optional<Gap> transactions() {
-        return failure(
+        return toGap(
                         calls.transactions()
                                 .describe(List.of(UNUSED_NAME))
                                 .only()
@@ -134,7 +154,11 @@ public final class Visibility {
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }
 
-    /** Returns why a transaction coordinator does not answer. Reaches all of up to 200 partitions, without an ACL on their topic. */
+    /**
+     * Returns a gap if some transaction coordinator does not answer, since a listing silently lacks the transactions of an offline one. It
+     * is for a caller that cannot describe {@code __transaction_state}. It describes 200 unused ids, which reach the coordinator of every
+     * partition if that topic has at most 200.
+     */
     public Optional<Gap> transactionCoordinators() {
         // These ids have consecutive hash codes, so they belong to consecutive partitions.
         List<String> ids = IntStream.range(0, 200)
@@ -149,44 +173,52 @@ public final class Visibility {
                 .findFirst();
     }
 
-    /** With that right, all groups are listed ({@code KafkaApis.handleListGroupsRequest}). Brokers before 2.3 do not say. */
+    /**
+     * Whether the principal has DESCRIBE on the cluster, with which brokers list all groups ({@code KafkaApis.handleListGroupsRequest}).
+     * False if that is unknown, as with brokers before 2.3.
+     */
     private boolean mayDescribeCluster() {
         return calls.cluster()
                 .authorizedOperations()
-                .observed(GROUPS)
+                .observed(HIDDEN_GROUPS_SUBJECT)
                 .orElse(Set.of())
                 .contains(AclOperation.DESCRIBE);
     }
 
-    private Optional<Gap> topic(String name) {
-        return failure(
-                calls.topics().describe(List.of(name), topic -> topic).only().error(), TOPICS);
+    /** Describes a topic, and returns the error as a gap; empty if the topic could be described. */
+    private Optional<Gap> gapOfDescribingTopic(String name) {
+        return toGap(
+                calls.topics().describe(List.of(name), topic -> topic).only().error(), HIDDEN_TOPICS_SUBJECT);
     }
 
-    private static Optional<Gap> failure(Optional<KafkaException> error, String subject) {
-        return error.map(found -> AdminErrors.gap(subject, found))
+    /** Converts an error to a gap. In its text, "*" replaces the unused name, so that a missing ACL is reported for all resources. */
+    private static Optional<Gap> toGap(Optional<KafkaException> error, String subject) {
+        return error.map(cause -> AdminErrors.gap(subject, cause))
                 .map(gap ->
                         new Gap(subject, gap.kind(), Reasons.from(gap.cause().replace(UNUSED_NAME, "*"), gap.cause())));
     }
 
-    /** A listing with what may be missing in it: denied if nothing at all was seen. */
-    public static <T> Observed<Map<String, T>> with(Observed<Map<String, T>> listing, List<Gap> hidden) {
-        if (hidden.isEmpty() || listing.value().isEmpty()) {
+    /**
+     * Adds the gaps about hidden resources to a listing. A listing that has such a gap and no entry becomes unavailable, so that it is not
+     * taken for an empty cluster. A listing that is already unavailable is returned as it is.
+     */
+    public static <T> Observed<Map<String, T>> with(Observed<Map<String, T>> listing, List<Gap> hiddenGaps) {
+        if (hiddenGaps.isEmpty() || listing.value().isEmpty()) {
             return listing;
         }
         return listing.value().get().isEmpty()
-                ? Observed.unavailable(hidden.get(0))
+                ? Observed.unavailable(hiddenGaps.get(0))
                 : Observed.of(
                         listing.value().get(),
-                        Stream.concat(hidden.stream(), listing.gaps().stream()).toList());
+                        Stream.concat(hiddenGaps.stream(), listing.gaps().stream()).toList());
     }
 
-    /** What was found, with the gap that something unlisted leaves. */
-    public static <T> Observed<T> partial(Observed<T> found, Optional<Gap> hidden) {
-        return found.value()
+    /** Adds the gap, if there is one, which makes the result partial. A result that is unavailable is returned as it is. */
+    public static <T> Observed<T> partial(Observed<T> observed, Optional<Gap> gap) {
+        return observed.value()
                 .map(value -> Observed.of(
                         value,
-                        Stream.concat(hidden.stream(), found.gaps().stream()).toList()))
-                .orElse(found);
+                        Stream.concat(gap.stream(), observed.gaps().stream()).toList()))
+                .orElse(observed);
     }
 }

@@ -26,20 +26,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes configs that a run sets and later restores. A broker applies a change a moment after the controller has acknowledged it. A run
- * that starts in that moment would read the value of the run before it, take it for the operator's, and restore it at its own end.
- * Warnings show the values, so this is not for secrets.
+ * Changes configs, and waits until the changed brokers report the new values. Runs use it for configs that they set and later restore, such
+ * as replication throttles.
+ *
+ * <p>A broker applies a change a moment after the controller has acknowledged it. Without the wait, a run that starts in that moment would
+ * read the previous run's value, take it for the operator's, and restore it at its own end. Only the configs of single brokers are awaited,
+ * and not those of topics or the cluster's defaults.
+ *
+ * <p>Warnings contain the values, so do not use this class for secrets.
  */
 public final class VisibleConfigWrites {
     private static final Logger LOGGER = LoggerFactory.getLogger(VisibleConfigWrites.class);
-    private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     /** The wait lasts this long only if a broker lags that far behind, or another client overwrites the value at once. */
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private static final String NO_VALUE = "no value";
 
+    /** The brokers that are still polled, with the changes that each must report. */
     private final Map<ConfigResource, Collection<AlterConfigOp>> pending;
-    private final Map<ConfigResource, String> unconfirmed = new TreeMap<>(Comparator.comparing(ConfigResource::name));
+    /** For each broker that has not confirmed its changes, the reason that its last poll found. It becomes part of the warning. */
+    private final Map<ConfigResource, String> unconfirmedReasons = new TreeMap<>(Comparator.comparing(ConfigResource::name));
 
     private VisibleConfigWrites(Map<ConfigResource, Collection<AlterConfigOp>> written) {
         pending = new HashMap<>(written);
@@ -63,18 +70,18 @@ public final class VisibleConfigWrites {
         return failed;
     }
 
-    /** Returns a warning for each broker that has not confirmed its changes. */
+    /** Polls the changed brokers for up to ten seconds, and returns a warning for each one that has not confirmed its changes. */
     static List<String> await(
             Map<ConfigResource, Collection<AlterConfigOp>> written,
             Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read,
             Time time) {
         VisibleConfigWrites wait = new VisibleConfigWrites(written);
         if (!wait.pending.isEmpty()) {
-            Poller.every(INTERVAL, time)
-                    .timeout(LIMIT)
-                    .until("brokers to apply a config", () -> wait.poll(read), Set::isEmpty);
+            Poller.every(POLL_INTERVAL, time)
+                    .timeout(MAX_WAIT)
+                    .until("brokers to apply a config", () -> wait.pollPendingBrokers(read), Set::isEmpty);
         }
-        return wait.unconfirmed.entrySet().stream()
+        return wait.unconfirmedReasons.entrySet().stream()
                 .map(entry ->
                         "Broker " + entry.getKey().name() + " has not confirmed a config change: " + entry.getValue()
                                 + ". Check that it has applied the change before you start another run, which would otherwise"
@@ -82,22 +89,24 @@ public final class VisibleConfigWrites {
                 .toList();
     }
 
-    private Set<ConfigResource> poll(Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read) {
+    /** Reads each pending broker once, and returns the brokers that are still pending. */
+    private Set<ConfigResource> pollPendingBrokers(Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read) {
         read.apply(Set.copyOf(pending.keySet())).forEach((broker, reply) -> {
             Collection<AlterConfigOp> changes = requireNonNull(pending.get(broker));
             try {
-                List<String> differences = differences(changes, reply.get());
+                List<String> differences = describeDifferences(changes, reply.get());
                 if (differences.isEmpty()) {
-                    unconfirmed.remove(broker);
+                    unconfirmedReasons.remove(broker);
                     pending.remove(broker);
                 } else {
-                    unconfirmed.put(broker, "after " + Text.duration(LIMIT) + ", " + String.join("; ", differences));
+                    unconfirmedReasons.put(broker, "after " + Text.duration(MAX_WAIT) + ", " + String.join("; ", differences));
                 }
             } catch (KafkaException e) {
                 List<String> keys = changes.stream()
                         .map(change -> change.configEntry().name())
                         .toList();
-                unconfirmed.put(broker, "could not read " + Text.and(keys) + " (" + AdminErrors.reason(e) + ")");
+                unconfirmedReasons.put(broker, "could not read " + Text.and(keys) + " (" + AdminErrors.reason(e) + ")");
+                // Another poll would get the same error. Stop polling this broker, but keep its warning.
                 if (!AdminErrors.isTransient(e)) {
                     pending.remove(broker);
                 }
@@ -106,13 +115,17 @@ public final class VisibleConfigWrites {
         return pending.keySet();
     }
 
-    private static List<String> differences(Collection<AlterConfigOp> changes, Config config) {
+    private static List<String> describeDifferences(Collection<AlterConfigOp> changes, Config config) {
         return changes.stream()
-                .flatMap(change -> difference(change, config).stream())
+                .flatMap(change -> describeDifference(change, config).stream())
                 .toList();
     }
 
-    private static Optional<String> difference(AlterConfigOp change, Config config) {
+    /**
+     * Describes how the broker's own dynamic value differs from the change; empty if they agree. A value from any other source counts as no
+     * value, because that is what remains after a deletion.
+     */
+    private static Optional<String> describeDifference(AlterConfigOp change, Config config) {
         String key = change.configEntry().name();
         ConfigEntry entry = config.get(key);
         String found = entry == null || entry.source() != ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG
