@@ -12,53 +12,69 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads a topic's configs again when its partitions have changed, which shows that ZooKeeper has just worked. While it is down, each read
- * holds a request handler, and there may be more monitors than handlers. Used by one thread.
+ * Decides when to read the configs of own topics again, if {@link HealthMonitorBuilder#spareZooKeeper()} applies. {@link MonitorCycle} then
+ * calls it at each poll, on the monitor's thread, instead of reading these configs on a timer.
+ *
+ * <p>While ZooKeeper is down, each read of topic configs holds one of a broker's request handlers, and there may be more monitors than
+ * handlers. So a topic's configs are read again when its partitions have changed, which shows that ZooKeeper has just worked. A topic below
+ * its min ISR is the exception: its configs are read at every poll.
  */
 final class ConfigsOnChange {
     private final ClusterSource source;
-    private final KeptSections sections;
+    private final KeptSections cache;
 
-    /** Each topic as it was when its configs were read. */
-    private final Map<String, Topic> atLastRead = new HashMap<>();
+    /** Each topic as it was when its configs were last read. A topic without an entry is due. */
+    private final Map<String, Topic> topicsAtLastConfigRead = new HashMap<>();
 
-    ConfigsOnChange(ClusterSource source, KeptSections sections) {
+    ConfigsOnChange(ClusterSource source, KeptSections cache) {
         this.source = source;
-        this.sections = sections;
+        this.cache = cache;
     }
 
-    /** Updates the cached configs, given what this poll has read and the same state with the cached sections. */
-    void refresh(ClusterState read, ClusterState cached) {
-        Map<String, Topic> topics = read.topics().orElse(Map.of());
-        if (read.topics().isComplete()) { // a topic that could not be described has not changed
-            atLastRead.keySet().retainAll(topics.keySet());
+    /**
+     * Reads the configs of the topics that are due, and stores them in the cache.
+     *
+     * @param observed what this poll has read
+     * @param withCachedSections the same state, completed with the cached sections
+     */
+    void refresh(ClusterState observed, ClusterState withCachedSections) {
+        Map<String, Topic> topics = observed.topics().orElse(Map.of());
+        // Forget deleted topics. In an incomplete result, a missing topic may only have failed to be described.
+        if (observed.topics().isComplete()) {
+            topicsAtLastConfigRead.keySet().retainAll(topics.keySet());
         }
-        if (read.topicConfigs().value().isPresent()) {
-            remember(read);
+        if (observed.topicConfigs().value().isPresent()) {
+            // This poll has already read the configs, as polls do until the cache has some.
+            rememberTopicsWithConfigs(observed);
             return;
         }
-        Set<String> due = topics.values().stream()
-                .filter(topic -> !Objects.equals(topic, atLastRead.get(topic.name())) || isBelowMinIsr(topic, cached))
+        Set<String> dueTopics = topics.values().stream()
+                .filter(topic -> !Objects.equals(topic, topicsAtLastConfigRead.get(topic.name())) || isBelowMinIsr(topic, withCachedSections))
                 .map(Topic::name)
                 .collect(Collectors.toSet());
-        if (due.isEmpty()) {
+        if (dueTopics.isEmpty()) {
             return;
         }
-        atLastRead.keySet().removeAll(due);
-        // With the topics, the observer adds the brokers' release if the effective min ISR depends on it.
-        ClusterState more = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), due::contains);
-        sections.addTopicConfigs(read, due, more.topicConfigs());
-        sections.keep(more, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
-        remember(more);
+        // Remove the entries first, so that a topic whose read fails is due again at the next poll.
+        topicsAtLastConfigRead.keySet().removeAll(dueTopics);
+        // Request TOPICS too: only then does the observer add the features and broker configs that reveal the brokers'
+        // release, if the effective min ISR depends on it.
+        ClusterState reread = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), dueTopics::contains);
+        cache.addTopicConfigs(observed, dueTopics, reread.topicConfigs());
+        cache.keep(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
+        rememberTopicsWithConfigs(reread);
     }
 
-    private void remember(ClusterState read) {
-        for (String name : read.topicConfigs().orElse(Map.of()).keySet()) {
-            read.topic(name).ifPresent(topic -> atLastRead.put(name, topic));
+    private void rememberTopicsWithConfigs(ClusterState observed) {
+        for (String name : observed.topicConfigs().orElse(Map.of()).keySet()) {
+            observed.topic(name).ifPresent(topic -> topicsAtLastConfigRead.put(name, topic));
         }
     }
 
-    /** Lowering {@code min.insync.replicas} ends such an outage without any change to the partitions. */
+    /**
+     * Whether a partition that has a leader has fewer in-sync replicas than a write with {@code acks=all} needs. The configs of such a
+     * topic must be read again, because lowering {@code min.insync.replicas} ends that outage without any change to the partitions.
+     */
     private static boolean isBelowMinIsr(Topic topic, ClusterState state) {
         return topic.partitions().stream()
                 .filter(partition ->

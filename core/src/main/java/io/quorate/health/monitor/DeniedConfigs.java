@@ -14,39 +14,53 @@ import java.util.TreeMap;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Remembers the topics whose configs were denied, for as long as their authorized operations confirm it. An authorizer logs each denied
- * request, but not the check of those operations. Used by one thread.
+ * Keeps a monitor of own topics from repeating requests for topic configs that the authorizer has denied. An authorizer logs each denied
+ * request, but not the check of a topic's authorized operations. So a denial is remembered for as long as those operations confirm it, and
+ * its gap is reported without a new request.
+ *
+ * <p>{@link AdminSource} uses it on the monitor's thread, for each observation and after each read of the authorized operations.
  */
 final class DeniedConfigs {
-    private final Map<String, Gap> denied = new TreeMap<>();
+    /** By topic name, the gap with which the request for its configs was denied. */
+    private final Map<String, Gap> denialsByTopic = new TreeMap<>();
 
     boolean mayAsk(String topic) {
-        return !denied.containsKey(topic);
+        return !denialsByTopic.containsKey(topic);
     }
 
-    /** Adds the gaps of the wanted topics that were not asked, and notes new denials. */
-    ClusterState complete(ClusterState read, List<String> wanted) {
-        List<Gap> gaps = new ArrayList<>(read.topicConfigs().gaps());
-        for (String topic : wanted) {
-            Optional.ofNullable(denied.get(topic)).ifPresent(gaps::add);
+    /**
+     * Remembers the new denials in {@code observed}, and returns that state with the gaps of the remembered denials added. A state without
+     * topic configs is returned unchanged.
+     *
+     * @param wantedTopics the own topics that the observation was about, including those whose configs were not requested
+     */
+    ClusterState complete(ClusterState observed, List<String> wantedTopics) {
+        List<Gap> gaps = new ArrayList<>(observed.topicConfigs().gaps());
+        for (String topic : wantedTopics) {
+            Optional.ofNullable(denialsByTopic.get(topic)).ifPresent(gaps::add);
+            // A failed login also causes a DENIED gap, but says nothing about the ACLs.
             gaps.stream()
                     .filter(gap -> gap.kind() == Gap.Kind.DENIED
                             && !FailedLogins.caused(gap)
                             && gap.subject().equals(Gap.topicConfigsSubject(topic)))
-                    .forEach(gap -> denied.put(topic, gap));
+                    .forEach(gap -> denialsByTopic.put(topic, gap));
         }
-        return read.topicConfigs()
+        return observed.topicConfigs()
                 .value()
-                .filter(any -> !denied.isEmpty())
-                .map(configs -> read.toBuilder()
+                .filter(any -> !denialsByTopic.isEmpty())
+                .map(configs -> observed.toBuilder()
                         .topicConfigs(Observed.of(configs, gaps))
                         .build())
-                .orElse(read);
+                .orElse(observed);
     }
 
-    /** Without DESCRIBE, the operations were not reported, so only a new request can show a grant. */
+    /**
+     * Forgets each denial that the authorized operations do not confirm, so that the topic's configs may be requested again. Either the
+     * operations include DESCRIBE_CONFIGS, or they lack even DESCRIBE. The latter means that the operations were not reported, so only a
+     * new request can reveal a grant.
+     */
     void update(Map<String, Set<AclOperation>> authorized) {
-        denied.keySet().removeIf(topic -> {
+        denialsByTopic.keySet().removeIf(topic -> {
             Set<AclOperation> allowed = authorized.getOrDefault(topic, Set.of());
             return allowed.contains(AclOperation.DESCRIBE_CONFIGS) || !allowed.contains(AclOperation.DESCRIBE);
         });

@@ -15,20 +15,32 @@ import java.time.ZoneOffset;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A circuit breaker around the cluster: after a few looks that nobody answered, it is asked seldom, and then first with one
- * cheap question. A pause ends as soon as a bootstrap server responds, unless it has rejected the settings.
+ * Decides how much a poll may ask of a cluster that has stopped responding. {@link MonitorCycle} asks for permission at the start of each
+ * poll, and records the outcome. Without it, every poll of an outage would attempt a full read that may have to time out, and a rejected
+ * login would be repeated at every poll.
+ *
+ * <p>After three failed polls in a row, the breaker opens for a pause of about one poll interval. After the pause, one ping is allowed.
+ * Each time that ping fails, the pause doubles, up to six intervals. Any success closes the breaker. The caller can end a pause early; see
+ * {@link Permission#ONLY_IF_IT_RESPONDS}.
  */
 final class Gate {
-    /** So many looks in a row without an answer. */
+    /** The number of consecutive failed polls that opens the breaker. */
     static final int PATIENCE = 3;
 
-    /** The longest time without a question, in intervals. */
-    private static final int LONGEST = 6;
+    private static final int MAX_PAUSE_IN_INTERVALS = 6;
 
-    /** What may be asked now. */
+    /** What the current poll may ask of the cluster. */
     enum Permission {
+        /** The breaker is closed: read the cluster as usual. */
         EVERYTHING,
+
+        /** A pause has ended: ping the cluster, and read it only if the ping succeeds. */
         ONE_CHEAP_QUESTION,
+
+        /**
+         * A pause is running: only test the bootstrap servers, without a client. If one responds, and has not been rejecting the client's
+         * settings, go on as for {@link #ONE_CHEAP_QUESTION}.
+         */
         ONLY_IF_IT_RESPONDS
     }
 
@@ -36,7 +48,7 @@ final class Gate {
 
     Gate(Duration interval, Time time) {
         IntervalFunction pauses = RequiredJar.RESILIENCE4J.call(
-                () -> IntervalFunction.ofExponentialRandomBackoff(interval, 2.0, 0.1, interval.multipliedBy(LONGEST)));
+                () -> IntervalFunction.ofExponentialRandomBackoff(interval, 2.0, 0.1, interval.multipliedBy(MAX_PAUSE_IN_INTERVALS)));
         CircuitBreakerConfig.Builder config = CircuitBreakerConfig.custom()
                 .slidingWindowType(SlidingWindowType.COUNT_BASED)
                 .slidingWindowSize(PATIENCE)
@@ -45,16 +57,16 @@ final class Gate {
                 .permittedNumberOfCallsInHalfOpenState(1)
                 .waitIntervalFunctionInOpenState(pauses);
         this.breaker =
-                CircuitBreaker.of("quorate-health", withClock(config, time).build());
+                CircuitBreaker.of("quorate-health", withMonotonicClock(config, time).build());
     }
 
-    /** The breaker's default clock is the time of day, which may be set back. */
-    private static CircuitBreakerConfig.Builder withClock(CircuitBreakerConfig.Builder config, Time time) {
+    /** Gives the breaker a monotonic clock if possible. Its default clock is the time of day, which may be set back. */
+    private static CircuitBreakerConfig.Builder withMonotonicClock(CircuitBreakerConfig.Builder config, Time time) {
         InstantSource monotonic = () -> Instant.EPOCH.plusNanos(time.nanos());
         try {
             return config.clock(monotonic.withZone(ZoneOffset.UTC));
         } catch (NoSuchMethodError e) {
-            return config; // resilience4j 2.2, which Spring Cloud for Boot 3.5 brings
+            return config; // resilience4j 2.2, which Spring Cloud for Boot 3.5 brings, has no clock setting
         }
     }
 
@@ -65,15 +77,16 @@ final class Gate {
         return breaker.getState() == State.HALF_OPEN ? Permission.ONE_CHEAP_QUESTION : Permission.EVERYTHING;
     }
 
+    /** Closes the breaker, and forgets all earlier failures and pauses. */
     void answered() {
         breaker.reset();
     }
 
-    void silent(Throwable why) {
-        breaker.onError(0, TimeUnit.NANOSECONDS, why);
+    void silent(Throwable cause) {
+        breaker.onError(0, TimeUnit.NANOSECONDS, cause);
     }
 
-    /** Neither good nor bad: the question was given up. */
+    /** Ends a poll that was interrupted. It counts neither as a success nor as a failure. */
     void givenUp() {
         breaker.releasePermission();
     }

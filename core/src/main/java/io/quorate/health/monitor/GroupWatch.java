@@ -18,8 +18,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads groups in the background, one read at a time, and keeps the last result. Old brokers take several round trips for each group,
- * so a read can outlast many polls, which must go on meanwhile. Used by one thread.
+ * Reads the consumer groups in the background, one read at a time, and keeps the health that results from the last read. If groups are
+ * monitored, {@link MonitorCycle} calls it on the monitor's thread at each poll that reached the cluster.
+ *
+ * <p>Old brokers take several round trips for each group, so a read can outlast many polls. If polls waited for it, their snapshots would
+ * become too old, and the readiness check would fail on a working cluster.
  */
 final class GroupWatch {
     private static final Observed<Map<String, GroupHealth>> PENDING =
@@ -30,14 +33,23 @@ final class GroupWatch {
     private final ClusterSource source;
     private final MonitorSettings settings;
     private final Time time;
+
+    /** Derives each group's status from its recent reads. */
     private final GroupWindows windows = new GroupWindows();
-    private @Nullable Background<Read> running;
-    private Observed<Map<String, GroupHealth>> last = PENDING;
+
+    private @Nullable Background<Read> runningRead;
+    private Observed<Map<String, GroupHealth>> lastResult = PENDING;
     private long startedNanos;
     private Instant startedAt = Instant.MIN;
+
+    /** When the last read that returned a result started. */
     private Instant readAt = Instant.MIN;
-    /** Grows while the principal may see no group, because the authorizer logs each attempt. */
-    private Duration pause = Duration.ZERO;
+
+    /**
+     * The minimum time between the starts of two reads. It is zero unless the last read was denied entirely. It then grows with each denied
+     * read, up to the config interval, because the authorizer logs each attempt.
+     */
+    private Duration deniedBackoff = Duration.ZERO;
 
     GroupWatch(ClusterSource source, MonitorSettings settings) {
         this.source = source;
@@ -45,55 +57,63 @@ final class GroupWatch {
         this.time = settings.time();
     }
 
-    /** Starts a read unless one is running. Only the poll that starts a read waits for it. */
-    void refresh(Duration wait) {
+    /**
+     * Collects the result of a read that has ended, and starts the next read unless one is running or the backoff has not passed. A read
+     * that throws makes the groups unavailable; only an interruption is rethrown.
+     *
+     * @param maxWait how long to wait for a read that this call starts. A read from an earlier call is not waited for
+     */
+    void refresh(Duration maxWait) {
         try {
-            collect(Duration.ZERO);
-            Duration elapsed = Duration.ofNanos(time.nanos() - startedNanos);
-            if (running == null && (pause.isZero() || elapsed.compareTo(pause) >= 0)) {
+            collectFinishedRead(Duration.ZERO);
+            Duration sinceReadStarted = Duration.ofNanos(time.nanos() - startedNanos);
+            if (runningRead == null && (deniedBackoff.isZero() || sinceReadStarted.compareTo(deniedBackoff) >= 0)) {
                 var read = source.groups();
                 startedAt = time.now();
                 startedNanos = time.nanos();
-                running = new Background<>("the groups", () -> new Read(read.get(), time.now()));
-                collect(wait);
-            } else if (running != null && elapsed.compareTo(settings.stuckAfter()) > 0) {
-                last = PENDING;
+                runningRead = new Background<>("the groups", () -> new Read(read.get(), time.now()));
+                collectFinishedRead(maxWait);
+            } else if (runningRead != null && sinceReadStarted.compareTo(settings.stuckAfter()) > 0) {
+                // The read seems to hang. It goes on, but the previous result is too old to be reported.
+                lastResult = PENDING;
             }
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            last = windows.add(Observed.unavailable(AdminErrors.gap("groups", e)), time.now());
+            lastResult = windows.add(Observed.unavailable(AdminErrors.gap("groups", e)), time.now());
         }
     }
 
-    private void collect(Duration wait) {
-        var read = running;
-        if (read != null && read.endsWithin(wait)) {
-            running = null;
-            // Once per read: to the windows, a repeated result would look like a group that has stopped committing.
-            last = windows.add(read.get().groups(), read.get().endedAt());
+    /** Waits up to {@code maxWait} for the running read. If it has ended, stores its result and sets the backoff. */
+    private void collectFinishedRead(Duration maxWait) {
+        var read = runningRead;
+        if (read != null && read.endsWithin(maxWait)) {
+            runningRead = null;
+            // Add each read to the windows only once: a repeated result would look like a group that has stopped
+            // committing.
+            lastResult = windows.add(read.get().groups(), read.get().endedAt());
             readAt = startedAt;
-            pause = last.value().isEmpty() && last.gaps().get(0).kind() == Gap.Kind.DENIED
-                    ? Collections.min(List.of(pause.multipliedBy(2).plus(settings.interval()), settings.ofConfigs()))
+            deniedBackoff = lastResult.value().isEmpty() && lastResult.gaps().get(0).kind() == Gap.Kind.DENIED
+                    ? Collections.min(List.of(deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.ofConfigs()))
                     : Duration.ZERO;
         }
     }
 
     Observed<Map<String, GroupHealth>> last() {
-        return last;
+        return lastResult;
     }
 
     Instant readAt() {
         return readAt;
     }
 
-    /** Interrupts the running read, and forgets the last result. */
+    /** Interrupts the running read, and forgets the last result and the backoff. Called when a poll fails and when the monitor stops. */
     void reset() {
-        if (running != null) {
-            running.close();
-            running = null;
+        if (runningRead != null) {
+            runningRead.close();
+            runningRead = null;
         }
-        last = PENDING;
-        pause = Duration.ZERO;
+        lastResult = PENDING;
+        deniedBackoff = Duration.ZERO;
     }
 }

@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(HealthMonitor.class);
-    private static final Duration CLOSE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final String CLOSED = "the monitor was closed";
 
     private final ClusterSource source;
@@ -75,12 +75,17 @@ public final class HealthMonitor implements AutoCloseable {
 
     private volatile @Nullable Latest latest;
     private volatile MonitorCounters counters = new MonitorCounters(0, 0, 0, 0, 0);
-    private volatile long lastSign;
+
+    /** When the monitor's thread last made progress, by the monotonic clock. {@link #liveness()} fails if that is too long ago. */
+    private volatile long lastProgressNanos;
+
     private volatile boolean closed;
-    private volatile @Nullable Throwable failure;
+
+    /** What the last poll threw; null if it ended normally. An unreachable cluster does not make a poll throw. */
+    private volatile @Nullable Throwable lastPollFailure;
 
     /** A snapshot, and when its poll started by the monotonic clock. */
-    private record Latest(HealthSnapshot snapshot, Optional<TopicReadiness> topics, long begun) {}
+    private record Latest(HealthSnapshot snapshot, Optional<TopicReadiness> topics, long startNanos) {}
 
     HealthMonitor(
             ClusterSource source, MonitorSettings settings, Listeners listeners, Predicate<ClusterHealth> readyWhile) {
@@ -91,7 +96,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.listeners = listeners;
         this.readyWhile = readyWhile;
         this.ownTopics = source.ownTopics().map(topics -> new OwnTopics(topics, source, settings.interval()));
-        this.lastSign = time.nanos();
+        this.lastProgressNanos = time.nanos();
         this.thread = new Thread(this::run, "quorate-health-monitor");
         this.thread.setDaemon(true);
     }
@@ -123,7 +128,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     /** {@return the time since the start of the poll that produced the last snapshot; empty if there is no snapshot yet} Never waits. */
     public Optional<Duration> age() {
-        return Optional.ofNullable(latest).map(last -> Duration.ofNanos(Math.max(0, time.nanos() - last.begun())));
+        return Optional.ofNullable(latest).map(last -> Duration.ofNanos(Math.max(0, time.nanos() - last.startNanos())));
     }
 
     /** {@return the time between the starts of two consecutive polls} */
@@ -143,7 +148,7 @@ public final class HealthMonitor implements AutoCloseable {
         if (!thread.isAlive()) {
             return ProbeAnswer.no("the monitor thread is not running");
         }
-        Duration silent = Duration.ofNanos(time.nanos() - lastSign);
+        Duration silent = Duration.ofNanos(time.nanos() - lastProgressNanos);
         return silent.compareTo(settings.stuckAfter()) > 0
                 ? ProbeAnswer.no("the monitor thread has made no progress for " + Text.elapsed(silent)
                         + ": a listener may be stuck")
@@ -159,9 +164,9 @@ public final class HealthMonitor implements AutoCloseable {
     public ProbeAnswer readiness() {
         Latest last = latest;
         if (last == null) {
-            return ProbeAnswer.no(noSnapshot());
+            return ProbeAnswer.no(describeMissingSnapshot());
         }
-        Optional<String> outdated = outdated(last);
+        Optional<String> outdated = reasonIfOutdated(last);
         if (outdated.isPresent()) {
             return ProbeAnswer.no(outdated.get());
         }
@@ -192,30 +197,31 @@ public final class HealthMonitor implements AutoCloseable {
     public Optional<TopicReadiness> topicReadiness() {
         Latest last = latest;
         if (last == null) {
-            return ownTopics.map(any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, noSnapshot()));
+            return ownTopics.map(any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, describeMissingSnapshot()));
         }
-        return last.topics().map(topics -> outdated(last)
+        return last.topics().map(topics -> reasonIfOutdated(last)
                 .map(reason -> new TopicReadiness(Status.DOWN, reason))
                 .orElse(topics));
     }
 
-    private String noSnapshot() {
-        return closed ? CLOSED : "the cluster has not been read yet" + cause();
+    private String describeMissingSnapshot() {
+        return closed ? CLOSED : "the cluster has not been read yet" + pollFailureSuffix();
     }
 
-    private Optional<String> outdated(Latest last) {
+    /** Returns why the last snapshot must not be used: the monitor is closed, or the snapshot is too old. Empty if it can be used. */
+    private Optional<String> reasonIfOutdated(Latest last) {
         if (closed) {
             return Optional.of(CLOSED);
         }
-        Duration age = Duration.ofNanos(time.nanos() - last.begun());
+        Duration age = Duration.ofNanos(time.nanos() - last.startNanos());
         return age.compareTo(settings.staleAfter()) > 0
                 ? Optional.of("the last snapshot is " + Text.elapsed(age) + " old, and the limit is "
-                        + settings.staleAfter().toMillis() + " ms" + cause())
+                        + settings.staleAfter().toMillis() + " ms" + pollFailureSuffix())
                 : Optional.empty();
     }
 
-    private String cause() {
-        Throwable last = failure;
+    private String pollFailureSuffix() {
+        Throwable last = lastPollFailure;
         return last == null ? "" : ": a poll failed with " + last;
     }
 
@@ -256,25 +262,26 @@ public final class HealthMonitor implements AutoCloseable {
         thread.interrupt();
         if (Thread.currentThread() != thread) {
             try {
-                thread.join(CLOSE.toMillis());
+                thread.join(CLOSE_TIMEOUT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
+    /** The body of the monitor's thread: polls until the monitor is closed or the thread is interrupted, and then closes the clients. */
     private void run() {
         IntervalFunction jittered = IntervalFunction.ofRandomized(settings.interval(), 0.1);
         try {
             while (!closed) {
-                long begun = time.nanos();
-                lookAndGoOn();
-                Duration left = Duration.ofMillis(jittered.apply(1)).minusNanos(time.nanos() - begun);
-                // A listener may have taken the interruption for its own.
+                long startNanos = time.nanos();
+                pollAndCatchFailure();
+                Duration restOfInterval = Duration.ofMillis(jittered.apply(1)).minusNanos(time.nanos() - startNanos);
+                // Check the flag before pausing, because a listener may have swallowed the interruption from close().
                 if (!closed) {
-                    Duration usual = left.compareTo(settings.pause()) < 0 ? settings.pause() : left;
+                    Duration usualPause = restOfInterval.compareTo(settings.pause()) < 0 ? settings.pause() : restOfInterval;
                     Poller.pause(
-                            time, ownTopics.map(own -> own.nextPause(usual)).orElse(usual), "the next poll");
+                            time, ownTopics.map(own -> own.nextPause(usualPause)).orElse(usualPause), "the next poll");
                 }
             }
         } catch (OperationInterruptedException e) {
@@ -283,45 +290,46 @@ public final class HealthMonitor implements AutoCloseable {
             }
         } finally {
             cycle.stopBackgroundReads();
-            // An interrupted thread could not wait for its client to close.
+            // Clear the interrupt flag, because an interrupted thread could not wait for its client to close.
             Thread.interrupted();
             source.close();
         }
     }
 
-    private void lookAndGoOn() {
+    private void pollAndCatchFailure() {
         try {
             look();
-            failure = null;
+            lastPollFailure = null;
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (Throwable e) {
-            // Nobody else can be told. The snapshot gets old, so the cluster is not ready.
-            failure = e;
-            log(e);
+            // This thread has no caller to report to. If the failure keeps polls from storing a snapshot, the last one
+            // becomes too old, and readiness() fails with this cause.
+            lastPollFailure = e;
+            logPollFailure(e);
         }
     }
 
-    private static void log(Throwable e) {
+    private static void logPollFailure(Throwable e) {
         try {
             LOGGER.error("Reading the cluster failed; the monitor continues.", e);
         } catch (RuntimeException | Error again) {
-            // Without memory nothing can be logged either; readiness() tells the cause.
+            // Logging can fail too, for example without memory. readiness() can still report the cause.
             e.addSuppressed(again);
         }
     }
 
     /** Polls once and notifies the listeners. */
     void look() {
-        lastSign = time.nanos();
-        MonitorCycle.Look look = cycle.look();
-        long begun = time.nanos() - look.snapshot().collectedIn().toNanos();
-        latest = new Latest(look.snapshot(), ownTopics.map(own -> own.check(look.snapshot())), begun);
-        lastSign = time.nanos();
+        lastProgressNanos = time.nanos();
+        MonitorCycle.Look result = cycle.look();
+        long startNanos = time.nanos() - result.snapshot().collectedIn().toNanos();
+        latest = new Latest(result.snapshot(), ownTopics.map(own -> own.check(result.snapshot())), startNanos);
+        lastProgressNanos = time.nanos();
         if (!closed) {
-            listeners.tell(look.events(), look.snapshot());
+            listeners.tell(result.events(), result.snapshot());
         }
         counters = cycle.counters(listeners.failures());
-        lastSign = time.nanos();
+        lastProgressNanos = time.nanos();
     }
 }

@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link HealthMonitor}. Not thread-safe. */
 public final class HealthMonitorBuilder {
-    private static final Duration SHORTEST = Duration.ofMillis(100);
+    private static final Duration MIN_DURATION = Duration.ofMillis(100);
 
     private final Map<String, Object> adminConfigs;
     private final Listeners listeners = new Listeners();
     private @Nullable Supplier<String> bootstrapServers;
     private Duration interval = Duration.ofSeconds(10);
     private Duration callTimeout = Duration.ofSeconds(10);
-    private Duration ofConfigs = Duration.ofMinutes(5);
-    private Duration ofLogDirs = Duration.ofMinutes(1);
+    private Duration configInterval = Duration.ofMinutes(5);
+    private Duration logDirInterval = Duration.ofMinutes(1);
     private @Nullable HealthPolicy policy;
     private @Nullable Predicate<ClusterHealth> readyWhile;
     private @Nullable Predicate<String> groups = groupId -> true;
@@ -74,7 +74,7 @@ public final class HealthMonitorBuilder {
      * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder pollInterval(Duration between) {
-        this.interval = atLeastShortest("pollInterval", between);
+        this.interval = requireMinDuration("pollInterval", between);
         return this;
     }
 
@@ -86,7 +86,7 @@ public final class HealthMonitorBuilder {
      * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder callTimeout(Duration timeout) {
-        this.callTimeout = atLeastShortest("callTimeout", timeout);
+        this.callTimeout = requireMinDuration("callTimeout", timeout);
         return this;
     }
 
@@ -99,7 +99,7 @@ public final class HealthMonitorBuilder {
      * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder configInterval(Duration between) {
-        this.ofConfigs = atLeastShortest("configInterval", between);
+        this.configInterval = requireMinDuration("configInterval", between);
         return this;
     }
 
@@ -125,7 +125,7 @@ public final class HealthMonitorBuilder {
      * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder logDirInterval(Duration between) {
-        this.ofLogDirs = atLeastShortest("logDirInterval", between);
+        this.logDirInterval = requireMinDuration("logDirInterval", between);
         return this;
     }
 
@@ -270,20 +270,19 @@ public final class HealthMonitorBuilder {
      * @throws org.apache.kafka.common.config.ConfigException if Kafka refuses the client's configs
      */
     public HealthMonitor start() {
-        return monitor().started();
+        return buildMonitor().started();
     }
 
-    private HealthMonitor monitor() {
+    private HealthMonitor buildMonitor() {
         ClientFeature.demandOldest();
-        // Refused now and not on the monitor's thread. Whether the hosts are known does not matter yet, and the client
-        // itself will
-        // log the values.
-        Map<String, Object> own = ClientSettings.of(configs().get()).forAdmin(callTimeout);
+        // Validate the configs here, so that the caller gets the exception and not the monitor's thread. Host names
+        // need not resolve yet. The values are not logged, because the client itself will log them.
+        Map<String, Object> own = ClientSettings.of(clientSettingsSupplier().get()).forAdmin(callTimeout);
         KafkaClients.explained(own, () -> new AdminClientConfig(own, false) {});
         AdminSource source = new AdminSource(
-                configs(),
+                clientSettingsSupplier(),
                 callTimeout,
-                groupReader(),
+                groupReaderFactory(),
                 new MonitorScope(time, topics, assumeVisible, spareZooKeeper),
                 probe);
         return new HealthMonitor(
@@ -299,7 +298,7 @@ public final class HealthMonitorBuilder {
                         || finding.status() == HealthStatus.DEGRADED);
     }
 
-    private Function<Admin, ConsumerGroups.Builder> groupReader() {
+    private Function<Admin, ConsumerGroups.Builder> groupReaderFactory() {
         Predicate<String> wanted = groups == null ? groupId -> false : groups;
         Predicate<String> committed = readCommitted;
         Duration deadline = callTimeout;
@@ -312,7 +311,7 @@ public final class HealthMonitorBuilder {
 
     private MonitorSettings settings() {
         return new MonitorSettings(
-                interval, callTimeout, ofConfigs, ofLogDirs, effectivePolicy(), groups != null, probeEvery, time);
+                interval, callTimeout, configInterval, logDirInterval, effectivePolicy(), groups != null, probeEvery, time);
     }
 
     private HealthPolicy effectivePolicy() {
@@ -326,10 +325,11 @@ public final class HealthMonitorBuilder {
                 .build();
     }
 
-    private Supplier<Map<String, Object>> configs() {
+    private Supplier<Map<String, Object>> clientSettingsSupplier() {
         Map<String, Object> fixed = new HashMap<>(adminConfigs);
         if (!AdminClients.rebootstraps(fixed)) {
-            // Such a client forgets a broker that stops, and must learn of its return before the next one stops.
+            // A client that does not return to its bootstrap servers forgets a broker that stops. It must learn of
+            // that broker's return before the next one stops.
             fixed.put(AdminClientConfig.METADATA_MAX_AGE_CONFIG, Math.min(interval.toMillis(), 5_000));
         }
         Supplier<String> servers = bootstrapServers;
@@ -342,9 +342,9 @@ public final class HealthMonitorBuilder {
         };
     }
 
-    private static Duration atLeastShortest(String name, Duration value) {
-        if (value.compareTo(SHORTEST) < 0) {
-            throw new IllegalArgumentException(name + " must be at least " + SHORTEST + ", but is " + value);
+    private static Duration requireMinDuration(String name, Duration value) {
+        if (value.compareTo(MIN_DURATION) < 0) {
+            throw new IllegalArgumentException(name + " must be at least " + MIN_DURATION + ", but is " + value);
         }
         return value;
     }

@@ -11,29 +11,43 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The last good reading of a section, never newer than it is. */
+/**
+ * One entry of {@link KeptSections}: the last read of a section that produced a value, with the time of that read. It also remembers the
+ * last attempt to read the section, which decides when the next attempt is due.
+ */
 final class Kept<T> {
-    /** What is not allowed or not known to the brokers is not asked for sooner than the rest. */
+    /** The gaps that an early retry would not cure, because an ACL is missing or the request is not supported. */
     static final Set<Gap.Kind> LASTING = EnumSet.of(Gap.Kind.DENIED, Gap.Kind.UNSUPPORTED);
 
+    /** The last read that had a value, or the last failed read if none had one. Null before the first read. */
     private @Nullable Observed<T> section;
-    private Instant readAt = Instant.MIN;
-    private Instant askedAt = Instant.MIN;
-    private boolean failed;
 
-    /** A reading that failed does not replace one that did not. */
+    /** When the cached section was read. */
+    private Instant readAt = Instant.MIN;
+
+    /** When the last attempt was made, even if it failed. */
+    private Instant lastAttemptAt = Instant.MIN;
+
+    /** Whether the last attempt had a gap that is not one of {@link #LASTING}. */
+    private boolean needsRetry;
+
+    /**
+     * Records an attempt. A result with a value, even a partial one, replaces the cached section. A result without a value never replaces a
+     * cached value, and does not make that value look newer.
+     */
     void put(Observed<T> read, Instant at) {
-        askedAt = at;
-        failed = read.gaps().stream().anyMatch(gap -> !LASTING.contains(gap.kind()));
+        lastAttemptAt = at;
+        needsRetry = read.gaps().stream().anyMatch(gap -> !LASTING.contains(gap.kind()));
         if (read.value().isPresent() || value().isEmpty()) {
             section = read;
             readAt = at;
         }
     }
 
-    void change(UnaryOperator<Observed<T>> with) {
+    /** Changes the cached section, if there is one. Its age, and the time at which it is due, stay the same. */
+    void change(UnaryOperator<Observed<T>> amendment) {
         if (section != null) {
-            section = with.apply(section);
+            section = amendment.apply(section);
         }
     }
 
@@ -41,16 +55,18 @@ final class Kept<T> {
         return section == null ? Optional.empty() : section.value();
     }
 
-    /** Something that did not answer is asked for again at each look. */
+    /** Whether to read the section now: the last attempt needs a retry, or was made at least {@code interval} ago. */
     boolean isDue(Instant now, Duration interval) {
-        return failed || !askedAt.plus(interval).isAfter(now);
+        return needsRetry || !lastAttemptAt.plus(interval).isAfter(now);
     }
 
-    Optional<Observed<T>> section(Instant now, Duration longest) {
-        return section == null || readAt.plus(longest).isBefore(now) ? Optional.empty() : Optional.of(section);
+    /** Returns the cached section; empty if there is none, or if it was read more than {@code maxAge} before {@code now}. */
+    Optional<Observed<T>> section(Instant now, Duration maxAge) {
+        return section == null || readAt.plus(maxAge).isBefore(now) ? Optional.empty() : Optional.of(section);
     }
 
-    Optional<Instant> readBefore(Instant look) {
-        return value().isPresent() && readAt.isBefore(look) ? Optional.of(readAt) : Optional.empty();
+    /** Returns when the cached value was read; empty if there is no value, or if it was not read before {@code pollTime}. */
+    Optional<Instant> readBefore(Instant pollTime) {
+        return value().isPresent() && readAt.isBefore(pollTime) ? Optional.of(readAt) : Optional.empty();
     }
 }

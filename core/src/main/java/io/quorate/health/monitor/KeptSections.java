@@ -24,14 +24,19 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Sections that cost much and change seldom: read now and then, kept in between with the time at which they were read, and
- * read at once for topics and brokers that are new. One that can no longer be read is kept for a while and then missing.
+ * Caches the sections of a {@link ClusterState} that are costly to read and seldom change: features, topic configs, broker configs and log
+ * dirs. Without it, each poll would read them all.
+ *
+ * <p>At each poll, {@link MonitorCycle} asks which sections are {@link #due}, reads them, stores them with {@link #keep}, and gets a full
+ * state from {@link #complete}. This class sends no request itself. It also tells which topics and brokers are new, so that their configs
+ * can be read at once. A section that can no longer be read is served from the cache for three of its intervals, and is then reported as
+ * missing. Only the monitor's thread uses this class.
  */
 final class KeptSections {
-    /** After so many times its interval, what is kept is too old to be shown. */
-    private static final int TOO_OLD = 3;
+    /** A cached section expires after this many of its read intervals. */
+    private static final int MAX_AGE_IN_INTERVALS = 3;
 
-    private static final Set<Section> EACH_LOOK = EnumSet.of(Section.QUORUM, Section.TOPICS, Section.REASSIGNMENTS);
+    private static final Set<Section> READ_AT_EVERY_POLL = EnumSet.of(Section.QUORUM, Section.TOPICS, Section.REASSIGNMENTS);
 
     private final Map<Section, Duration> intervals;
     private final Kept<ClusterFeatures> features = new Kept<>();
@@ -40,51 +45,63 @@ final class KeptSections {
     private final Kept<ConfigSet> clusterDefaults = new Kept<>();
     private final Kept<Map<Integer, List<LogDir>>> logDirs = new Kept<>();
 
+    /** By broker id, the topic defaults from the broker's properties file. They are read with the broker configs. */
     private final Map<Integer, ConfigSet> staticLogDefaults = new HashMap<>();
 
-    /** The topics whose configs are kept: one that was created again is a new one. */
-    private final Map<String, Uuid> configured = new HashMap<>();
+    /**
+     * By name, the id of each topic whose configs are cached, or were refused with one of {@link Kept#LASTING}. The id reveals a topic that
+     * was deleted and created again, whose configs must be read again.
+     */
+    private final Map<String, Uuid> topicIdsAtConfigRead = new HashMap<>();
 
-    /** The brokers that were online when their configs were asked for, and ever since: one that returns may have others. */
-    private final Set<Integer> brokersAsked = new HashSet<>();
+    /**
+     * The brokers that were online when broker configs were requested, and at every poll since. A broker that goes offline is removed,
+     * because it may return with other configs.
+     */
+    private final Set<Integer> brokersAskedForConfigs = new HashSet<>();
 
-    /** The result of the last visibility check, which runs when topics and log dirs are read together. */
+    /** The result of the last check for topics that ACLs hide. That check runs when topics and log dirs are read together. */
     private Optional<TopicVisibility> visibility = Optional.empty();
 
     private Instant visibilityCheckedAt = Instant.MIN;
 
-    private boolean onTimer = true;
+    private boolean timerEnabled = true;
 
-    KeptSections(Duration ofConfigs, Duration ofLogDirs) {
+    KeptSections(Duration configInterval, Duration logDirInterval) {
         this.intervals = Map.of(
-                Section.FEATURES, ofConfigs,
-                Section.TOPIC_CONFIGS, ofConfigs,
-                Section.BROKER_CONFIGS, ofConfigs,
-                Section.LOG_DIRS, ofLogDirs);
+                Section.FEATURES, configInterval,
+                Section.TOPIC_CONFIGS, configInterval,
+                Section.BROKER_CONFIGS, configInterval,
+                Section.LOG_DIRS, logDirInterval);
     }
 
-    /** Without the timer, topic configs are due only once, and nothing expires. */
-    void useTimer(boolean wanted) {
-        onTimer = wanted;
+    /**
+     * Turns the timer on or off. It is off while the monitor spares ZooKeeper; see {@link ConfigsOnChange}. Topic configs are then due only
+     * until some are cached, and no cached section expires.
+     */
+    void useTimer(boolean enabled) {
+        timerEnabled = enabled;
     }
 
-    /** What to read at the next look. */
+    /** Returns the sections that a poll at {@code now} should read, including those that are read at every poll. */
     Set<Section> due(Instant now) {
-        Set<Section> due = EnumSet.copyOf(EACH_LOOK);
+        Set<Section> due = EnumSet.copyOf(READ_AT_EVERY_POLL);
         intervals.forEach((section, interval) -> {
-            if (of(section).stream().anyMatch(kept -> kept.isDue(now, interval))) {
+            if (entriesOf(section).stream().anyMatch(entry -> entry.isDue(now, interval))) {
                 due.add(section);
             }
         });
         if (isVisibilityDue(now)) {
+            // Requesting the log dirs is what triggers the visibility check; see MonitorScope.
             due.add(Section.LOG_DIRS);
         }
-        if (!onTimer && topicConfigs.value().isPresent()) {
+        if (!timerEnabled && topicConfigs.value().isPresent()) {
             due.remove(Section.TOPIC_CONFIGS);
         }
         return due;
     }
 
+    /** Whether the last visibility check is at least one log dir interval old, or got no response. */
     private boolean isVisibilityDue(Instant now) {
         return !visibilityCheckedAt
                         .plus(intervals.getOrDefault(Section.LOG_DIRS, Duration.ZERO))
@@ -95,7 +112,8 @@ final class KeptSections {
                         .isPresent();
     }
 
-    private List<Kept<?>> of(Section section) {
+    /** Returns the cache entries that a read of the section fills; none for a section that is read at every poll. */
+    private List<Kept<?>> entriesOf(Section section) {
         return switch (section) {
             case FEATURES -> List.of(features);
             case TOPIC_CONFIGS -> List.of(topicConfigs);
@@ -105,68 +123,80 @@ final class KeptSections {
         };
     }
 
-    /** Keeps what was read. */
-    void keep(ClusterState read, Set<Section> asked) {
-        Instant at = read.observedAt();
-        if (asked.contains(Section.FEATURES)) {
-            features.put(read.features(), at);
+    /**
+     * Stores the {@code requested} sections of {@code observed}, and ignores its other sections. Topic configs replace all cached ones; use
+     * {@link #addTopicConfigs} after a read of only some topics.
+     */
+    void keep(ClusterState observed, Set<Section> requested) {
+        Instant at = observed.observedAt();
+        if (requested.contains(Section.FEATURES)) {
+            features.put(observed.features(), at);
         }
-        if (asked.contains(Section.BROKER_CONFIGS)) {
-            brokersAsked.addAll(read.onlineBrokers());
-            brokerConfigs.put(read.brokerConfigs(), at);
-            staticLogDefaults.putAll(read.staticLogDefaults());
-            clusterDefaults.put(read.clusterDefaults(), at);
+        if (requested.contains(Section.BROKER_CONFIGS)) {
+            brokersAskedForConfigs.addAll(observed.onlineBrokers());
+            brokerConfigs.put(observed.brokerConfigs(), at);
+            staticLogDefaults.putAll(observed.staticLogDefaults());
+            clusterDefaults.put(observed.clusterDefaults(), at);
         }
-        if (asked.contains(Section.LOG_DIRS)) {
-            logDirs.put(read.logDirs(), at);
-            if (asked.contains(Section.TOPICS)) {
-                visibility = Optional.of(read.topicVisibility());
+        if (requested.contains(Section.LOG_DIRS)) {
+            logDirs.put(observed.logDirs(), at);
+            if (requested.contains(Section.TOPICS)) {
+                visibility = Optional.of(observed.topicVisibility());
                 visibilityCheckedAt = at;
             }
         }
-        if (asked.contains(Section.TOPIC_CONFIGS)) {
-            topicConfigs.put(read.topicConfigs(), at);
-            if (read.topicConfigs().value().isPresent()) {
-                configured.clear();
+        if (requested.contains(Section.TOPIC_CONFIGS)) {
+            topicConfigs.put(observed.topicConfigs(), at);
+            if (observed.topicConfigs().value().isPresent()) {
+                topicIdsAtConfigRead.clear();
             }
-            remember(read, read.topicConfigs());
+            rememberAnsweredTopics(observed, observed.topicConfigs());
         }
     }
 
-    /** The topics of a state whose configs are not kept. */
+    /**
+     * Returns the topics of {@code state} whose configs have not been read for their present topic id. A topic whose configs were refused
+     * with one of {@link Kept#LASTING} counts as read. The result is empty while no topic configs are cached at all.
+     */
     Set<String> newTopics(ClusterState state) {
-        Set<String> unknown = new HashSet<>();
+        Set<String> unread = new HashSet<>();
         if (topicConfigs.value().isEmpty()) {
-            return unknown;
+            return unread;
         }
         state.topics().orElse(Map.of()).forEach((name, topic) -> {
-            if (!topic.id().equals(configured.get(name))) {
-                unknown.add(name);
+            if (!topic.id().equals(topicIdsAtConfigRead.get(name))) {
+                unread.add(name);
             }
         });
-        return unknown;
+        return unread;
     }
 
-    /** Whether brokers of a state have come since their configs and log dirs were read. */
+    /** Whether a broker has joined or come back online since broker configs were last requested. */
     boolean hasNewBrokers(ClusterState state) {
-        return !brokersAsked.containsAll(state.onlineBrokers());
+        return !brokersAskedForConfigs.containsAll(state.onlineBrokers());
     }
 
-    /** Adds the configs of new topics to those that are kept; when all are read next does not change. */
-    void addTopicConfigs(ClusterState state, Set<String> asked, Observed<Map<String, ConfigSet>> ofNewTopics) {
-        Set<String> subjects = asked.stream().map(Gap::topicConfigsSubject).collect(Collectors.toSet());
+    /**
+     * Merges a read of some topics' configs into the cached section. The gaps of that read replace the earlier gaps of the requested
+     * topics. The time of the next read of all topic configs does not change.
+     *
+     * @param state supplies the topic ids
+     */
+    void addTopicConfigs(ClusterState state, Set<String> requestedTopics, Observed<Map<String, ConfigSet>> freshConfigs) {
+        Set<String> subjects = requestedTopics.stream().map(Gap::topicConfigsSubject).collect(Collectors.toSet());
         topicConfigs.change(all -> {
-            Map<String, ConfigSet> more = new HashMap<>(all.orElse(Map.of()));
-            more.putAll(ofNewTopics.orElse(Map.of()));
+            Map<String, ConfigSet> merged = new HashMap<>(all.orElse(Map.of()));
+            merged.putAll(freshConfigs.orElse(Map.of()));
             List<Gap> gaps = new ArrayList<>(all.gaps());
             gaps.removeIf(gap -> subjects.contains(gap.subject()));
-            ofNewTopics.gaps().stream().filter(gap -> !gaps.contains(gap)).forEach(gaps::add);
-            return Observed.of(more, gaps);
+            freshConfigs.gaps().stream().filter(gap -> !gaps.contains(gap)).forEach(gaps::add);
+            return Observed.of(merged, gaps);
         });
-        remember(state, ofNewTopics);
+        rememberAnsweredTopics(state, freshConfigs);
     }
 
-    private void remember(ClusterState state, Observed<Map<String, ConfigSet>> configs) {
+    /** Records the id of each topic for which {@code configs} has either a value or a gap that a retry would not cure. */
+    private void rememberAnsweredTopics(ClusterState state, Observed<Map<String, ConfigSet>> configs) {
         Set<String> answered = new HashSet<>();
         configs.orElse(Map.of()).keySet().stream().map(Gap::topicConfigsSubject).forEach(answered::add);
         configs.gaps().stream()
@@ -175,52 +205,60 @@ final class KeptSections {
                 .forEach(answered::add);
         state.topics().orElse(Map.of()).forEach((name, topic) -> {
             if (answered.contains(Gap.topicConfigsSubject(name))) {
-                configured.put(name, topic.id());
+                topicIdsAtConfigRead.put(name, topic.id());
             }
         });
     }
 
-    /** Completes what was read at a look by what is kept, as far as it is about topics and brokers that are there. */
-    ClusterState complete(ClusterState read, Instant now) {
-        ClusterState.Builder state = read.toBuilder();
+    /**
+     * Returns {@code observed} with the cached sections filled in, leaving out the entries of brokers that are not online and of topics
+     * that {@code observed} does not list. It also forgets that the configs of those brokers and topics were read, so that they count as
+     * new if they return.
+     */
+    ClusterState complete(ClusterState observed, Instant now) {
+        ClusterState.Builder state = observed.toBuilder();
         visibility.ifPresent(state::topicVisibility);
-        state.features(shown(Section.FEATURES, features, read.features(), now));
-        state.clusterDefaults(shown(Section.BROKER_CONFIGS, clusterDefaults, read.clusterDefaults(), now));
-        Set<Integer> online = read.onlineBrokers();
-        brokersAsked.retainAll(online);
+        state.features(cachedOrObserved(Section.FEATURES, features, observed.features(), now));
+        state.clusterDefaults(cachedOrObserved(Section.BROKER_CONFIGS, clusterDefaults, observed.clusterDefaults(), now));
+        Set<Integer> online = observed.onlineBrokers();
+        brokersAskedForConfigs.retainAll(online);
         staticLogDefaults.keySet().retainAll(online);
         state.staticLogDefaults(staticLogDefaults);
-        state.brokerConfigs(only(online, shown(Section.BROKER_CONFIGS, brokerConfigs, read.brokerConfigs(), now)));
-        state.logDirs(only(online, shown(Section.LOG_DIRS, logDirs, read.logDirs(), now)));
-        Observed<Map<String, ConfigSet>> configs = shown(Section.TOPIC_CONFIGS, topicConfigs, read.topicConfigs(), now);
-        read.topics().value().ifPresent(topics -> configured.keySet().retainAll(topics.keySet()));
-        state.topicConfigs(read.topics()
+        state.brokerConfigs(restrictToKeys(online, cachedOrObserved(Section.BROKER_CONFIGS, brokerConfigs, observed.brokerConfigs(), now)));
+        state.logDirs(restrictToKeys(online, cachedOrObserved(Section.LOG_DIRS, logDirs, observed.logDirs(), now)));
+        Observed<Map<String, ConfigSet>> configs = cachedOrObserved(Section.TOPIC_CONFIGS, topicConfigs, observed.topicConfigs(), now);
+        observed.topics().value().ifPresent(topics -> topicIdsAtConfigRead.keySet().retainAll(topics.keySet()));
+        state.topicConfigs(observed.topics()
                 .value()
-                .map(topics -> only(topics.keySet(), configs))
+                .map(topics -> restrictToKeys(topics.keySet(), configs))
                 .orElse(configs));
         return state.build();
     }
 
-    /** When the sections were read that were not read at this look. */
-    Map<Section, Instant> readAt(Instant thisLook) {
+    /**
+     * Returns the read time of each cached section that was read before {@code pollTime}. A section with two entries gets the older time.
+     */
+    Map<Section, Instant> readAt(Instant pollTime) {
         Map<Section, Instant> times = new EnumMap<>(Section.class);
-        intervals.keySet().forEach(section -> of(section).forEach(kept -> kept.readBefore(thisLook)
+        intervals.keySet().forEach(section -> entriesOf(section).forEach(entry -> entry.readBefore(pollTime)
                 .ifPresent(at -> times.merge(section, at, (one, other) -> one.isBefore(other) ? one : other))));
         return times;
     }
 
-    private <T> Observed<T> shown(Section section, Kept<T> kept, Observed<T> read, Instant now) {
-        Duration longest = intervals.getOrDefault(section, Duration.ZERO).multipliedBy(TOO_OLD);
-        return kept.section(onTimer ? now : Instant.MIN, longest).orElse(read);
+    /** Returns the cached section, or this poll's own result if the cache is empty or has expired. */
+    private <T> Observed<T> cachedOrObserved(Section section, Kept<T> entry, Observed<T> observed, Instant now) {
+        Duration maxAge = intervals.getOrDefault(section, Duration.ZERO).multipliedBy(MAX_AGE_IN_INTERVALS);
+        // Without the timer nothing expires: no entry is too old at Instant.MIN.
+        return entry.section(timerEnabled ? now : Instant.MIN, maxAge).orElse(observed);
     }
 
-    private static <K, V> Observed<Map<K, V>> only(Set<K> keys, Observed<Map<K, V>> section) {
+    private static <K, V> Observed<Map<K, V>> restrictToKeys(Set<K> keys, Observed<Map<K, V>> section) {
         return section.value()
                 .filter(all -> !keys.containsAll(all.keySet()))
                 .map(all -> {
-                    Map<K, V> left = new HashMap<>(all);
-                    left.keySet().retainAll(keys);
-                    return Observed.of(left, section.gaps());
+                    Map<K, V> retained = new HashMap<>(all);
+                    retained.keySet().retainAll(keys);
+                    return Observed.of(retained, section.gaps());
                 })
                 .orElse(section);
     }

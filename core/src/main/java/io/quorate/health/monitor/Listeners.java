@@ -9,53 +9,57 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells listeners in order. What one throws is logged once for it and disturbs nobody. */
+/**
+ * Delivers the events and the snapshot of each poll to a monitor's listeners, in the order in which they were added. {@link HealthMonitor}
+ * calls it after each poll. Whatever a listener throws is caught, so that it stops neither the monitor nor the other listeners. Every
+ * failure is counted, but only the first of each listener is logged. Any thread may add and remove listeners.
+ */
 final class Listeners {
     private static final Logger LOGGER = LoggerFactory.getLogger(Listeners.class);
 
-    private final List<HealthListener> all = new CopyOnWriteArrayList<>();
-    private final Set<HealthListener> failed = ConcurrentHashMap.newKeySet();
-    private long failures;
+    private final List<HealthListener> listeners = new CopyOnWriteArrayList<>();
+    private final Set<HealthListener> listenersWithLoggedFailure = ConcurrentHashMap.newKeySet();
+    private long failureCount;
 
     void add(HealthListener listener) {
-        all.add(Objects.requireNonNull(listener, "listener"));
+        listeners.add(Objects.requireNonNull(listener, "listener"));
     }
 
     Listeners copy() {
         Listeners copy = new Listeners();
-        copy.all.addAll(all);
+        copy.listeners.addAll(listeners);
         return copy;
     }
 
     void remove(HealthListener listener) {
-        all.remove(listener);
-        failed.remove(listener);
+        listeners.remove(listener);
+        listenersWithLoggedFailure.remove(listener);
     }
 
-    /** Called by one thread. */
+    /** Gives each listener all events and then the snapshot. Only the monitor's thread calls this method. */
     void tell(List<HealthEvent> events, HealthSnapshot snapshot) {
-        for (HealthListener listener : all) {
+        for (HealthListener listener : listeners) {
             for (HealthEvent event : events) {
-                guard(listener, event.describe(), () -> listener.onEvent(event));
+                callAndCatch(listener, event.describe(), () -> listener.onEvent(event));
             }
-            guard(listener, "snapshot", () -> listener.onSnapshot(snapshot));
+            callAndCatch(listener, "snapshot", () -> listener.onSnapshot(snapshot));
         }
     }
 
     long failures() {
-        return failures;
+        return failureCount;
     }
 
-    private void guard(HealthListener listener, String what, Runnable call) {
+    private void callAndCatch(HealthListener listener, String description, Runnable call) {
         try {
             call.run();
         } catch (Throwable e) {
-            // Kotlin and others throw checked exceptions without saying so.
-            failures++;
-            if (failed.add(listener)) {
+            // Catches Throwable, because Kotlin and other languages throw checked exceptions without declaring them.
+            failureCount++;
+            if (listenersWithLoggedFailure.add(listener)) {
                 LOGGER.warn(
                         "A health listener failed; its further failures are counted but not logged (event: {})",
-                        what,
+                        description,
                         e);
             }
         }

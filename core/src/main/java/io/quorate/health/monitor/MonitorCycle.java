@@ -29,45 +29,62 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One look after another: what to ask, what to keep, what has changed. Used by one thread. */
+/**
+ * Runs the polls of a {@link HealthMonitor}, and holds what one poll passes on to the next. The monitor's thread calls {@link #look} about
+ * once per poll interval; no other thread uses this class.
+ *
+ * <p>A poll asks the circuit breaker whether it may read the cluster, reads the sections that are due, and takes the others from the cache.
+ * It then judges the cluster's health, and turns the changes since earlier polls into events. A poll that cannot read the cluster still
+ * produces a snapshot, which reports the cluster as unreachable. Otherwise an outage would leave the last healthy snapshot in place until
+ * it is too old.
+ */
 final class MonitorCycle {
-    private static final int REASONS = 3;
+    private static final int MAX_CAUSES_IN_EVENT = 3;
 
     private final ClusterSource source;
     private final MonitorSettings settings;
     private final Time time;
-    private final HealthCheck check;
-    private final Gate gate;
-    private final KeptSections sections;
+    private final HealthCheck healthCheck;
+    private final Gate breaker;
+    private final KeptSections cache;
     private final ThrottleRefresh throttles;
-    private final ConfigsOnChange onChange;
+    private final ConfigsOnChange configsOnChange;
     private final SilentBrokers silentBrokers;
     private final CertificateWatch certificates;
     private final GroupWatch groupWatch;
-    private final StateDiffer states = new StateDiffer();
-    private final GroupDiffer groups = new GroupDiffer();
+    private final StateDiffer stateDiffer = new StateDiffer();
+    private final GroupDiffer groupDiffer = new GroupDiffer();
     private final PartitionSurvey<OpenTransaction> transactions;
     private final PartitionSurvey<TieredPartition> tiered;
 
-    private @Nullable ClusterHealth before;
+    /** The health in the previous snapshot, even if that poll failed. Null until the first poll has ended. */
+    private @Nullable ClusterHealth previousHealth;
+
+    /** When the first failed poll of the current outage started. Null while the cluster responds. */
     private @Nullable Instant lostAt;
-    private @Nullable ProbeReport probed;
-    private Gap lastSilence = new Gap("cluster", Gap.Kind.NOT_ASKED, "not polled yet");
-    private boolean rejected;
-    private long looks;
-    private long unanswered;
-    private long skipped;
+
+    private @Nullable ProbeReport lastProbeReport;
+
+    /** Why the last failed poll failed. Skipped polls report this cause again. */
+    private Gap lastFailureGap = new Gap("cluster", Gap.Kind.NOT_ASKED, "not polled yet");
+
+    /** Whether the last failed poll failed because of the client's settings, such as its password. See {@link #testBootstrapToEndPause}. */
+    private boolean settingsRejected;
+
+    private long pollCount;
+    private long failedPolls;
+    private long skippedPolls;
     private long newClients;
 
     MonitorCycle(ClusterSource source, MonitorSettings settings) {
         this.source = source;
         this.settings = settings;
         this.time = settings.time();
-        this.check = HealthCheck.with(settings.policy());
-        this.gate = new Gate(settings.interval(), settings.time());
-        this.sections = new KeptSections(settings.ofConfigs(), settings.ofLogDirs());
-        this.throttles = new ThrottleRefresh(source, sections);
-        this.onChange = new ConfigsOnChange(source, sections);
+        this.healthCheck = HealthCheck.with(settings.policy());
+        this.breaker = new Gate(settings.interval(), settings.time());
+        this.cache = new KeptSections(settings.ofConfigs(), settings.ofLogDirs());
+        this.throttles = new ThrottleRefresh(source, cache);
+        this.configsOnChange = new ConfigsOnChange(source, cache);
         this.silentBrokers = new SilentBrokers(source, settings.interval());
         this.certificates = new CertificateWatch(source::certificates);
         this.groupWatch = new GroupWatch(source, settings);
@@ -80,61 +97,72 @@ final class MonitorCycle {
                 new PartitionSurvey<>("uploads", source::tieredStorage, TieredPartition::blocksRetention, settings);
     }
 
-    /** What was seen, and what has changed since the look before. */
+    /** The snapshot of one poll, and the changes that the poll detected. */
     record Look(HealthSnapshot snapshot, List<HealthEvent> events) {}
 
+    /** Polls the cluster once. A failure to read the cluster does not throw, but yields a snapshot of an unreachable cluster. */
     Look look() {
-        looks++;
+        pollCount++;
         Instant at = time.now();
-        long begun = time.nanos();
-        Gate.Permission permission = gate.ask();
+        long startNanos = time.nanos();
+        Gate.Permission permission = breaker.ask();
         ClusterState state;
         try {
-            if (permission == Gate.Permission.ONLY_IF_IT_RESPONDS && !endsPause()) {
-                skipped++;
-                return silence(at, since(begun));
+            if (permission == Gate.Permission.ONLY_IF_IT_RESPONDS && !testBootstrapToEndPause()) {
+                // The breaker is open, and the test of the bootstrap servers gave no reason to try again early.
+                skippedPolls++;
+                return reportUnreachable(at, elapsedSince(startNanos));
             }
             if (permission != Gate.Permission.EVERYTHING) {
+                // The cluster has not been responding, so try the cheapest request before a full read.
                 source.ping();
-                gate.answered();
+                breaker.answered();
             }
-            state = silentBrokers.addTo(read());
-            if (settings.withGroups() && awaitGroups(begun)) {
+            state = silentBrokers.addTo(readCluster());
+            if (settings.withGroups() && refreshGroupsAndCheckIfSlow(startNanos)) {
+                // The first poll waited so long for the groups that its state is old. Read the cluster again, and date
+                // the snapshot from now.
                 at = time.now();
-                begun = time.nanos();
-                state = silentBrokers.addTo(read());
+                startNanos = time.nanos();
+                state = silentBrokers.addTo(readCluster());
             }
-            gate.answered();
+            breaker.answered();
         } catch (OperationInterruptedException e) {
-            gate.givenUp();
+            breaker.givenUp();
             throw e;
         } catch (ClusterObservationException e) {
-            return unanswered(e.gap(), e, permission, at, begun);
+            return finishFailedPoll(e.gap(), e, permission, at, startNanos);
         } catch (RuntimeException | Error e) {
-            return unanswered(AdminErrors.gap("cluster", e), e, permission, at, begun);
+            return finishFailedPoll(AdminErrors.gap("cluster", e), e, permission, at, startNanos);
         }
-        return seen(state, at, begun);
+        return finishSuccessfulPoll(state, at, startNanos);
     }
 
     /**
-     * Waits for the groups until half of the interval has passed. The first poll waits longer, because no snapshot can become too old
-     * yet, and some programs use only the first. Returns whether that took so long that the cluster must be read again.
+     * Refreshes the groups, and waits for a newly started read until half of the poll interval has passed since the poll began. The first
+     * poll waits longer, because no snapshot can become too old yet, and some programs use only the first snapshot.
+     *
+     * @return whether this is the first poll and it waited for more than half an interval, so that the cluster must be read again
      */
-    private boolean awaitGroups(long begun) {
-        Duration half = settings.interval().dividedBy(2);
+    private boolean refreshGroupsAndCheckIfSlow(long startNanos) {
+        Duration halfInterval = settings.interval().dividedBy(2);
         // The readiness of an application's topics must not wait long for groups.
-        Duration first = source.ownTopics().isPresent() ? settings.callTimeout() : settings.stuckAfter();
-        boolean patient = before == null && first.compareTo(half) > 0;
-        long waitBegun = time.nanos();
-        groupWatch.refresh(patient ? first : half.minus(since(begun)));
-        return patient && since(waitBegun).compareTo(half) > 0;
+        Duration firstPollWait = source.ownTopics().isPresent() ? settings.callTimeout() : settings.stuckAfter();
+        boolean usesFirstPollWait = previousHealth == null && firstPollWait.compareTo(halfInterval) > 0;
+        long waitStartNanos = time.nanos();
+        groupWatch.refresh(usesFirstPollWait ? firstPollWait : halfInterval.minus(elapsedSince(startNanos)));
+        return usesFirstPollWait && elapsedSince(waitStartNanos).compareTo(halfInterval) > 0;
     }
 
-    /** A server that rejected the settings has responded all along, so its response ends a pause only after an outage. */
-    private boolean endsPause() {
+    /**
+     * Tests the bootstrap servers, and returns whether the result ends the circuit breaker's pause early. A response ends the pause, unless
+     * the last poll failed because the client's settings were rejected: such a server has responded all along, so its response is no news.
+     * A test without a response clears {@code settingsRejected}, so that the first response after that outage does end the pause.
+     */
+    private boolean testBootstrapToEndPause() {
         boolean responds = source.responds();
-        rejected &= responds;
-        return responds && !rejected;
+        settingsRejected &= responds;
+        return responds && !settingsRejected;
     }
 
     void stopBackgroundReads() {
@@ -143,143 +171,170 @@ final class MonitorCycle {
     }
 
     MonitorCounters counters(long listenerFailures) {
-        return new MonitorCounters(looks, unanswered, skipped, newClients, listenerFailures);
+        return new MonitorCounters(pollCount, failedPolls, skippedPolls, newClients, listenerFailures);
     }
 
-    private ClusterState read() {
+    /**
+     * Reads the sections that are due, and returns them completed from the cache. Where that first read shows that cached data is missing
+     * or may be outdated, further reads update the cache at once.
+     */
+    private ClusterState readCluster() {
         Instant now = time.now();
-        Set<Section> due = sections.due(now);
-        ClusterState read = source.observe(due, topic -> true);
-        sections.keep(read, due);
-        boolean sparing = source.sparesZooKeeper();
-        sections.useTimer(!sparing);
-        if (sparing) {
-            onChange.refresh(read, sections.complete(read, now));
-            return sections.complete(read, now);
+        Set<Section> due = cache.due(now);
+        ClusterState observed = source.observe(due, topic -> true);
+        cache.keep(observed, due);
+        boolean sparesZooKeeper = source.sparesZooKeeper();
+        cache.useTimer(!sparesZooKeeper);
+        if (sparesZooKeeper) {
+            // ConfigsOnChange alone decides which configs are read again; none of the further reads below is made.
+            configsOnChange.refresh(observed, cache.complete(observed, now));
+            return cache.complete(observed, now);
         }
-        Set<String> urgent = new HashSet<>(sections.newTopics(read));
-        source.ownTopics().ifPresent(own -> urgent.addAll(OwnTopics.outOfSync(own, read)));
-        if (!due.contains(Section.TOPIC_CONFIGS) && !urgent.isEmpty()) {
-            ClusterState more = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), urgent::contains);
-            sections.addTopicConfigs(read, urgent, more.topicConfigs());
+        // Some topic configs cannot wait for the config interval: those of new topics, and those of own topics with a
+        // replica out of sync, whose readiness depends on the current min.insync.replicas.
+        Set<String> topicsNeedingConfigs = new HashSet<>(cache.newTopics(observed));
+        source.ownTopics().ifPresent(own -> topicsNeedingConfigs.addAll(OwnTopics.outOfSync(own, observed)));
+        if (!due.contains(Section.TOPIC_CONFIGS) && !topicsNeedingConfigs.isEmpty()) {
+            ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), topicsNeedingConfigs::contains);
+            cache.addTopicConfigs(observed, topicsNeedingConfigs, reread.topicConfigs());
         }
-        Set<Section> ofBrokers = EnumSet.of(Section.BROKER_CONFIGS, Section.LOG_DIRS);
-        if (!due.containsAll(ofBrokers) && sections.hasNewBrokers(read)) {
-            sections.keep(source.observe(ofBrokers, topic -> false), ofBrokers);
+        // Read the configs and log dirs at once if a broker has joined or returned since broker configs were last
+        // requested, which may have been in this poll.
+        Set<Section> brokerSections = EnumSet.of(Section.BROKER_CONFIGS, Section.LOG_DIRS);
+        if (!due.containsAll(brokerSections) && cache.hasNewBrokers(observed)) {
+            cache.keep(source.observe(brokerSections, topic -> false), brokerSections);
         }
-        ClusterState state = sections.complete(read, now);
+        ClusterState state = cache.complete(observed, now);
+        // After a reassignment, cached replication throttles may already have been removed.
         if (throttles.refresh(state)) {
-            state = sections.complete(read, now);
+            state = cache.complete(observed, now);
         }
-        Set<String> undecided = OwnTopics.withUnknownCap(source.ownTopics().orElse(Set.of()), state);
-        if (undecided.isEmpty()) {
+        // If an own topic has fewer replicas than its min.insync.replicas, the leader's release decides whether writes
+        // succeed, and the features or broker configs reveal that release. A monitor of own topics gets these sections
+        // only when the observer reads such a topic together with its configs.
+        Set<String> topicsNeedingRelease = OwnTopics.withUnknownCap(source.ownTopics().orElse(Set.of()), state);
+        if (topicsNeedingRelease.isEmpty()) {
             return state;
         }
-        // A monitor of some topics gets the sections that tell the release only together with such a topic.
-        ClusterState more = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), undecided::contains);
-        sections.keep(more, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
-        return sections.complete(read, now);
+        ClusterState reread = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), topicsNeedingRelease::contains);
+        cache.keep(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
+        return cache.complete(observed, now);
     }
 
-    private Look seen(ClusterState state, Instant at, long begun) {
-        ClusterHealth last = before;
-        ClusterHealth health = last == null ? check.check(state) : check.check(state, last);
+    /**
+     * Finishes a poll that has read the cluster: judges its health, refreshes transactions, tiered storage, certificates and the probe if
+     * they are due, and builds the snapshot and the events.
+     */
+    private Look finishSuccessfulPoll(ClusterState state, Instant at, long startNanos) {
+        ClusterHealth previous = previousHealth;
+        ClusterHealth health = previous == null ? healthCheck.check(state) : healthCheck.check(state, previous);
         List<HealthEvent> events = new ArrayList<>();
         if (lostAt != null) {
-            Duration silent = Duration.between(lostAt, at);
-            events.add(new HealthEvent.ClusterBack(at, silent.isNegative() ? Duration.ZERO : silent));
+            Duration outage = Duration.between(lostAt, at);
+            events.add(new HealthEvent.ClusterBack(at, outage.isNegative() ? Duration.ZERO : outage));
             lostAt = null;
         }
-        events.addAll(states.differences(state));
-        Observed<Map<String, GroupHealth>> seenGroups =
+        events.addAll(stateDiffer.differences(state));
+        Observed<Map<String, GroupHealth>> groupHealth =
                 settings.withGroups() ? groupWatch.last() : ClusterSource.notAsked("groups");
         if (settings.withGroups()) {
+            // Transactions are monitored together with groups, because an open transaction can block a group.
             transactions.refresh(state, health.status(), at);
         }
         tiered.refresh(state, health.status(), at);
-        health = check.extend(health, transactions.last(), tiered.last());
+        health = healthCheck.extend(health, transactions.last(), tiered.last());
         health = certificates.addTo(health, state, at);
         HealthSnapshot.Builder snapshot = HealthSnapshot.builder(health, at)
-                .number(looks)
+                .number(pollCount)
                 .state(state)
-                .readAt(sections.readAt(state.observedAt()))
-                .groups(seenGroups, groupWatch.readAt())
+                .readAt(cache.readAt(state.observedAt()))
+                .groups(groupHealth, groupWatch.readAt())
                 .transactions(transactions.last(), transactions.readAt())
                 .tieredStorage(tiered.last(), tiered.readAt());
-        addProbe(snapshot);
-        statusChange(health, at, events);
-        events.addAll(groups.differences(seenGroups, at));
-        return new Look(snapshot.collectedIn(since(begun)).build(), events);
+        runProbeIfDueAndAddReport(snapshot);
+        recordHealthAndAddStatusEvent(health, at, events);
+        events.addAll(groupDiffer.differences(groupHealth, at));
+        return new Look(snapshot.collectedIn(elapsedSince(startNanos)).build(), events);
     }
 
-    private void addProbe(HealthSnapshot.Builder snapshot) {
-        if ((looks - 1) % settings.probeEvery() == 0) {
+    /** Runs the broker probe if the number of this poll is 1, 1 + {@code probeEvery} and so on. Adds the latest report to the snapshot. */
+    private void runProbeIfDueAndAddReport(HealthSnapshot.Builder snapshot) {
+        if ((pollCount - 1) % settings.probeEvery() == 0) {
             try {
-                source.probe().ifPresent(report -> probed = report);
+                source.probe().ifPresent(report -> lastProbeReport = report);
             } catch (OperationInterruptedException e) {
                 throw e;
             } catch (RuntimeException | Error e) {
-                // What was seen of the cluster is told all the same.
-                String why = "Could not run the probe: "
+                // A probe that throws must not discard what this poll has observed, so its failure becomes the report.
+                String reason = "Could not run the probe: "
                         + AdminErrors.gap("probe", e).describe();
-                probed = new ProbeReport(time.now(), List.of(), Optional.of(why));
+                lastProbeReport = new ProbeReport(time.now(), List.of(), Optional.of(reason));
             }
         }
-        if (probed != null) {
-            snapshot.probe(probed);
+        if (lastProbeReport != null) {
+            snapshot.probe(lastProbeReport);
         }
     }
 
-    private Look unanswered(Gap gap, Throwable e, Gate.Permission permission, Instant at, long begun) {
-        unanswered++;
+    /**
+     * Finishes a poll whose read of the cluster threw: records the failure, finds out its cause, and replaces the client if that may help.
+     */
+    private Look finishFailedPoll(Gap gap, Throwable e, Gate.Permission permission, Instant at, long startNanos) {
+        failedPolls++;
         groupWatch.reset();
-        gate.silent(e);
-        lastSilence = source.explain(gap);
-        rejected = source.rejectsSettings();
+        breaker.silent(e);
+        lastFailureGap = source.explain(gap);
+        settingsRejected = source.rejectsSettings();
+        // A permission other than EVERYTHING means that several polls have already failed, so the client may be
+        // holding on to addresses that are gone. Replace it, unless its login failed and it renews its token by
+        // itself.
         if (permission != Gate.Permission.EVERYTHING && !(FailedLogins.caused(gap) && source.awaitsToken())) {
-            // The old client may hold on to addresses that are gone.
             source.renew();
             newClients++;
         }
-        return silence(at, since(begun));
+        return reportUnreachable(at, elapsedSince(startNanos));
     }
 
-    private Look silence(Instant at, Duration took) {
+    /** Builds the result of a poll that failed or was skipped. Only the first such poll of an outage reports {@code ClusterLost}. */
+    private Look reportUnreachable(Instant at, Duration pollDuration) {
         List<HealthEvent> events = new ArrayList<>();
         if (lostAt == null) {
             lostAt = at;
-            events.add(new HealthEvent.ClusterLost(at, lastSilence.describe()));
+            events.add(new HealthEvent.ClusterLost(at, lastFailureGap.describe()));
         }
-        ClusterHealth last = before;
-        ClusterHealth health = last == null ? ClusterHealth.unreachable(lastSilence, at) : last.lost(lastSilence, at);
-        statusChange(health, at, events);
+        ClusterHealth previous = previousHealth;
+        ClusterHealth health = previous == null ? ClusterHealth.unreachable(lastFailureGap, at) : previous.lost(lastFailureGap, at);
+        recordHealthAndAddStatusEvent(health, at, events);
         HealthSnapshot.Builder snapshot = HealthSnapshot.builder(health, at)
-                .number(looks)
-                .collectedIn(took)
-                .groups(Observed.unavailable(lastSilence));
-        if (probed != null) {
-            snapshot.probe(probed);
+                .number(pollCount)
+                .collectedIn(pollDuration)
+                .groups(Observed.unavailable(lastFailureGap));
+        if (lastProbeReport != null) {
+            snapshot.probe(lastProbeReport);
         }
         return new Look(snapshot.build(), events);
     }
 
-    private void statusChange(ClusterHealth health, Instant at, List<HealthEvent> events) {
-        ClusterHealth last = before;
-        before = health;
-        if (last != null && last.status() != health.status()) {
-            events.add(new HealthEvent.StatusChanged(at, last.status(), health.status(), reasons(health, REASONS)));
+    /**
+     * Stores {@code health} as the previous health for the next poll, and adds an event if its status differs from that of the last poll.
+     */
+    private void recordHealthAndAddStatusEvent(ClusterHealth health, Instant at, List<HealthEvent> events) {
+        ClusterHealth previous = previousHealth;
+        previousHealth = health;
+        if (previous != null && previous.status() != health.status()) {
+            events.add(new HealthEvent.StatusChanged(at, previous.status(), health.status(), reasons(health, MAX_CAUSES_IN_EVENT)));
         }
     }
 
-    private Duration since(long begun) {
-        return Duration.ofNanos(time.nanos() - begun);
+    private Duration elapsedSince(long startNanos) {
+        return Duration.ofNanos(time.nanos() - startNanos);
     }
 
-    /** Why a cluster has the status that it has, for people. */
-    static String reasons(ClusterHealth health, long most) {
+    /** Describes up to {@code maxCauses} of the causes that determine the cluster's status. Causes with another status are left out. */
+    static String reasons(ClusterHealth health, long maxCauses) {
         return health.causes().stream()
                 .filter(cause -> cause.status() == health.status())
-                .limit(most)
+                .limit(maxCauses)
                 .map(HealthCause::what)
                 .collect(Collectors.joining(" "));
     }

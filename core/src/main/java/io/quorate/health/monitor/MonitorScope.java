@@ -11,37 +11,40 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a cluster is looked at.
+ * Which part of a cluster a monitor reads: all of it, or only an application's own topics. {@link AdminSource} uses it to configure each
+ * observation.
  *
  * @param time the clock
- * @param topics the topics that count, for an application that only wants to know whether it can work; {@code null} if all of
- *     the cluster does
- * @param assumeVisible whether a topic list that cannot be verified counts as complete
- * @param spareZooKeeper whether the configs of {@code topics} are read without a timer if they are in ZooKeeper
+ * @param topics the own topics of an application that only wants to know whether it can work; {@code null} to monitor the whole cluster
+ * @param assumeVisible whether a topic list that cannot be checked for hidden topics counts as complete
+ * @param spareZooKeeper whether the configs of {@code topics}, if they are in ZooKeeper, are read after changes instead of on a timer
  */
 record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisible, boolean spareZooKeeper) {
-    private static final Set<Section> OF_TOPICS = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
+    private static final Set<Section> TOPIC_SECTIONS = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
 
-    /** Whether all of the cluster counts. */
     boolean isWhole() {
         return topics == null;
     }
 
-    /** Narrows a look to what is due and wanted. */
-    ClusterObserver.Builder narrow(ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wanted) {
+    /**
+     * Configures {@code observer} to read the {@code due} sections and the {@code wantedTopics}, as far as they are in this scope. For own
+     * topics, all sections but topics and topic configs are dropped, and the topics are requested by name instead of being listed.
+     */
+    ClusterObserver.Builder narrow(ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wantedTopics) {
         observer.time(time);
         if (topics == null) {
             if (assumeVisible) {
                 observer.assumeAllTopicsVisible();
             }
-            // With log dirs, the check needs no further request on a healthy cluster. KeptSections keeps its result.
+            // Check for hidden topics only together with the log dirs, because the check then needs no further request
+            // on a healthy cluster. SectionCache keeps its result for the polls in between.
             if (!due.contains(Section.LOG_DIRS)) {
                 observer.withoutVisibilityCheck();
             }
-            return observer.sections(due).topics(wanted);
+            return observer.sections(due).topics(wantedTopics);
         }
-        return observer.sections(due.stream().filter(OF_TOPICS::contains).collect(Collectors.toSet()))
-                .topicsByName(topics.stream().filter(wanted).collect(Collectors.toSet()))
+        return observer.sections(due.stream().filter(TOPIC_SECTIONS::contains).collect(Collectors.toSet()))
+                .topicsByName(topics.stream().filter(wantedTopics).collect(Collectors.toSet()))
                 .withoutListing();
     }
 }

@@ -5,7 +5,15 @@ import io.quorate.health.HealthPolicy;
 import io.quorate.time.Time;
 import java.time.Duration;
 
-/** How a monitor looks. */
+/**
+ * The settings from {@link HealthMonitorBuilder} that control a monitor's polls, and the time limits that follow from them.
+ *
+ * @param interval the time between the starts of two polls
+ * @param ofConfigs the time between two reads of configs, features, transactions and tiered storage
+ * @param ofLogDirs the time between two reads of the log dirs
+ * @param withGroups whether consumer groups and transactions are monitored
+ * @param probeEvery the number of polls between two runs of the broker probe
+ */
 record MonitorSettings(
         Duration interval,
         Duration callTimeout,
@@ -15,17 +23,20 @@ record MonitorSettings(
         boolean withGroups,
         int probeEvery,
         Time time) {
-    /** A snapshot that is older tells nothing. */
+    /** The age beyond which a snapshot fails the readiness check. */
     Duration staleAfter() {
         return interval.multipliedBy(3);
     }
 
-    /** The monitor's thread does something at least that often: each look is a number of calls, each with a deadline. */
+    /**
+     * The time without progress after which the monitor's thread, or a read of the groups, counts as stuck. It allows for a poll that makes
+     * a number of calls in a row, each of which may take the whole call timeout.
+     */
     Duration stuckAfter() {
         return interval.multipliedBy(3).plus(callTimeout.multipliedBy(12));
     }
 
-    /** Between two looks, also where a look takes longer than the interval. */
+    /** The pause between two polls if a poll has used up all or nearly all of the interval. */
     Duration pause() {
         return interval.dividedBy(10);
     }

@@ -12,9 +12,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The readiness of an application's own topics, from poll to poll. Used by one thread. */
+/**
+ * Judges whether an application can use its own topics, which are those that it passed to {@link HealthMonitorBuilder#topics}.
+ * {@link HealthMonitor} calls it on the monitor's thread after each poll, and serves the result as {@link HealthMonitor#topicReadiness()}.
+ * The cluster's health alone does not show that such a topic is missing, or that the principal has lost access to it.
+ *
+ * <p>It also shortens the pauses between the first polls. Its static methods tell {@link MonitorCycle} which topics need further reads.
+ */
 final class OwnTopics {
-    /** With one poll a second, this covers the default timeout of a start-up that creates topics. */
+    /** The most pauses that are shortened. At one poll a second, they cover the default timeout of a start-up that creates topics. */
     static final int EARLY_POLLS = 30;
 
     private static final Duration EARLY_PAUSE = Duration.ofSeconds(1);
@@ -32,7 +38,10 @@ final class OwnTopics {
         this.permissions = new TopicPermissions(topics);
     }
 
-    /** The topics whose readiness depends on {@code min.insync.replicas}, which must then be current. */
+    /**
+     * Returns the topics that have a replica out of sync. Their readiness depends on {@code min.insync.replicas}, so the cached value must
+     * be current.
+     */
     static Set<String> outOfSync(Set<String> topics, ClusterState state) {
         return topics.stream()
                 .filter(name -> state.topic(name)
@@ -41,7 +50,10 @@ final class OwnTopics {
                 .collect(Collectors.toSet());
     }
 
-    /** The topics whose readiness depends on a broker's release that is not known. */
+    /**
+     * Returns the topics that have a partition with fewer replicas than {@code min.insync.replicas}, whose leader's release is unknown.
+     * Since Kafka 3.7, a leader caps that setting at the number of replicas. An older leader rejects every write with {@code acks=all}.
+     */
     static Set<String> withUnknownCap(Set<String> topics, ClusterState state) {
         return topics.stream()
                 .filter(name ->
@@ -49,9 +61,13 @@ final class OwnTopics {
                 .collect(Collectors.toSet());
     }
 
+    /**
+     * Judges the topics after a poll. If the poll reached the cluster, this method also reads the principal's permissions. The first result
+     * other than {@code DOWN} ends the short pauses.
+     */
     TopicReadiness check(HealthSnapshot snapshot) {
         TopicReadiness readiness = snapshot.state()
-                .map(this::check)
+                .map(this::readPermissionsAndJudge)
                 .orElseGet(() -> new TopicReadiness(
                         Status.DOWN, "the cluster is unreachable: " + MonitorCycle.reasons(snapshot.health(), 1)));
         if (readiness.status() != Status.DOWN) {
@@ -60,25 +76,30 @@ final class OwnTopics {
         return readiness;
     }
 
-    private TopicReadiness check(ClusterState state) {
-        Set<String> found =
+    private TopicReadiness readPermissionsAndJudge(ClusterState state) {
+        Set<String> existingTopics =
                 topics.stream().filter(name -> state.topic(name).isPresent()).collect(Collectors.toSet());
         // Limited to one interval, so that this optional request does not make the snapshot stale.
-        permissions.update(source.authorizedOperations(found, interval));
+        permissions.update(source.authorizedOperations(existingTopics, interval));
         TopicReadiness readiness = permissions.applyTo(TopicReadiness.of(topics, state));
+        // Downgrade UP to UNKNOWN if SilentBrokers has found a listed broker that does not respond: the metadata that
+        // makes the topics look usable may then be outdated.
         return state.brokers().gaps().stream()
                 .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE && readiness.status() == Status.UP)
                 .findFirst()
-                .map(silent -> new TopicReadiness(Status.UNKNOWN, silent.describe()))
+                .map(silentBrokerGap -> new TopicReadiness(Status.UNKNOWN, silentBrokerGap.describe()))
                 .orElse(readiness);
     }
 
-    /** Shortens the first pauses: an application often creates its topics just after its monitor has started. */
-    Duration nextPause(Duration usual) {
+    /**
+     * Returns the pause before the next poll, and uses up one of the early polls, whose pauses last at most one second. An application
+     * often creates its topics just after its monitor has started, and would otherwise stay unready for a whole interval.
+     */
+    Duration nextPause(Duration usualPause) {
         if (earlyPollsLeft == 0) {
-            return usual;
+            return usualPause;
         }
         earlyPollsLeft--;
-        return Collections.min(List.of(usual, EARLY_PAUSE));
+        return Collections.min(List.of(usualPause, EARLY_PAUSE));
     }
 }

@@ -15,55 +15,75 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Something for which every partition has to be asked: read as seldom as configs, and kept in between. After a reading that failed or
- * found a problem the next comes sooner, so that a repair shows soon: at the next look, then twice as far apart each time, up to the
- * interval of log dirs.
+ * Schedules and caches a costly read that has to query partitions one by one. {@link MonitorCycle} has one instance for open transactions
+ * and one for tiered storage, and calls them on the monitor's thread at polls that reached the cluster.
+ *
+ * <p>Normally the read runs once per config interval. After a read that failed or found a problem, the next read comes sooner, so that a
+ * repair shows soon. It comes at the next poll, and then after 1, 3, 7 and so on poll intervals, up to the shorter of the log dir interval
+ * and the config interval.
+ *
+ * @param <T> one item of the result: an open transaction or a tiered partition
  */
 final class PartitionSurvey<T> {
     private final String subject;
-    private final Function<ClusterState, Observed<List<T>>> source;
+    private final Function<ClusterState, Observed<List<T>>> reader;
     private final Predicate<T> isProblem;
     private final MonitorSettings settings;
 
-    private Observed<List<T>> last;
+    private Observed<List<T>> lastResult;
     private Instant readAt = Instant.MIN;
+
+    /** The time from the last read until the next one is due. */
     private Duration pause = Duration.ZERO;
+
+    /** Whether the last read found a problem, got no response or failed. A denied or unsupported read does not count. */
     private boolean troubled;
-    private HealthStatus statusThen = HealthStatus.UNKNOWN;
+
+    private HealthStatus statusAtLastRead = HealthStatus.UNKNOWN;
 
     PartitionSurvey(
             String subject,
-            Function<ClusterState, Observed<List<T>>> source,
+            Function<ClusterState, Observed<List<T>>> reader,
             Predicate<T> isProblem,
             MonitorSettings settings) {
         this.subject = subject;
-        this.source = source;
+        this.reader = reader;
         this.isProblem = isProblem;
         this.settings = settings;
-        this.last = ClusterSource.notAsked(subject);
+        this.lastResult = ClusterSource.notAsked(subject);
     }
 
-    /** Reads if that is due, or if there was trouble and the rest of the cluster, which has {@code status}, has got better since. */
+    /**
+     * Reads again if the pause has passed. After a troubled read, it also reads at once if the cluster's status has improved since that
+     * read.
+     *
+     * @param status the cluster's status at this poll, without the findings about transactions, tiered storage and certificates
+     */
     void refresh(ClusterState state, HealthStatus status, Instant now) {
-        boolean recovered = troubled && status.compareTo(statusThen) < 0;
-        if (!recovered && !now.isBefore(readAt) && now.isBefore(readAt.plus(pause))) {
+        // HealthStatus is ordered from best to worst.
+        boolean clusterImproved = troubled && status.compareTo(statusAtLastRead) < 0;
+        // Skip the read while the pause lasts. A time before the last read means that the clock was set back, and ends
+        // the pause.
+        if (!clusterImproved && !now.isBefore(readAt) && now.isBefore(readAt.plus(pause))) {
             return;
         }
-        last = read(state);
+        lastResult = readOrGap(state);
         readAt = now;
-        statusThen = status;
-        Duration longer = troubled && !recovered ? pause.multipliedBy(2).plus(settings.interval()) : Duration.ZERO;
-        troubled = last.orElse(List.of()).stream().anyMatch(isProblem)
-                || last.gaps().stream()
+        statusAtLastRead = status;
+        // At this point, troubled still describes the previous read. The backoff grows while trouble continues, and
+        // starts from zero for new trouble or after the cluster has improved.
+        Duration backoff = troubled && !clusterImproved ? pause.multipliedBy(2).plus(settings.interval()) : Duration.ZERO;
+        troubled = lastResult.orElse(List.of()).stream().anyMatch(isProblem)
+                || lastResult.gaps().stream()
                         .anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED);
         pause = troubled
-                ? Collections.min(List.of(longer, settings.ofLogDirs(), settings.ofConfigs()))
+                ? Collections.min(List.of(backoff, settings.ofLogDirs(), settings.ofConfigs()))
                 : settings.ofConfigs();
     }
 
-    private Observed<List<T>> read(ClusterState state) {
+    private Observed<List<T>> readOrGap(ClusterState state) {
         try {
-            return source.apply(state);
+            return reader.apply(state);
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException | Error e) {
@@ -72,7 +92,7 @@ final class PartitionSurvey<T> {
     }
 
     Observed<List<T>> last() {
-        return last;
+        return lastResult;
     }
 
     Instant readAt() {

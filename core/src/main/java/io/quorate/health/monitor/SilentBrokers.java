@@ -13,13 +13,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds dead brokers that stay listed and in their ISRs, as they do while the quorum or ZooKeeper is down. Used by one thread. */
+/**
+ * Finds dead brokers that are still listed as online and in their ISRs, as they are while the controller quorum or ZooKeeper is down. From
+ * the metadata alone, the monitor would take such brokers for healthy. {@link MonitorCycle} passes each state that it has read through this
+ * class, on the monitor's thread.
+ */
 final class SilentBrokers {
-    /** The default {@code zookeeper.session.timeout.ms}, and twice KRaft's session. Within it, Kafka deals with a crash by itself. */
-    private static final Duration SESSION = Duration.ofSeconds(18);
+    /**
+     * How long a broker must be silent before it is reported. This is the default {@code zookeeper.session.timeout.ms}, and twice KRaft's
+     * default broker session. Within that time, a working cluster deals with a crash by itself.
+     */
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(18);
 
     private final ClusterSource source;
     private final Duration interval;
+
+    /** By broker id, the time of the first poll in the broker's current run of missed pings. */
     private final Map<Integer, Instant> silentSince = new TreeMap<>();
 
     SilentBrokers(ClusterSource source, Duration interval) {
@@ -27,10 +36,14 @@ final class SilentBrokers {
         this.interval = interval;
     }
 
-    /** Adds a gap for each listed broker that has not responded at any poll for a whole session. */
+    /**
+     * Pings brokers if necessary, and returns the state with a gap for each broker that has missed every ping for a whole session timeout.
+     */
     ClusterState addTo(ClusterState state) {
+        // A quorum that could be read has an active controller, which fences dead brokers, so no ping is needed. The
+        // state has no quorum with ZooKeeper, when the read of the quorum failed, and in a monitor of own topics.
         Set<Integer> silent =
-                state.quorum().value().isPresent() ? Set.of() : source.unresponsive(state, relevant(state), interval);
+                state.quorum().value().isPresent() ? Set.of() : source.unresponsive(state, relevantBrokers(state), interval);
         silentSince.keySet().retainAll(silent);
         silent.forEach(broker -> silentSince.putIfAbsent(broker, state.observedAt()));
         if (silent.isEmpty()) {
@@ -38,7 +51,7 @@ final class SilentBrokers {
         }
         List<Gap> gaps = new ArrayList<>(state.brokers().gaps());
         silentSince.forEach((broker, since) -> {
-            if (!since.plus(SESSION).isAfter(state.observedAt())) {
+            if (!since.plus(SESSION_TIMEOUT).isAfter(state.observedAt())) {
                 gaps.add(
                         new Gap(
                                 "broker " + broker,
@@ -51,8 +64,11 @@ final class SilentBrokers {
                 .build();
     }
 
-    /** An application's writes depend only on the in-sync replicas of its topics. */
-    private Set<Integer> relevant(ClusterState state) {
+    /**
+     * Returns the online brokers whose silence matters. For the whole cluster, these are all of them. For own topics, these are only the
+     * members of the topics' ISRs, because an application's writes depend on no other broker.
+     */
+    private Set<Integer> relevantBrokers(ClusterState state) {
         if (source.ownTopics().isEmpty()) {
             return state.onlineBrokers();
         }

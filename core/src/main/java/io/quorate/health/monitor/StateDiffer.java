@@ -16,111 +16,126 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the differences between looks into events. Each look may ask another broker, and some lag behind. So an ISR and a leader
- * must differ at two looks in a row, and so must a partition or a broker that is back; that one is offline or fenced is told at
- * once. A topic never gets the id again that it had before it was deleted, and no controller leads again in an older epoch: looks
- * that show these are behind.
+ * Turns changes of the active controller, the brokers and the topics into events for listeners. {@link MonitorCycle} passes it the state of
+ * each poll that reached the cluster. The first state causes no events.
  *
- * <p>What a look did not see is taken to be as before. Not thread-safe.
+ * <p>Each poll may be answered by another broker, and some brokers have outdated metadata. A plain comparison of two polls would therefore
+ * report changes that never happened. So a changed ISR or leader, and a partition or broker that is back, are reported only at the second
+ * poll in a row that shows a difference. An offline partition and a fenced broker are reported at once. Two observations are ignored,
+ * because they can only be outdated: a topic with the id that it had before it was created again, and a controller of an older epoch.
+ *
+ * <p>Whatever a poll could not read is assumed to be unchanged. Not thread-safe.
  */
 final class StateDiffer {
-    private static final MetadataQuorum.Leadership NOBODY = new MetadataQuorum.Leadership(Partition.NO_LEADER, -1, -1);
+    private static final MetadataQuorum.Leadership NO_CONTROLLER = new MetadataQuorum.Leadership(Partition.NO_LEADER, -1, -1);
 
-    private final Map<String, Topic> topics = new HashMap<>();
+    private final Map<String, Topic> previousTopics = new HashMap<>();
 
-    /** Partitions that differed at the last look, by topic and number: as they were before. */
-    private final Map<String, Map<Integer, Partition>> unsettled = new HashMap<>();
+    /**
+     * By topic name and partition index, the partitions whose change at the previous poll awaits confirmation. Each value is the partition
+     * as it was before that change.
+     */
+    private final Map<String, Map<Integer, Partition>> unconfirmedBaselines = new HashMap<>();
 
-    /** By topic, the id that it had before it was created again. */
-    private final Map<String, Uuid> deleted = new HashMap<>();
+    /** By topic name, the id that the topic had before it was last created again. */
+    private final Map<String, Uuid> replacedTopicIds = new HashMap<>();
 
-    private @Nullable Set<Integer> online;
+    /** The brokers that are online according to the first poll and the events since. Null until a poll has listed the brokers. */
+    private @Nullable Set<Integer> reportedOnline;
 
-    /** Brokers that were not online before the last look. */
-    private Set<Integer> returning = Set.of();
+    /** The brokers that the previous poll showed online, and that were not in {@link #reportedOnline} before that poll. */
+    private Set<Integer> appearedAtPreviousPoll = Set.of();
 
     private String clusterId = "";
-    private MetadataQuorum.Leadership active = NOBODY;
+    private MetadataQuorum.Leadership activeController = NO_CONTROLLER;
 
-    List<HealthEvent> differences(ClusterState now) {
+    /** Returns the events that {@code state} causes, and remembers that state for the next call. */
+    List<HealthEvent> differences(ClusterState state) {
         List<HealthEvent> events = new ArrayList<>();
-        controller(now, events);
-        brokers(now, events);
-        now.topics().value().ifPresent(seen -> {
-            if (now.topics().isComplete()) {
-                topics.keySet().retainAll(seen.keySet());
-                unsettled.keySet().retainAll(seen.keySet());
-                deleted.keySet().retainAll(seen.keySet());
+        trackController(state, events);
+        trackBrokers(state, events);
+        state.topics().value().ifPresent(observedTopics -> {
+            if (state.topics().isComplete()) {
+                // Only a complete list proves that a missing topic was deleted.
+                previousTopics.keySet().retainAll(observedTopics.keySet());
+                unconfirmedBaselines.keySet().retainAll(observedTopics.keySet());
+                replacedTopicIds.keySet().retainAll(observedTopics.keySet());
             }
-            seen.values().forEach(topic -> topic(topic, now.observedAt(), events));
+            observedTopics.values().forEach(topic -> trackTopic(topic, state.observedAt(), events));
         });
         return events;
     }
 
-    private void controller(ClusterState now, List<HealthEvent> events) {
-        if (!now.clusterId().equals(clusterId)) {
-            clusterId = now.clusterId();
-            active = NOBODY; // in a cluster that was wiped, epochs begin again
+    private void trackController(ClusterState state, List<HealthEvent> events) {
+        if (!state.clusterId().equals(clusterId)) {
+            clusterId = state.clusterId();
+            activeController = NO_CONTROLLER; // in a cluster that was wiped, epochs begin again
         }
-        MetadataQuorum.Leadership seen =
-                now.quorum().value().map(MetadataQuorum::leadership).orElse(active);
-        if (seen.leaderId() < 0 || seen.epoch() < active.epoch()) {
+        MetadataQuorum.Leadership observed =
+                state.quorum().value().map(MetadataQuorum::leadership).orElse(activeController);
+        // Keep the last known controller while there is no leader, or if the observation is from an older epoch.
+        if (observed.leaderId() < 0 || observed.epoch() < activeController.epoch()) {
             return;
         }
-        if (active.leaderId() >= 0 && active.leaderId() != seen.leaderId()) {
-            events.add(new HealthEvent.QuorumLeaderChanged(now.observedAt(), active.leaderId(), seen.leaderId()));
+        if (activeController.leaderId() >= 0 && activeController.leaderId() != observed.leaderId()) {
+            events.add(new HealthEvent.QuorumLeaderChanged(state.observedAt(), activeController.leaderId(), observed.leaderId()));
         }
-        active = seen;
+        activeController = observed;
     }
 
-    private void brokers(ClusterState now, List<HealthEvent> events) {
-        if (now.brokers().value().isEmpty()) {
+    private void trackBrokers(ClusterState state, List<HealthEvent> events) {
+        if (state.brokers().value().isEmpty()) {
             return;
         }
-        Set<Integer> present = now.onlineBrokers();
-        if (online == null) {
-            online = new TreeSet<>(present);
+        Set<Integer> observedOnline = state.onlineBrokers();
+        if (reportedOnline == null) {
+            reportedOnline = new TreeSet<>(observedOnline);
             return;
         }
-        Set<Integer> gone = new TreeSet<>(online);
-        gone.removeAll(present);
-        gone.forEach(nodeId -> events.add(new HealthEvent.BrokerFenced(now.observedAt(), nodeId)));
-        online.removeAll(gone);
-        Set<Integer> come = new TreeSet<>(present);
-        come.removeAll(online);
-        Set<Integer> stayed = new TreeSet<>(come);
-        stayed.retainAll(returning);
-        stayed.forEach(nodeId -> events.add(new HealthEvent.BrokerReturned(now.observedAt(), nodeId)));
-        online.addAll(stayed);
-        returning = come;
+        Set<Integer> gone = new TreeSet<>(reportedOnline);
+        gone.removeAll(observedOnline);
+        gone.forEach(nodeId -> events.add(new HealthEvent.BrokerFenced(state.observedAt(), nodeId)));
+        reportedOnline.removeAll(gone);
+        // A broker that has appeared counts as online only if the previous poll showed it too.
+        Set<Integer> appeared = new TreeSet<>(observedOnline);
+        appeared.removeAll(reportedOnline);
+        Set<Integer> confirmed = new TreeSet<>(appeared);
+        confirmed.retainAll(appearedAtPreviousPoll);
+        confirmed.forEach(nodeId -> events.add(new HealthEvent.BrokerReturned(state.observedAt(), nodeId)));
+        reportedOnline.addAll(confirmed);
+        appearedAtPreviousPoll = appeared;
     }
 
-    private void topic(Topic topic, Instant at, List<HealthEvent> events) {
-        if (topic.id().equals(deleted.get(topic.name()))) {
+    private void trackTopic(Topic topic, Instant at, List<HealthEvent> events) {
+        // The id of the deleted topic can only come from a broker with outdated metadata.
+        if (topic.id().equals(replacedTopicIds.get(topic.name()))) {
             return;
         }
-        Topic before = topics.put(topic.name(), topic);
-        if (before == null) {
+        Topic previous = previousTopics.put(topic.name(), topic);
+        if (previous == null) {
             return;
         }
-        if (!before.id().equals(topic.id()) && !before.id().equals(Uuid.ZERO_UUID)) {
-            unsettled.remove(topic.name());
-            deleted.put(topic.name(), before.id());
-            events.add(new HealthEvent.TopicRecreated(at, topic.name(), before.id(), topic.id()));
+        // A new id means that the topic was created again, so its partitions are not compared. The exception is a
+        // topic that had no id (ZERO_UUID) before.
+        if (!previous.id().equals(topic.id()) && !previous.id().equals(Uuid.ZERO_UUID)) {
+            unconfirmedBaselines.remove(topic.name());
+            replacedTopicIds.put(topic.name(), previous.id());
+            events.add(new HealthEvent.TopicRecreated(at, topic.name(), previous.id(), topic.id()));
             return;
         }
-        Map<Integer, Partition> waiting = unsettled.remove(topic.name());
-        if (waiting == null && topic.leadsLike(before)) {
+        Map<Integer, Partition> pendingBaselines = unconfirmedBaselines.remove(topic.name());
+        // Nothing to compare if no change awaits confirmation, and all leaders and ISRs are as at the previous poll.
+        if (pendingBaselines == null && topic.leadsLike(previous)) {
             return;
         }
-        TopicDiffer differ = new TopicDiffer(topic, at, waiting == null ? Map.of() : waiting);
-        int partitions = Math.min(before.partitionCount(), topic.partitionCount());
-        for (int index = 0; index < partitions; index++) {
-            differ.add(before.partition(index), topic.partition(index));
+        TopicDiffer differ = new TopicDiffer(topic, at, pendingBaselines == null ? Map.of() : pendingBaselines);
+        int commonPartitionCount = Math.min(previous.partitionCount(), topic.partitionCount());
+        for (int index = 0; index < commonPartitionCount; index++) {
+            differ.add(previous.partition(index), topic.partition(index));
         }
         events.addAll(differ.events());
         if (!differ.unsettled().isEmpty()) {
-            unsettled.put(topic.name(), differ.unsettled());
+            unconfirmedBaselines.put(topic.name(), differ.unsettled());
         }
     }
 }

@@ -12,42 +12,49 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads cached throttles again once nothing is being reassigned, because the tool that set them removes them at about that time. Some
- * throttles are permanent, so they are read only at the first, second, fourth, eighth (and so on) such poll. Used by one thread.
+ * Reads cached replication throttles again once nothing is being reassigned, because the tool that set them removes them at about that
+ * time. Otherwise the monitor would report a left-over throttle until the next regular read of the configs. {@link MonitorCycle} calls it
+ * on the monitor's thread while it reads the cluster. It does nothing in a monitor of own topics, which does not read reassignments.
+ *
+ * <p>Some throttles are permanent, so the configs are read only at the first, second, fourth, eighth (and so on) such poll.
  */
 final class ThrottleRefresh {
     private final ClusterSource source;
-    private final KeptSections sections;
-    private long polls;
+    private final KeptSections cache;
 
-    ThrottleRefresh(ClusterSource source, KeptSections sections) {
+    /** The number of consecutive polls that showed no reassignment while a topic or broker had a cached throttle. */
+    private long idleThrottledPolls;
+
+    ThrottleRefresh(ClusterSource source, KeptSections cache) {
         this.source = source;
-        this.sections = sections;
+        this.cache = cache;
     }
 
-    /** Returns whether the cached configs were read again. */
+    /** If a read is due, updates the cached configs of the throttled topics and of all brokers. Returns whether it read them. */
     boolean refresh(ClusterState state) {
-        Set<String> topics = throttled(state.topicConfigs());
-        boolean idle = state.reassignments().value().filter(List::isEmpty).isPresent();
-        polls = idle && !(topics.isEmpty() && throttled(state.brokerConfigs()).isEmpty()) ? polls + 1 : 0;
-        if (Long.bitCount(polls) != 1) {
+        Set<String> throttledTopics = throttledResources(state.topicConfigs());
+        boolean nothingIsReassigned = state.reassignments().value().filter(List::isEmpty).isPresent();
+        idleThrottledPolls = nothingIsReassigned && !(throttledTopics.isEmpty() && throttledResources(state.brokerConfigs()).isEmpty()) ? idleThrottledPolls + 1 : 0;
+        // Read only when the count is a power of two.
+        if (Long.bitCount(idleThrottledPolls) != 1) {
             return false;
         }
-        ClusterState read = source.observe(EnumSet.of(Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS), topics::contains);
-        sections.keep(read, EnumSet.of(Section.BROKER_CONFIGS));
-        // A topic that did not answer keeps its cached configs.
-        Map<String, ConfigSet> answered = read.topicConfigs().orElse(Map.of());
-        sections.addTopicConfigs(state, answered.keySet(), Observed.present(answered));
+        ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS), throttledTopics::contains);
+        cache.keep(reread, EnumSet.of(Section.BROKER_CONFIGS));
+        // A topic whose configs could not be read keeps its cached configs.
+        Map<String, ConfigSet> answered = reread.topicConfigs().orElse(Map.of());
+        cache.addTopicConfigs(state, answered.keySet(), Observed.present(answered));
         return true;
     }
 
-    private static <K> Set<K> throttled(Observed<Map<K, ConfigSet>> section) {
-        Set<K> owners = new HashSet<>();
-        section.orElse(Map.of()).forEach((owner, configs) -> configs.values().forEach((key, config) -> {
+    /** Returns the topic names or broker ids whose configs have a value for a replication throttle, either a rate or a list of replicas. */
+    private static <K> Set<K> throttledResources(Observed<Map<K, ConfigSet>> section) {
+        Set<K> resources = new HashSet<>();
+        section.orElse(Map.of()).forEach((resource, configs) -> configs.values().forEach((key, config) -> {
             if (key.contains(".replication.throttled.") && !config.value().isEmpty()) {
-                owners.add(owner);
+                resources.add(resource);
             }
         }));
-        return owners;
+        return resources;
     }
 }

@@ -12,57 +12,76 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** The events of one topic at one look. */
+/**
+ * Finds the partition events of one topic at one poll. {@link StateDiffer} creates one for each topic whose leaders or ISRs have changed,
+ * or that has a change awaiting confirmation.
+ *
+ * <p>A single poll may show outdated metadata, so only a partition that goes offline is reported at once. Any other change is first
+ * returned by {@link #unsettled()}, with the partition's state before the change: its <i>baseline</i>. The next poll compares the partition
+ * with that baseline, and reports whatever differs then. A change that is gone by then causes no event.
+ */
 final class TopicDiffer {
     private final Topic topic;
     private final Instant at;
-    private final Map<Integer, Partition> waiting;
-    private final Map<Integer, Partition> unsettled = new HashMap<>();
+
+    /** By partition index, the baselines of the changes that the previous poll left unconfirmed. */
+    private final Map<Integer, Partition> pendingBaselines;
+
+    private final Map<Integer, Partition> unconfirmedBaselines = new HashMap<>();
     private final List<HealthEvent> events = new ArrayList<>();
 
-    /** Partitions that differed at the last look are waiting, as they were before. */
-    TopicDiffer(Topic topic, Instant at, Map<Integer, Partition> waiting) {
+    TopicDiffer(Topic topic, Instant at, Map<Integer, Partition> pendingBaselines) {
         this.topic = topic;
         this.at = at;
-        this.waiting = waiting;
+        this.pendingBaselines = pendingBaselines;
     }
 
-    void add(Partition before, Partition now) {
-        TopicPartition name = topic.topicPartition(now.index());
-        boolean again = waiting.containsKey(now.index());
-        Partition base = waiting.getOrDefault(now.index(), before);
-        if (now.isOffline() && !base.isOffline()) {
-            events.add(new HealthEvent.PartitionOffline(at, name, before.leader()));
-        } else if (!now.isOffline() && base.isOffline() && again) {
-            events.add(new HealthEvent.PartitionOnline(at, name, now.leader()));
+    /**
+     * Compares one partition with its baseline, which is {@code previous} unless a change awaits confirmation. Adds events for what can be
+     * reported, and keeps the baseline of a difference that shows for the first time.
+     *
+     * @param previous the partition at the previous poll
+     * @param current the partition at this poll
+     */
+    void add(Partition previous, Partition current) {
+        TopicPartition topicPartition = topic.topicPartition(current.index());
+        boolean differedAtPreviousPoll = pendingBaselines.containsKey(current.index());
+        Partition baseline = pendingBaselines.getOrDefault(current.index(), previous);
+        if (current.isOffline() && !baseline.isOffline()) {
+            events.add(new HealthEvent.PartitionOffline(at, topicPartition, previous.leader()));
+        } else if (!current.isOffline() && baseline.isOffline() && differedAtPreviousPoll) {
+            events.add(new HealthEvent.PartitionOnline(at, topicPartition, current.leader()));
         }
-        if (now.isOffline() || (base.isOffline() && again)) {
-            // Who leads it, if anybody, is told herewith; only the rest waits.
-            base = base.toBuilder().leader(now.leader()).build();
+        if (current.isOffline() || (baseline.isOffline() && differedAtPreviousPoll)) {
+            // The partition is offline, or has just been reported as online again. Those events cover the change of
+            // leader, so only the ISR is left to compare.
+            baseline = baseline.toBuilder().leader(current.leader()).build();
         }
-        Set<Integer> left = minus(base.isr(), now.isr());
-        left.retainAll(now.replicas()); // a replica that was moved away did not fall behind
-        Set<Integer> came = minus(now.isr(), base.isr());
-        if (left.isEmpty() && came.isEmpty() && now.leader() == base.leader()) {
+        Set<Integer> leftIsr = minus(baseline.isr(), current.isr());
+        leftIsr.retainAll(current.replicas()); // a replica that was moved away did not fall behind
+        Set<Integer> joinedIsr = minus(current.isr(), baseline.isr());
+        if (leftIsr.isEmpty() && joinedIsr.isEmpty() && current.leader() == baseline.leader()) {
             return;
         }
-        if (!again) {
-            unsettled.put(now.index(), base);
+        if (!differedAtPreviousPoll) {
+            // This is the first poll that shows a difference, so leave it for the next poll to confirm.
+            unconfirmedBaselines.put(current.index(), baseline);
             return;
         }
-        if (!left.isEmpty()) {
-            events.add(new HealthEvent.IsrShrank(at, name, base.isr(), now.isr()));
+        if (!leftIsr.isEmpty()) {
+            events.add(new HealthEvent.IsrShrank(at, topicPartition, baseline.isr(), current.isr()));
         }
-        if (!came.isEmpty()) {
-            events.add(new HealthEvent.IsrExpanded(at, name, base.isr(), now.isr()));
+        if (!joinedIsr.isEmpty()) {
+            events.add(new HealthEvent.IsrExpanded(at, topicPartition, baseline.isr(), current.isr()));
         }
-        if (now.leader() != base.leader()) {
-            events.add(new HealthEvent.LeaderChanged(at, name, base.leader(), now.leader()));
+        if (current.leader() != baseline.leader()) {
+            events.add(new HealthEvent.LeaderChanged(at, topicPartition, baseline.leader(), current.leader()));
         }
     }
 
+    /** Returns, by partition index, the baselines of the changes that the next poll must confirm. */
     Map<Integer, Partition> unsettled() {
-        return unsettled;
+        return unconfirmedBaselines;
     }
 
     List<HealthEvent> events() {

@@ -15,72 +15,83 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Tracks READ and WRITE on an application's topics. The monitor knows neither which of them the application needs nor whether its clients
- * use the same principal, so only the loss of everything that was granted is a failure. Used by one thread.
+ * Tracks the principal's READ and WRITE permissions on an application's own topics, and lowers the topics' readiness when permissions are
+ * missing. Without it, a topic would stay {@code UP} after its ACLs were removed, as long as it can be described. {@link OwnTopics} calls
+ * it on the monitor's thread after each poll that reached the cluster.
+ *
+ * <p>The monitor knows neither which of the two permissions the application needs, nor whether the application's clients use the same
+ * principal. So a topic is {@code DOWN} only if the principal had one of them at an earlier poll and has neither now. Losing one and
+ * keeping the other, or never having had either, makes the topic {@code UNKNOWN}.
  */
 final class TopicPermissions {
-    private static final Set<AclOperation> USES = EnumSet.of(AclOperation.READ, AclOperation.WRITE);
-    private static final int SHOWN = 5;
+    private static final Set<AclOperation> READ_AND_WRITE = EnumSet.of(AclOperation.READ, AclOperation.WRITE);
+    private static final int MAX_REASONS_SHOWN = 5;
 
     private final Set<String> topics;
+
+    /** By topic, which of READ and WRITE the last report showed. A topic that was never reported has no entry. */
     private final Map<String, Set<AclOperation>> held = new TreeMap<>();
+
     private final Map<String, Set<AclOperation>> everHeld = new HashMap<>();
 
     TopicPermissions(Set<String> topics) {
         this.topics = topics;
     }
 
-    /** A topic without a report keeps its last one, so that a lost request does not end a failure. */
+    /** Records the reported operations. A topic without a report keeps its last one, so that a lost request does not end a failure. */
     void update(Map<String, Set<AclOperation>> authorized) {
         authorized.forEach((topic, operations) -> {
-            // The topic was just described, so a set without DESCRIBE is the placeholder of a service that reports
-            // none.
+            // The topic was just described, so a real report includes DESCRIBE. A set without DESCRIBE is the
+            // placeholder of a service that does not report operations.
             if (operations.contains(AclOperation.DESCRIBE)) {
-                Set<AclOperation> uses = EnumSet.copyOf(USES);
-                uses.retainAll(operations);
-                held.put(topic, uses);
+                Set<AclOperation> granted = EnumSet.copyOf(READ_AND_WRITE);
+                granted.retainAll(operations);
+                held.put(topic, granted);
                 everHeld.computeIfAbsent(topic, name -> EnumSet.noneOf(AclOperation.class))
-                        .addAll(uses);
+                        .addAll(granted);
             }
         });
     }
 
-    /** Adds the permissions to what the metadata shows. */
-    TopicReadiness applyTo(TopicReadiness metadata) {
-        if (metadata.status() == Status.DOWN || topics.isEmpty()) {
-            return metadata;
+    /**
+     * Combines the permissions with the readiness that follows from the metadata alone. The status can only get worse. If the permissions
+     * are in order, they are only added to the reason.
+     */
+    TopicReadiness applyTo(TopicReadiness fromMetadata) {
+        if (fromMetadata.status() == Status.DOWN || topics.isEmpty()) {
+            return fromMetadata;
         }
-        List<String> down = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
-        held.forEach((topic, now) -> {
-            Set<AclOperation> lost = EnumSet.copyOf(USES);
+        List<String> downReasons = new ArrayList<>();
+        List<String> unknownReasons = new ArrayList<>();
+        held.forEach((topic, heldNow) -> {
+            Set<AclOperation> lost = EnumSet.copyOf(READ_AND_WRITE);
             lost.retainAll(everHeld.getOrDefault(topic, Set.of()));
-            lost.removeAll(now);
+            lost.removeAll(heldNow);
             if (!lost.isEmpty()) {
-                (now.isEmpty() ? down : unknown).add("the principal has lost " + names(lost) + " on topic " + topic);
-            } else if (now.isEmpty()) {
-                unknown.add("the monitor's principal has neither READ nor WRITE on topic " + topic);
+                (heldNow.isEmpty() ? downReasons : unknownReasons).add("the principal has lost " + joinNames(lost) + " on topic " + topic);
+            } else if (heldNow.isEmpty()) {
+                unknownReasons.add("the monitor's principal has neither READ nor WRITE on topic " + topic);
             }
         });
-        if (!down.isEmpty()) {
-            return new TopicReadiness(Status.DOWN, Text.clauses(down, SHOWN));
+        if (!downReasons.isEmpty()) {
+            return new TopicReadiness(Status.DOWN, Text.clauses(downReasons, MAX_REASONS_SHOWN));
         }
-        if (!unknown.isEmpty()) {
-            return new TopicReadiness(Status.UNKNOWN, Text.clauses(unknown, SHOWN) + "; " + metadata.reason());
+        if (!unknownReasons.isEmpty()) {
+            return new TopicReadiness(Status.UNKNOWN, Text.clauses(unknownReasons, MAX_REASONS_SHOWN) + "; " + fromMetadata.reason());
         }
-        return new TopicReadiness(metadata.status(), metadata.reason() + "; " + granted());
+        return new TopicReadiness(fromMetadata.status(), fromMetadata.reason() + "; " + describeGrants());
     }
 
-    private String granted() {
+    private String describeGrants() {
         if (!held.keySet().containsAll(topics)) {
             return "READ and WRITE permissions were not checked";
         }
-        Set<AclOperation> everywhere = EnumSet.copyOf(USES);
-        held.values().forEach(everywhere::retainAll);
-        return "the principal has " + (everywhere.isEmpty() ? "READ or WRITE" : names(everywhere)) + " on every topic";
+        Set<AclOperation> heldOnEveryTopic = EnumSet.copyOf(READ_AND_WRITE);
+        held.values().forEach(heldOnEveryTopic::retainAll);
+        return "the principal has " + (heldOnEveryTopic.isEmpty() ? "READ or WRITE" : joinNames(heldOnEveryTopic)) + " on every topic";
     }
 
-    private static String names(Set<AclOperation> operations) {
+    private static String joinNames(Set<AclOperation> operations) {
         return operations.stream().map(AclOperation::name).collect(Collectors.joining(" and "));
     }
 }

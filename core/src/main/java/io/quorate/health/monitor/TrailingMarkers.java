@@ -20,100 +20,131 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Removes the lag of groups without members where it consists of transaction markers only. A lag of n does if n producers
- * last wrote a marker, and nothing before the committed offset is as new as those markers. Without that proof (Kafka
- * before 2.8, no READ on the topic, expired producers), the lag stays. Thread-safe, because an interrupted read may overlap the next.
+ * Sets the lag of a group without members to zero where that lag consists only of transaction markers. Markers have offsets but are not
+ * delivered as records. So a job that assigns its own partitions, and thus has no members, can have read everything and still stay behind
+ * the last marker. {@link AdminSource} passes each background read of the groups through this class, so that the monitor does not take such
+ * a job for lagging.
+ *
+ * <p>Admin cannot read the log, so the proof for a lag of n uses the state of the partition's producers. If n producers last wrote a
+ * marker, and nothing before the committed offset is as new as the oldest of those n markers, then the markers fill all n offsets of the
+ * lag. For example, take a commit at 10 and a log end of 12. Two producers last wrote a marker, at the times 500 and 700. If the first
+ * offset with a time of at least 500 is 10, then offsets 10 and 11 are these markers.
+ *
+ * <p>Without that proof (Kafka before 2.8, no READ on the topic, expired producers), the lag stays. This class is thread-safe, because an
+ * interrupted read of the groups may overlap the next one.
  */
 final class TrailingMarkers {
+    /** The largest lag that is checked. */
     private static final int MAX_MARKERS = 100;
+
     private static final int MAX_CHECKS_PER_POLL = 1000;
 
+    /** The end of a log that a group has not read: {@code lag} offsets, starting at the committed offset. */
     private record Tail(TopicPartition partition, long commit, long lag) {}
 
-    private final Map<Tail, Boolean> onlyMarkers = new HashMap<>();
-    private Set<Tail> previous = Set.of();
+    /** For each tail that has been checked, whether it was proved to hold only markers. */
+    private final Map<Tail, Boolean> holdsOnlyMarkers = new HashMap<>();
 
-    /** Checks a lag once, when two polls in a row have seen it. */
+    private Set<Tail> tailsOfPreviousRead = Set.of();
+
+    /**
+     * Returns the groups with a lag of zero for each tail that is proved to hold only markers. A tail is checked when two reads of the
+     * groups in a row have shown it. Once it has a verdict, it is not checked again.
+     */
     synchronized Map<String, ConsumerGroup> discount(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
         Set<Tail> tails = new HashSet<>();
-        groups.values().forEach(group -> tails.addAll(tails(group)));
-        // A poll that misses a group must not discard a proof, because the producers may have expired since.
-        if (onlyMarkers.size() > tails.size() + MAX_CHECKS_PER_POLL) {
-            onlyMarkers.keySet().retainAll(tails);
+        groups.values().forEach(group -> tails.addAll(candidateTails(group)));
+        // Drop the verdicts of vanished tails only when many have piled up. A read that misses a group must not
+        // discard its proof, which cannot be repeated once the producers have expired.
+        if (holdsOnlyMarkers.size() > tails.size() + MAX_CHECKS_PER_POLL) {
+            holdsOnlyMarkers.keySet().retainAll(tails);
         }
-        Map<TopicPartition, Tail> due = new HashMap<>();
+        // Check the smallest lags first, and at most one tail of each partition. The others wait for a later read.
+        Map<TopicPartition, Tail> tailsToCheck = new HashMap<>();
         tails.stream()
-                .filter(tail -> previous.contains(tail) && !onlyMarkers.containsKey(tail))
+                .filter(tail -> tailsOfPreviousRead.contains(tail) && !holdsOnlyMarkers.containsKey(tail))
                 .sorted(Comparator.comparingLong(Tail::lag))
                 .limit(MAX_CHECKS_PER_POLL)
-                .forEach(tail -> due.putIfAbsent(tail.partition(), tail));
-        previous = tails;
-        if (!due.isEmpty()) {
-            check(due, leaders);
+                .forEach(tail -> tailsToCheck.putIfAbsent(tail.partition(), tail));
+        tailsOfPreviousRead = tails;
+        if (!tailsToCheck.isEmpty()) {
+            checkAndStoreVerdicts(tailsToCheck, leaders);
         }
         Map<String, ConsumerGroup> result = new HashMap<>(groups);
-        result.replaceAll((id, group) -> withoutMarkers(group));
+        result.replaceAll((id, group) -> withoutMarkerLag(group));
         return result;
     }
 
-    private static List<Tail> tails(ConsumerGroup group) {
-        // The lag of a share group is not the distance to the log end. By name: old clients do not have the type.
+    /** Returns the group's tails that are small enough to check; none unless the group is known to have no members. */
+    private static List<Tail> candidateTails(ConsumerGroup group) {
+        // Share groups are left out, because their lag is not the distance to the log end. The type is compared by
+        // name, because old kafka-clients do not have that constant.
         if (group.members().orElse(1) > 0 || group.type().name().equals("SHARE")) {
             return List.of();
         }
         return group.partitions().orElse(Map.of()).entrySet().stream()
-                .flatMap(one -> tail(one.getKey(), one.getValue()).stream())
+                .flatMap(entry -> candidateTail(entry.getKey(), entry.getValue()).stream())
                 .toList();
     }
 
-    private static Optional<Tail> tail(TopicPartition partition, GroupPartition at) {
-        return at.lag() instanceof PartitionLag.Lag lag && lag.offsets() > 0 && lag.offsets() <= MAX_MARKERS
-                ? at.commit().map(commit -> new Tail(partition, commit.offset(), lag.offsets()))
+    private static Optional<Tail> candidateTail(TopicPartition partition, GroupPartition position) {
+        return position.lag() instanceof PartitionLag.Lag lag && lag.offsets() > 0 && lag.offsets() <= MAX_MARKERS
+                ? position.commit().map(commit -> new Tail(partition, commit.offset(), lag.offsets()))
                 : Optional.empty();
     }
 
-    private void check(Map<TopicPartition, Tail> due, LeaderCalls leaders) {
-        Map<TopicPartition, Long> times = new HashMap<>();
-        leaders.producers(due.keySet()).forEach((partition, reply) -> {
-            Tail tail = Objects.requireNonNull(due.get(partition));
-            var seen = reply.observed(() -> "producers of " + partition);
-            if (seen.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
-                seen.value().stream()
+    /**
+     * Attempts the proof for each tail, and stores the verdict. A tail gets no verdict, and is checked again at a later read, if the
+     * request for its producers got no response or an offset could not be read.
+     */
+    private void checkAndStoreVerdicts(Map<TopicPartition, Tail> tailsToCheck, LeaderCalls leaders) {
+        // Step 1: for a lag of n, find the time of the oldest of the n newest markers.
+        Map<TopicPartition, Long> oldestMarkerTimes = new HashMap<>();
+        leaders.producers(tailsToCheck.keySet()).forEach((partition, reply) -> {
+            Tail tail = Objects.requireNonNull(tailsToCheck.get(partition));
+            var producers = reply.observed(() -> "producers of " + partition);
+            if (producers.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
+                // A producer last wrote a marker if it has a coordinator epoch, which only a marker sets, and no open
+                // transaction. The proof fails with fewer than n such producers, or if the producers could not be
+                // read.
+                producers.value().stream()
                         .flatMap(state -> state.activeProducers().stream())
-                        .filter(one -> one.coordinatorEpoch().orElse(-1) >= 0
-                                && one.currentTransactionStartOffset().isEmpty())
+                        .filter(producer -> producer.coordinatorEpoch().orElse(-1) >= 0
+                                && producer.currentTransactionStartOffset().isEmpty())
                         .map(ProducerState::lastTimestamp)
                         .filter(time -> time >= 0)
                         .sorted(Comparator.reverseOrder())
                         .skip(tail.lag() - 1)
                         .findFirst()
-                        .ifPresentOrElse(time -> times.put(partition, time), () -> onlyMarkers.put(tail, false));
+                        .ifPresentOrElse(time -> oldestMarkerTimes.put(partition, time), () -> holdsOnlyMarkers.put(tail, false));
             }
         });
-        var firsts = OffsetQuery.atTime(partition -> Objects.requireNonNull(times.get(partition)))
-                .send(leaders, times.keySet());
-        // Read again, because a marker may have been written after the lag was computed.
-        var ends = OffsetQuery.END.send(leaders, times.keySet());
-        times.keySet().forEach(partition -> {
-            Tail tail = Objects.requireNonNull(due.get(partition));
-            if (ends.get(partition).get() instanceof Observed.Present<Long> end
-                    && firsts.get(partition).get() instanceof Observed.Present<Long> first) {
-                onlyMarkers.put(tail, first.content() == tail.commit() && end.content() == tail.commit() + tail.lag());
+        // Step 2: the first offset at or after that time must be the committed one, and the log must end n offsets
+        // later.
+        var offsetsAtMarkerTime = OffsetQuery.atTime(partition -> Objects.requireNonNull(oldestMarkerTimes.get(partition)))
+                .send(leaders, oldestMarkerTimes.keySet());
+        // Read the log end again, because a marker may have been written after the lag was computed.
+        var endOffsets = OffsetQuery.END.send(leaders, oldestMarkerTimes.keySet());
+        oldestMarkerTimes.keySet().forEach(partition -> {
+            Tail tail = Objects.requireNonNull(tailsToCheck.get(partition));
+            if (endOffsets.get(partition).get() instanceof Observed.Present<Long> end
+                    && offsetsAtMarkerTime.get(partition).get() instanceof Observed.Present<Long> first) {
+                holdsOnlyMarkers.put(tail, first.content() == tail.commit() && end.content() == tail.commit() + tail.lag());
             }
         });
     }
 
-    private ConsumerGroup withoutMarkers(ConsumerGroup group) {
-        List<Tail> markers = tails(group).stream()
-                .filter(tail -> onlyMarkers.getOrDefault(tail, false))
+    private ConsumerGroup withoutMarkerLag(ConsumerGroup group) {
+        List<Tail> markerTails = candidateTails(group).stream()
+                .filter(tail -> holdsOnlyMarkers.getOrDefault(tail, false))
                 .toList();
-        if (markers.isEmpty()) {
+        if (markerTails.isEmpty()) {
             return group;
         }
         Map<TopicPartition, GroupPartition> all =
                 new HashMap<>(group.partitions().orElse(Map.of()));
-        markers.forEach(tail -> all.computeIfPresent(
-                tail.partition(), (partition, at) -> new GroupPartition(at.commit(), new PartitionLag.Lag(0))));
+        markerTails.forEach(tail -> all.computeIfPresent(
+                tail.partition(), (partition, position) -> new GroupPartition(position.commit(), new PartitionLag.Lag(0))));
         return new ConsumerGroup(
                 group.groupId(),
                 group.type(),
