@@ -14,31 +14,40 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The definitions of a broker's properties, by release line. They were read from the brokers' own jars; a line that
- * is newer than the table counts as the newest one in it.
+ * Knows which properties the brokers of each release line (such as 3.9) define, and their types. The table, {@code broker-keys.txt}, was
+ * generated from the brokers' own jars. A release that is newer than the table counts as the newest line in it.
+ *
+ * <p>Topologies, the lint and upgrade plans check a user's settings here before a broker starts with them. Otherwise a broker would
+ * silently ignore a misspelt or removed key, or fail to start on a value of the wrong type. The class also recognizes listener prefixes and
+ * references to config providers.
  */
 public final class BrokerKeys {
     public static final String PROVIDERS = "config.providers";
 
     private static final Pattern PROVIDER_CLASS = Pattern.compile("^config\\.providers\\.([^.]+)\\.class$");
 
-    /** A reference to a config provider. A start script's {@code ${NAME:-default}} is none. */
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w-]+):(?![-=?+])[^}]*}");
+    /**
+     * Matches a reference to a config provider, with the provider's name as group 1. A start script's {@code ${NAME:-default}} does not
+     * match.
+     */
+    private static final Pattern PROVIDER_REFERENCE = Pattern.compile("\\$\\{([\\w-]+):(?![-=?+])[^}]*}");
 
-    private static final List<String> LINES = new ArrayList<>();
-    private static final Map<String, Key> KEYS = read();
+    /** The release lines of the table, oldest first. {@link #readLinesAndDefinitions} fills this list, so it must be declared before {@link #DEFINITIONS}. */
+    private static final List<String> RELEASE_LINES = new ArrayList<>();
+    private static final Map<String, Key> DEFINITIONS = readLinesAndDefinitions();
 
-    /** What brokers pass on without defining it. */
-    private static final Pattern PASSED_ON = Pattern.compile(
+    /** Matches the keys that brokers do not define, but pass on to a listener, a config provider or the authorizer. */
+    private static final Pattern PASSED_ON_KEY = Pattern.compile(
             "(listener\\.name|config\\.providers)\\..+|super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found");
 
-    private static final Pattern OF_LISTENER = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
-    private static final Pattern OF_MECHANISM = Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
-    private static final int NEAR = 3;
+    private static final Pattern LISTENER_PREFIXED_KEY = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
+    private static final Pattern MECHANISM_PREFIXED_KEY = Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
+    private static final int MAX_EDIT_DISTANCE = 3;
 
     private BrokerKeys() {}
 
-    private record Key(String type, int first, int last) {}
+    /** A property's type, and the first and the last release line that define it, as indexes into {@link #RELEASE_LINES}. */
+    private record Key(String type, int firstLineIndex, int lastLineIndex) {}
 
     /** What the table says about setting a key on a release. */
     public enum Verdict {
@@ -57,100 +66,98 @@ public final class BrokerKeys {
         if (isKnown(key, major, minor)) {
             return Verdict.KNOWN;
         }
-        boolean isNewer = floor(major, minor) == LINES.size() - 1 && !LINES.contains(major + "." + minor);
-        if (isNewer && !isKnownToAnyRelease(key)) {
+        // The table cannot know the keys that a later release has added.
+        boolean isNewerThanTable = releaseLineIndex(major, minor) == RELEASE_LINES.size() - 1 && !RELEASE_LINES.contains(major + "." + minor);
+        if (isNewerThanTable && !isKnownToAnyRelease(key)) {
             return Verdict.NO_DATA;
         }
+        // A key of another release is nearest to itself, so it counts as a mistake too.
         return nearest(key).isPresent() ? Verdict.MISTAKE : Verdict.PLUGIN;
     }
 
-    /**
-     * Tells whether brokers of a release define a property.
-     *
-     * @param key the property
-     * @param major the release's first number
-     * @param minor the release's second number
-     * @return whether it means something to such a broker
-     */
+    /** Returns whether brokers of a release read a property, because they define it or pass it on. */
     public static boolean isKnown(String key, int major, int minor) {
-        Key found = KEYS.get(key);
-        if (found == null) {
-            return PASSED_ON.matcher(key).matches();
+        Key definition = DEFINITIONS.get(key);
+        if (definition == null) {
+            return PASSED_ON_KEY.matcher(key).matches();
         }
-        int line = floor(major, minor);
+        int lineIndex = releaseLineIndex(major, minor);
         // Brokers have read config.providers since 2.3 (KIP-421), but define it only from 4.2.
-        int first = key.equals("config.providers") ? floor(2, 3) : found.first;
-        return first <= line && found.last >= line;
+        int firstLineIndex = key.equals("config.providers") ? releaseLineIndex(2, 3) : definition.firstLineIndex;
+        return firstLineIndex <= lineIndex && definition.lastLineIndex >= lineIndex;
     }
 
-    /** Tells whether brokers of any release in the table define a property. */
+    /** Returns whether brokers of any release in the table read a property. */
     public static boolean isKnownToAnyRelease(String key) {
-        return KEYS.containsKey(key) || PASSED_ON.matcher(key).matches();
+        return DEFINITIONS.containsKey(key) || PASSED_ON_KEY.matcher(key).matches();
     }
 
-    /** The key without its listener prefix, and without its SASL mechanism too; none if it has no such prefix. */
+    /**
+     * Returns the more general keys behind a key with a listener prefix, the most specific first; empty if the key has no such prefix. For
+     * example, {@code listener.name.a.plain.sasl.jaas.config} gives {@code plain.sasl.jaas.config} and {@code sasl.jaas.config}.
+     */
     public static List<String> withoutListener(String key) {
-        Matcher listener = OF_LISTENER.matcher(key);
+        Matcher listener = LISTENER_PREFIXED_KEY.matcher(key);
         if (!listener.matches()) {
             return List.of();
         }
-        Matcher mechanism = OF_MECHANISM.matcher(listener.group(1));
+        Matcher mechanism = MECHANISM_PREFIXED_KEY.matcher(listener.group(1));
         return mechanism.matches() ? List.of(listener.group(1), mechanism.group(1)) : List.of(listener.group(1));
     }
 
-    private static Optional<String> type(String key) {
+    private static Optional<String> typeOf(String key) {
         return Stream.concat(Stream.of(key), withoutListener(key).stream())
-                .flatMap(name -> Stream.ofNullable(KEYS.get(name)))
+                .flatMap(name -> Stream.ofNullable(DEFINITIONS.get(name)))
                 .map(Key::type)
                 .findFirst();
     }
 
-    /** Tells whether brokers report the value of a property. They hide passwords, and everything that they do not define. */
+    /** Returns whether brokers report the value of a property. They hide passwords, and every key that they do not define. */
     public static boolean isDisclosed(String key) {
-        return type(key).filter(type -> !type.equals("PASSWORD")).isPresent();
+        return typeOf(key).filter(type -> !type.equals("PASSWORD")).isPresent();
     }
 
-    /** Tells whether a value is only known on its node, because a config provider or Kubernetes completes it. */
+    /** Returns whether a value is only known on its node, because a config provider or Kubernetes completes it there. */
     public static boolean hasVariable(String value) {
         return value.contains("${") || value.contains("$(");
     }
 
-    /** Returns the config providers that a value refers to. Never show them, because they may be part of a password. */
+    /** Returns the names of the config providers that a value refers to. Never show them, because they may be part of a password. */
     public static List<String> referredProviders(String value) {
-        return REFERENCE.matcher(value).results().map(found -> found.group(1)).toList();
+        return PROVIDER_REFERENCE.matcher(value).results().map(found -> found.group(1)).toList();
     }
 
     /**
-     * Returns the config providers that a node loads: those that are listed and have a class. Kafka does not trim the names in the list.
+     * Returns the config providers that a node loads: those that are listed in {@code config.providers} and have a class. Kafka does not
+     * trim the names in the list, so a name after a comma and a space is not loaded.
      *
-     * @param keys the keys in its file
-     * @param listed the value of {@code config.providers}, which brokers hide before Kafka 4.2
+     * @param fileKeys the keys in the node's file
+     * @param providerList the value of {@code config.providers}; empty if it is not set or unknown (brokers hide it before Kafka 4.2). If the key
+     *     is set and its value is unknown, every provider with a class counts as listed.
      */
-    public static List<String> loadedProviders(Set<String> keys, Optional<String> listed) {
-        return keys.stream()
+    public static List<String> loadedProviders(Set<String> fileKeys, Optional<String> providerList) {
+        return fileKeys.stream()
                 .flatMap(key -> PROVIDER_CLASS.matcher(key).results())
                 .map(found -> found.group(1))
-                .filter(name -> listed.map(all ->
+                .filter(name -> providerList.map(all ->
                                 List.of(all.stripLeading().split(",", -1)).contains(name))
-                        .orElse(keys.contains(PROVIDERS)))
+                        .orElse(fileKeys.contains(PROVIDERS)))
                 .sorted()
                 .toList();
     }
 
     /**
-     * Says what is wrong with a value, as far as its type tells.
+     * Checks a value against the type of its property. Only numbers and booleans are checked, and a value with a variable always passes.
      *
-     * @param key the property
-     * @param value its value
-     * @return what was expected, or empty if nothing is wrong
+     * @return what was expected, such as "an integer"; empty if the value passes
      */
     public static Optional<String> complaint(String key, String value) {
         String text = value.strip();
-        return switch (hasVariable(value) ? "" : type(key).orElse("")) {
-            case "SHORT" -> integer(text, Short.MAX_VALUE);
-            case "INT" -> integer(text, Integer.MAX_VALUE);
-            case "LONG" -> integer(text, Long.MAX_VALUE);
-            case "DOUBLE" -> decimal(text);
+        return switch (hasVariable(value) ? "" : typeOf(key).orElse("")) {
+            case "SHORT" -> expectedIfNotInteger(text, Short.MAX_VALUE);
+            case "INT" -> expectedIfNotInteger(text, Integer.MAX_VALUE);
+            case "LONG" -> expectedIfNotInteger(text, Long.MAX_VALUE);
+            case "DOUBLE" -> expectedIfNotDecimal(text);
             case "BOOLEAN" ->
                 text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")
                         ? Optional.empty()
@@ -159,16 +166,16 @@ public final class BrokerKeys {
         };
     }
 
-    private static Optional<String> integer(String text, long most) {
+    private static Optional<String> expectedIfNotInteger(String text, long maxValue) {
         if (!text.matches("[+-]?\\d{1,100}")) {
             return Optional.of("an integer");
         }
-        return new BigInteger(text).bitLength() > BigInteger.valueOf(most).bitLength()
-                ? Optional.of("an integer from " + (-most - 1) + " to " + most)
+        return new BigInteger(text).bitLength() > BigInteger.valueOf(maxValue).bitLength()
+                ? Optional.of("an integer from " + (-maxValue - 1) + " to " + maxValue)
                 : Optional.empty();
     }
 
-    private static Optional<String> decimal(String text) {
+    private static Optional<String> expectedIfNotDecimal(String text) {
         try {
             var unused = Double.parseDouble(text);
             return Optional.empty();
@@ -178,25 +185,26 @@ public final class BrokerKeys {
     }
 
     /**
-     * Finds the property that was probably meant.
+     * Finds the property that was probably meant, among those of all releases. Case does not count, and {@code _} and {@code -} count as
+     * dots.
      *
-     * @param key a property that is not known
-     * @return the nearest one as text for a message (see {@link KeySuggestion}), if any is near
+     * @return the nearest property as text for a message (see {@link KeySuggestion}); empty if none is near
      */
     public static Optional<String> nearest(String key) {
-        String normal = key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
-        return KEYS.keySet().stream()
-                .filter(known -> Math.abs(known.length() - key.length()) <= NEAR)
-                .map(known -> Map.entry(NearestName.distance(normal, known), known))
-                .filter(entry -> entry.getKey() <= NEAR)
+        String normalizedKey = key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
+        return DEFINITIONS.keySet().stream()
+                .filter(known -> Math.abs(known.length() - key.length()) <= MAX_EDIT_DISTANCE)
+                .map(known -> Map.entry(NearestName.distance(normalizedKey, known), known))
+                .filter(entry -> entry.getKey() <= MAX_EDIT_DISTANCE)
                 .min(Comparator.comparing(Map.Entry<Integer, String>::getKey).thenComparing(Map.Entry::getValue))
                 .map(entry -> KeySuggestion.of(key, entry.getValue()));
     }
 
-    private static int floor(int major, int minor) {
+    /** Returns the index of the newest release line that is not newer than the release, or 0 if the release is older than the table. */
+    private static int releaseLineIndex(int major, int minor) {
         int found = 0;
-        for (int i = 0; i < LINES.size(); i++) {
-            String[] parts = LINES.get(i).split("\\.", -1);
+        for (int i = 0; i < RELEASE_LINES.size(); i++) {
+            String[] parts = RELEASE_LINES.get(i).split("\\.", -1);
             int lineMajor = Integer.parseInt(parts[0]);
             int lineMinor = Integer.parseInt(parts[1]);
             if (major > lineMajor || (major == lineMajor && minor >= lineMinor)) {
@@ -206,7 +214,11 @@ public final class BrokerKeys {
         return found;
     }
 
-    private static Map<String, Key> read() {
+    /**
+     * Returns the definitions by key, and fills {@link #RELEASE_LINES}. The file has one row {@code lines 2.1 2.2 ...}, and then a row {@code KEY
+     * TYPE FIRST_LINE LAST_LINE} for each property.
+     */
+    private static Map<String, Key> readLinesAndDefinitions() {
         Map<String, Key> keys = new TreeMap<>();
         DataFile.text(BrokerKeys.class, "broker-keys.txt")
                 .lines()
@@ -214,10 +226,10 @@ public final class BrokerKeys {
                 .forEach(line -> {
                     String[] parts = line.split(" ", -1);
                     if (parts[0].equals("lines")) {
-                        LINES.addAll(List.of(parts).subList(1, parts.length));
+                        RELEASE_LINES.addAll(List.of(parts).subList(1, parts.length));
                         return;
                     }
-                    keys.put(parts[0], new Key(parts[1], LINES.indexOf(parts[2]), LINES.indexOf(parts[3])));
+                    keys.put(parts[0], new Key(parts[1], RELEASE_LINES.indexOf(parts[2]), RELEASE_LINES.indexOf(parts[3])));
                 });
         return keys;
     }

@@ -9,54 +9,76 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Narrows down the release line of a broker before Kafka 4.0 from its configs. The protocol does not show the patch release. */
+/**
+ * Narrows down the release line (such as 3.6) of a broker before Kafka 4.0 from its configs. Nothing in Kafka's protocol shows the patch
+ * release.
+ *
+ * <p>Plans, health checks and config writes use this class to decide whether a broker may have a known bug of Kafka. Without it they would
+ * have to warn of these bugs, or work around them, on every cluster.
+ */
 public final class BrokerRelease {
-    /** Its default is the broker's release line, and a configured value is a lower bound. Kafka 4.0 removed it. */
+    /**
+     * The default of this key is the broker's release line, and a configured value is a lower bound of that line. Kafka 4.0 removed the
+     * key.
+     */
     public static final String PROTOCOL = "inter.broker.protocol.version";
 
-    /** Keys, and the line that added each. Many clusters keep an old protocol version after an upgrade. */
-    private static final Map<String, String> ADDED = Map.of(
+    /**
+     * Marker keys, each with the release line that added it. They are needed because many clusters keep an old protocol version after an
+     * upgrade.
+     */
+    private static final Map<String, String> LINE_BY_MARKER_KEY = Map.of(
             "zookeeper.ssl.client.enable", "2.5",
             "ssl.engine.factory.class", "2.6",
             "telemetry.max.bytes", "3.7",
             "group.share.session.timeout.ms", "3.9");
 
-    /** The configs that must be kept for {@link #mayRun}, even if they have no value. */
+    /** The configs that a read of a broker must keep for {@link #mayRun}, even if they have no value. */
     public static final List<String> KEYS =
-            Stream.concat(Stream.of(PROTOCOL), ADDED.keySet().stream()).toList();
+            Stream.concat(Stream.of(PROTOCOL), LINE_BY_MARKER_KEY.keySet().stream()).toList();
 
-    private static final Pattern LINE = Pattern.compile("(\\d)\\.(\\d{1,2})");
+    private static final Pattern RELEASE_LINE = Pattern.compile("(\\d)\\.(\\d{1,2})");
 
     private BrokerRelease() {}
 
-    /** Whether a broker may run one of these lines, such as {@code 2.6} to {@code 3.8}; false if it has no protocol version. */
-    public static boolean mayRun(BrokerSettings broker, String first, String last) {
+    /**
+     * Returns whether a broker may run a release line from {@code firstLine} to {@code lastLine}, both included. The answer is false if the
+     * settings have no protocol version, as from Kafka 4.0.
+     *
+     * <p>For example, a broker with the configured protocol version 2.3 that defines the marker key of 2.6, but not that of 3.7, runs a
+     * line from 2.6 to 3.6.
+     */
+    public static boolean mayRun(BrokerSettings broker, String firstLine, String lastLine) {
         Optional<ConfigValue> protocol = broker.strongest(PROTOCOL).filter(value -> !value.isHidden());
         if (protocol.isEmpty()) {
             return false;
         }
-        int oldest = ADDED.entrySet().stream()
-                .filter(key -> defines(broker, key.getKey()))
-                .mapToInt(key -> number(key.getValue()))
-                .reduce(number(protocol.get().value()), Math::max);
-        int newest = protocol.get().source() == ConfigValue.Source.DEFAULT
-                ? oldest
-                : ADDED.values().stream()
-                        .mapToInt(line -> number(line) - 1)
-                        .filter(line -> line >= oldest)
+        // The broker is at least as new as its protocol version, and as every marker key that it defines.
+        int oldestPossible = LINE_BY_MARKER_KEY.entrySet().stream()
+                .filter(marker -> definesKey(broker, marker.getKey()))
+                .mapToInt(marker -> comparableNumber(marker.getValue()))
+                .reduce(comparableNumber(protocol.get().value()), Math::max);
+        // A default protocol version gives the exact line. With a configured one, the broker is older than the line of
+        // the next marker key, which it lacks. The last marker key is of 3.9, the last line with a protocol version.
+        int newestPossible = protocol.get().source() == ConfigValue.Source.DEFAULT
+                ? oldestPossible
+                : LINE_BY_MARKER_KEY.values().stream()
+                        .mapToInt(line -> comparableNumber(line) - 1)
+                        .filter(line -> line >= oldestPossible)
                         .min()
-                        .orElse(oldest);
-        return oldest <= number(last) && newest >= number(first);
+                        .orElse(oldestPossible);
+        return oldestPossible <= comparableNumber(lastLine) && newestPossible >= comparableNumber(firstLine);
     }
 
-    /** A broker also describes the unknown keys of its file, but hides their values. */
-    private static boolean defines(BrokerSettings broker, String key) {
+    /** Returns whether the broker's release defines a key. A broker also describes the unknown keys of its file, but hides their values. */
+    private static boolean definesKey(BrokerSettings broker, String key) {
         return broker.values().containsKey(key)
                 && broker.strongest(key).filter(ConfigValue::isHidden).isEmpty();
     }
 
-    private static int number(String line) {
-        Matcher parts = LINE.matcher(line);
+    /** Returns 100 * major + minor for text that begins with a release line, such as {@code 3.6-IV2}; otherwise 0. */
+    private static int comparableNumber(String line) {
+        Matcher parts = RELEASE_LINE.matcher(line);
         return parts.lookingAt() ? 100 * Integer.parseInt(parts.group(1)) + Integer.parseInt(parts.group(2)) : 0;
     }
 }

@@ -19,48 +19,53 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The values that one broker has for its configs, from all sources.
+ * The values that one broker has for its configs, from all sources. From the strongest to the weakest, these are the broker's own dynamic
+ * value, the cluster's dynamic default, the broker's file, and Kafka's default.
  *
- * @param values those of exactly each key, strongest first
+ * <p>Plans and checks use it to find the value that applies now, and to predict the value that would apply after a change ({@link #with}).
+ *
+ * @param values the values of each key, strongest first. A list holds only the values of exactly that key, not those of its synonyms.
  */
 public record BrokerSettings(Map<String, List<ConfigValue>> values) {
-    private static final Set<String> INHERITED = InheritedConfigs.brokerKeys();
+    private static final Set<String> INHERITED_BROKER_KEYS = InheritedConfigs.brokerKeys();
     private static final Pattern NUMBER =
             Pattern.compile("[+-]?(\\d{1,30}(\\.\\d{0,30})?|\\.\\d{1,30})([eE][+-]?\\d{1,3})?");
 
-    /** From the effective values alone, so what they cover is unknown. */
+    /** Returns settings that hold only the effective value of each key. The weaker values that these override are unknown. */
     public static BrokerSettings of(ConfigSet effective) {
         Map<String, List<ConfigValue>> values = new HashMap<>();
         effective.values().forEach((key, value) -> values.put(key, List.of(value)));
         return new BrokerSettings(values);
     }
 
-    /** Those of each broker whose configs were observed, in the order of their ids. */
+    /** Returns the effective settings of each broker whose configs were observed, in the order of the node ids. */
     public static Map<Integer, BrokerSettings> byBroker(ClusterState state) {
         Map<Integer, BrokerSettings> brokers = new TreeMap<>();
         state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> brokers.put(nodeId, of(configs)));
         return brokers;
     }
 
-    /** After edits at one level; an empty value removes the key there. */
-    public BrokerSettings with(ConfigValue.Source level, Map<String, Optional<ConfigValue>> edits) {
+    /** Returns a copy with edits applied to one source. An empty value removes the key from that source. */
+    public BrokerSettings with(ConfigValue.Source source, Map<String, Optional<ConfigValue>> edits) {
         Map<String, List<ConfigValue>> edited = new HashMap<>(values);
         edits.forEach((key, edit) -> {
-            List<ConfigValue> all = new ArrayList<>(values.getOrDefault(key, List.of()));
-            all.removeIf(value -> value.source() == level);
-            edit.ifPresent(all::add);
-            all.sort(Comparator.comparing(ConfigValue::source));
-            edited.put(key, all);
+            List<ConfigValue> valuesOfKey = new ArrayList<>(values.getOrDefault(key, List.of()));
+            valuesOfKey.removeIf(value -> value.source() == source);
+            edit.ifPresent(valuesOfKey::add);
+            valuesOfKey.sort(Comparator.comparing(ConfigValue::source));
+            edited.put(key, valuesOfKey);
         });
         return new BrokerSettings(edited);
     }
 
-    public Optional<ConfigValue> at(ConfigValue.Source level, String key) {
+    /** Returns the value that one source has for exactly this key, whether or not a stronger source overrides it. */
+    public Optional<ConfigValue> at(ConfigValue.Source source, String key) {
         return values.getOrDefault(key, List.of()).stream()
-                .filter(value -> value.source() == level)
+                .filter(value -> value.source() == source)
                 .findFirst();
     }
 
+    /** Returns the value from the strongest source that has exactly this key. {@link #effective} also considers related keys. */
     public Optional<ConfigValue> strongest(String key) {
         return values.getOrDefault(key, List.of()).stream().findFirst();
     }
@@ -71,7 +76,10 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
                 || at(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, key).isPresent();
     }
 
-    /** The value that applies: of the key, of the same config without a listener prefix, or of its synonym in hours or minutes. */
+    /**
+     * Returns the value that applies. It is the first that exists of: the key's own value, that of the same config without a listener
+     * prefix, and that of a synonym, such as the same time in hours or minutes, converted to milliseconds.
+     */
     public Optional<ConfigValue> effective(String key) {
         return strongest(key)
                 .or(() -> BrokerKeys.withoutListener(key).stream()
@@ -81,27 +89,36 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
                         .flatMap(name -> Optional.ofNullable(inherited().get(name))));
     }
 
-    /** What topics inherit, by their keys. */
+    /** Returns the defaults that topics inherit from this broker, by the keys of topic configs. */
     public Map<String, ConfigValue> inherited() {
         Map<String, ConfigValue> strongest = new HashMap<>();
-        INHERITED.forEach(key -> strongest(key).ifPresent(value -> strongest.put(key, value)));
+        INHERITED_BROKER_KEYS.forEach(key -> strongest(key).ifPresent(value -> strongest.put(key, value)));
         return InheritedConfigs.withSources(new ConfigSet(strongest));
     }
 
-    /** The key and the value that apply instead of the value in the broker's file, unless they mean the same. */
+    /**
+     * Returns the key and the value that apply instead of the value in the broker's file: a dynamic value, or a stronger synonym such as
+     * {@code log.retention.ms} for {@code log.retention.hours}.
+     *
+     * <p>The result is empty if the file does not have the key, if the file's value applies, or if the overriding value means the same. A
+     * hidden value in the file cannot be compared, so it counts as different.
+     */
     public Optional<Map.Entry<String, ConfigValue>> overriding(String key) {
-        return at(ConfigValue.Source.STATIC_BROKER, key).flatMap(own -> InheritedConfigs.synonyms(key).stream()
-                .flatMap(name -> strongest(name).map(value -> Map.entry(name, value)).stream())
+        return at(ConfigValue.Source.STATIC_BROKER, key).flatMap(fileValue -> InheritedConfigs.synonyms(key).stream()
+                .flatMap(synonym -> strongest(synonym).map(value -> Map.entry(synonym, value)).stream())
                 .findFirst()
-                .filter(first -> !first.equals(Map.entry(key, own)))
-                .filter(first -> own.isHidden()
+                .filter(winner -> !winner.equals(Map.entry(key, fileValue)))
+                .filter(winner -> fileValue.isHidden()
                         || !same(
                                 InheritedConfigs.converted(
-                                        first.getKey(), first.getValue().value()),
-                                InheritedConfigs.converted(key, own.value()))));
+                                        winner.getKey(), winner.getValue().value()),
+                                InheritedConfigs.converted(key, fileValue.value()))));
     }
 
-    /** Brokers report values parsed: without spaces around list elements, numbers and booleans in Java's form. */
+    /**
+     * Returns whether two texts stand for the same config value. Brokers report values as they parsed them: without spaces around the
+     * elements of a list, and with numbers and booleans in Java's form.
+     */
     public static boolean same(String one, String other) {
         return normalised(one).equals(normalised(other));
     }

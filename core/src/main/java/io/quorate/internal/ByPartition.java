@@ -12,49 +12,51 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Values by partition, found by topic first: hash codes of partitions of topics that are numbered collide in great numbers. The
- * partitions of a topic stand together.
+ * A mutable map from partitions to values that looks up the topic first, and then the partition number. Reads of the offsets of many
+ * partitions use it instead of a {@code HashMap}, because the hash codes of {@code TopicPartition} collide in great numbers if topics have
+ * numbered names.
+ *
+ * <p>The class also has the order in which plans and results list partitions, {@link #ORDER}.
  */
 public final class ByPartition<V> {
-    /** By topic, then by number. */
+    /** Orders partitions by topic name, then by partition number. */
     public static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-    private final Map<String, Map<Integer, V>> topics = new LinkedHashMap<>();
+    private final Map<String, Map<Integer, V>> valuesByTopic = new LinkedHashMap<>();
 
-    /** A copy in order. */
+    /** Returns an unmodifiable copy of a map, sorted by {@link #ORDER}. */
     public static <V> Map<TopicPartition, V> sorted(Map<TopicPartition, V> map) {
         Map<TopicPartition, V> copy = new TreeMap<>(ORDER);
         copy.putAll(map);
         return Collections.unmodifiableMap(copy);
     }
 
-    /** Nothing yet. */
+    /** Creates an empty map. */
     public ByPartition() {}
 
-    /** Puts a value, in place of the one before if there is one. */
+    /** Sets the value of a partition, and replaces any earlier one. */
     public void put(TopicPartition partition, V value) {
-        topics.computeIfAbsent(partition.topic(), topic -> new HashMap<>()).put(partition.partition(), value);
+        valuesByTopic.computeIfAbsent(partition.topic(), topic -> new HashMap<>()).put(partition.partition(), value);
     }
 
-    /** Whether the partition has a value. */
     public boolean contains(TopicPartition partition) {
-        return topics.getOrDefault(partition.topic(), Map.of()).containsKey(partition.partition());
+        return valuesByTopic.getOrDefault(partition.topic(), Map.of()).containsKey(partition.partition());
     }
 
-    /** The value of a partition that has one. */
+    /** Returns the value of a partition, or throws {@code IllegalArgumentException} if it has none. */
     public V get(TopicPartition partition) {
-        V value = topics.getOrDefault(partition.topic(), Map.of()).get(partition.partition());
+        V value = valuesByTopic.getOrDefault(partition.topic(), Map.of()).get(partition.partition());
         if (value == null) {
             throw new IllegalArgumentException("No entry for partition " + partition);
         }
         return value;
     }
 
-    /** All values, those of a topic together. */
+    /** Returns all values, grouped by topic. */
     public List<V> values() {
         List<V> all = new ArrayList<>();
-        topics.values().forEach(ofTopic -> all.addAll(ofTopic.values()));
+        valuesByTopic.values().forEach(ofTopic -> all.addAll(ofTopic.values()));
         return all;
     }
 }

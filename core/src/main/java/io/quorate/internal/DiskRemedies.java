@@ -7,26 +7,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The remedies for full and failed disks, as sentences. They summarize {@code docs/on-call.md}, which a test follows. */
+/**
+ * The remedies for full and failed disks, as sentences that health findings, alert rules and plans share. They summarize
+ * {@code docs/on-call.md}, whose steps {@code DiskRunbooksIT} carries out.
+ */
 public final class DiskRemedies {
-    /** Follows the advice to start a broker: one that is down cannot report its disks. */
+    /** Follows the advice to start a broker. A broker that is down cannot report its disks, so a full or lost disk cannot be ruled out. */
     public static final String BEFORE_START = "Free space on a full disk first. With a new disk, first recover the"
             + " offline partitions that have another replica, then format it (KRaft), never with the founding command of a dynamic quorum.";
 
-    /** Kafka reports a full log dir like a broken one. A last in-sync replica that returns empty truncates the others. */
+    /**
+     * For a failed log dir. It covers a full disk too, because Kafka reports a full log dir like a broken one. Offline partitions are
+     * recovered before the disk is replaced, because a last in-sync replica that returns empty makes the other replicas truncate their
+     * logs.
+     */
     public static final String FAILED = "If the disk is full or can be repaired, fix that and restart the broker."
             + " Otherwise first recover the offline partitions that have another replica. Then stop the broker,"
             + " replace the disk, format it (KRaft:"
             + " kafka-storage format --ignore-formatted; on a controller of a dynamic quorum, add"
             + " --no-initial-controllers) and start the broker.";
 
-    /** Also works if no other disk can take a replica. */
+    /** For a disk that is filling up. This remedy also works if no other disk can take a replica. */
     public static final String FREE_SPACE = "To free space in place, delete files that are not Kafka's, expand the"
             + " volume, or shorten the retention of the largest topics.";
 
     private DiskRemedies() {}
 
-    /** Corrects the advice to shorten retention, if any of these topics is tiered. */
+    /**
+     * Returns the advice that corrects {@link #FREE_SPACE} for those of the topics that use tiered storage: shorten only their local
+     * retention. Empty if none of the topics is tiered.
+     */
     public static Optional<String> ofTiered(ClusterState state, Stream<String> topics) {
         List<String> tiered = topics.filter(topic -> Tiering.isTiered(state, topic))
                 .distinct()

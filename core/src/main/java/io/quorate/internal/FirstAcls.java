@@ -12,41 +12,57 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Finds the ACLs that would close a resource that may be open to everyone, for access plans and restores. */
+/**
+ * Finds new ACLs that would be the first on their resource. With {@code allow.everyone.if.no.acl.found=true}, a resource is open to
+ * everyone only while it has no ACL, so its first ACL locks out the principals that no ACL allows.
+ *
+ * <p>Access plans, direct edits of ACLs and restores state this risk before they create ACLs. Otherwise granting access to one application
+ * could silently stop all others.
+ */
 public final class FirstAcls {
     public static final String RISK = "may lock out all other principals";
     public static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
 
-    private final Set<ResourcePattern> existing;
+    private final Set<ResourcePattern> existingPatterns;
 
+    /** Takes the ACLs that the cluster has before the change. */
     public FirstAcls(Collection<AclBinding> existing) {
-        this.existing = existing.stream().map(AclBinding::pattern).collect(Collectors.toSet());
+        this.existingPatterns = existing.stream().map(AclBinding::pattern).collect(Collectors.toSet());
     }
 
-    /** Whether resources without ACLs may be open. Brokers reveal that the config is set, but not its value. */
+    /**
+     * Returns whether resources without ACLs may be open to everyone. Brokers reveal that the config is set, but not its value, so the
+     * answer is true if any broker has the key, or if the configs of some broker were not read.
+     */
     public static boolean mayBeOpen(ClusterState cluster) {
         return !cluster.brokerConfigs().isComplete()
                 || cluster.brokerConfigs().orElse(Map.of()).values().stream()
                         .anyMatch(config -> config.values().containsKey(OPEN_WITHOUT_ACLS));
     }
 
-    /** Whether no existing ACL covers all that this pattern matches. */
+    /**
+     * Returns whether no existing ACL covers everything that this pattern matches. An ACL covers it if it has the same pattern, the
+     * wildcard {@code *}, or a prefix of the pattern's name.
+     */
     public boolean isFirstOn(ResourcePattern pattern) {
         ResourceType type = pattern.resourceType();
-        return !existing.contains(pattern)
-                && !existing.contains(new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL))
+        return !existingPatterns.contains(pattern)
+                && !existingPatterns.contains(new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL))
                 && IntStream.rangeClosed(1, pattern.name().length())
                         .mapToObj(end ->
                                 new ResourcePattern(type, pattern.name().substring(0, end), PatternType.PREFIXED))
-                        .noneMatch(existing::contains);
+                        .noneMatch(existingPatterns::contains);
     }
 
-    /** What the first ACLs on these resources do, as the predicate of a sentence. */
+    /** Describes the risk of the first ACLs on these resources, as a clause that continues "the first ACL on ...". */
     public static String effect(Collection<ResourcePattern> patterns) {
         return RISK + " (" + OPEN_WITHOUT_ACLS + ")" + onBrokers(patterns);
     }
 
-    /** Empty unless the cluster resource is among them. */
+    /**
+     * Returns a warning to append if the cluster resource is among the patterns, because the nodes can be locked out too; otherwise an
+     * empty string.
+     */
     public static String onBrokers(Collection<ResourcePattern> patterns) {
         return patterns.stream().anyMatch(pattern -> pattern.resourceType() == ResourceType.CLUSTER)
                 ? "; these can be the brokers and controllers: replication stops unless they are super users or have CLUSTER_ACTION on the cluster"

@@ -10,32 +10,41 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Writes and reads the subjects of gaps that concern a topic. Backups store them, so their words must not change. */
+/**
+ * Builds and parses the subjects of gaps that concern a topic. A {@link Gap} records something that could not be read, and names it only in
+ * text, its subject. Plans and checks use this class to find the gaps that affect a given topic.
+ *
+ * <p>Backups store these subjects, so their wording must not change: the gaps of an older backup would no longer be recognized.
+ */
 public final class GapSubjects {
-    private static final Pattern OF_TOPIC =
+    /**
+     * Matches {@code topic NAME} and {@code ... of topic NAME}, with the name as group 1. Also matches a subject that ends with a
+     * partition, {@code NAME-3}, with the name as group 2, unless the subject mentions a consumer group.
+     */
+    private static final Pattern TOPIC_OR_PARTITION_SUBJECT =
             Pattern.compile("(?:.* of )?topic (\\S+)|(?!.*\\bgroup )(?:.* )?(\\S+)-\\d+");
-    private static final String MARKER_CHECK = "check for transaction markers at ";
+    private static final String MARKER_CHECK_PREFIX = "check for transaction markers at ";
 
     private GapSubjects() {}
 
-    /** The topic, if a gap concerns one topic, a part of it, or one of its partitions. */
+    /** Returns the topic's name if a gap concerns one topic, a part of it such as its configs, or one of its partitions. */
     public static Optional<String> topicOf(Gap gap) {
-        return Optional.of(OF_TOPIC.matcher(gap.subject()))
+        return Optional.of(TOPIC_OR_PARTITION_SUBJECT.matcher(gap.subject()))
                 .filter(Matcher::matches)
                 .map(found -> found.group(found.group(1) == null ? 2 : 1));
     }
 
-    /** The subject for a config that the brokers do not report. */
+    /** Returns the subject for a topic config that the brokers do not report, such as {@code retention.ms of topic orders}. */
     public static String key(String key, String topic) {
         return key + " of " + Gap.topicSubject(topic);
     }
 
-    /** The inverse of {@link #key}. */
+    /** Returns the config's key if the subject is one that {@link #key} builds for this topic. */
     public static Optional<String> keyIn(String subject, String topic) {
         return Optional.of(subject.split(" ", 2)[0]).filter(key -> subject.equals(key(key, topic)));
     }
 
-    /** The subject that a backup has for a topic with {@linkplain ReplicaLists#unconfirmed unconfirmed} partitions. */
+    /** Returns the subject that a backup has for a topic whose replication factor is {@linkplain ReplicaLists#unconfirmed unconfirmed}. */
     public static String replicationFactor(String topic) {
         return key("replication factor", topic);
     }
@@ -44,20 +53,22 @@ public final class GapSubjects {
         return gap.subject().startsWith(replicationFactor(""));
     }
 
-    /** The subject that a backup has for a committed offset whose saved time may be that of a transaction marker. */
+    /** Returns the subject that a backup has for a committed offset whose saved time may be that of a transaction marker. */
     public static String markerCheck(TopicPartition partition, long offset) {
-        return MARKER_CHECK + offset + " of " + partition;
+        return MARKER_CHECK_PREFIX + offset + " of " + partition;
     }
 
-    /** Such a gap matters only to a restore by timestamp: the offset itself is saved. */
+    /**
+     * Drops the gaps with a {@link #markerCheck} subject. They matter only to a restore by timestamp, because the offset itself is saved.
+     */
     public static <T> Observed<T> withoutMarkerChecks(Observed<T> offsets) {
         var gaps = offsets.gaps().stream()
-                .filter(gap -> !gap.subject().startsWith(MARKER_CHECK))
+                .filter(gap -> !gap.subject().startsWith(MARKER_CHECK_PREFIX))
                 .toList();
         return offsets.value().map(value -> Observed.of(value, gaps)).orElse(offsets);
     }
 
-    /** The inverse of {@link Gap#topicSubject}. */
+    /** Returns the topic's name if the subject is a whole topic, as {@link Gap#topicSubject} builds it. */
     public static Optional<String> topicIn(String subject) {
         String prefix = Gap.topicSubject("");
         return subject.startsWith(prefix) ? Optional.of(subject.substring(prefix.length())) : Optional.empty();
@@ -71,17 +82,20 @@ public final class GapSubjects {
         return gap.subject().equals(Gap.topicConfigsSubject(topic));
     }
 
-    /** The gaps of one topic, or that of all topics if none was read. */
+    /** Returns the gaps that explain why a state lacks a topic: those of this topic, or all gaps of the topics if none was read. */
     public static Stream<Gap> hidingTopic(ClusterState state, String topic) {
-        return hiding(state.topics(), Gap.topicSubject(topic));
+        return gapsHidingSubject(state.topics(), Gap.topicSubject(topic));
     }
 
-    /** The gaps of one topic's configs, or that of all configs if none was read. */
+    /**
+     * Returns the gaps that explain why a state lacks a topic's configs: those of these configs, or all gaps of the configs if none were
+     * read.
+     */
     public static Stream<Gap> hidingConfigs(ClusterState state, String topic) {
-        return hiding(state.topicConfigs(), Gap.topicConfigsSubject(topic));
+        return gapsHidingSubject(state.topicConfigs(), Gap.topicConfigsSubject(topic));
     }
 
-    private static Stream<Gap> hiding(Observed<?> section, String subject) {
+    private static Stream<Gap> gapsHidingSubject(Observed<?> section, String subject) {
         return section.gaps().stream()
                 .filter(gap -> section.value().isEmpty() || gap.subject().equals(subject));
     }

@@ -14,8 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds the dynamic configs that a running broker does not use, whatever the cause; {@link ThreadCounts} is a known one. A
- * change that is still spreading looks the same, so read again before acting on the result.
+ * Finds the dynamic configs that a running broker does not use, by comparing what is set with the values that the broker reports as in use.
+ * It finds them whatever the cause; {@link ThreadCounts} describes a known one.
+ *
+ * <p>Health checks, reassignment plans and a roll's check of a restarted broker use it. Otherwise a broker could run unnoticed with the
+ * retention or {@code min.insync.replicas} of its file instead of the cluster's.
+ *
+ * <p>A change that is still spreading to the brokers looks the same, so read again before acting on the result.
  */
 public final class IgnoredDefaults {
     public static final String REMEDY = "look for a rejected config in the broker's log. If it is a thread count ("
@@ -24,7 +29,10 @@ public final class IgnoredDefaults {
 
     private IgnoredDefaults() {}
 
-    /** The keys by node id, for the brokers that lack any. What could not be read is not judged. */
+    /**
+     * Returns the keys of the ignored cluster defaults by node id, only for the brokers that ignore any. What could not be read is not
+     * judged.
+     */
     public static SortedMap<Integer, List<String>> byBroker(ClusterState state) {
         SortedMap<Integer, List<String>> brokers = new TreeMap<>();
         ConfigSet defaults = state.clusterDefaults().orElse(new ConfigSet(Map.of()));
@@ -34,55 +42,60 @@ public final class IgnoredDefaults {
     }
 
     /**
-     * The sorted keys of the cluster's defaults that one broker lacks.
+     * Returns the sorted keys of the cluster's dynamic defaults that one broker ignores. Hidden values cannot be compared, and are skipped.
      *
-     * @param inUse as in {@link ClusterState#brokerConfigs()}. Synonyms will not do, because they also list rejected values.
+     * @param inUse the broker's effective values, as in {@link ClusterState#brokerConfigs()}. Do not take them from the synonyms of its
+     *     configs, which also list the values that the broker has rejected.
      */
     public static List<String> of(ConfigSet defaults, ConfigSet inUse) {
         return defaults.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)
                 .filter(entry -> !entry.getValue().isHidden()
-                        && lacks(inUse, entry.getKey(), entry.getValue().value()))
+                        && ignoresDefault(inUse, entry.getKey(), entry.getValue().value()))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
     }
 
     /**
-     * The sorted keys of the cluster's defaults and of its own dynamic values that one broker lacks.
+     * Like {@link #of}, and adds the keys of the broker's own dynamic values that it ignores. An own value that is hidden or has a variable
+     * cannot be compared, and is skipped.
      *
      * @param configured read with synonyms, which are the only place where a broker reports an own value that it has rejected
      */
     public static List<String> includingOwn(ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
         SortedSet<String> keys = new TreeSet<>(of(defaults, inUse));
         for (String key : configured.values().keySet()) {
-            ConfigValue value = inUse.values().get(key);
+            ConfigValue valueInUse = inUse.values().get(key);
             configured
                     .at(ConfigValue.Source.DYNAMIC_BROKER, key)
                     .filter(own -> !own.isHidden() && !BrokerKeys.hasVariable(own.value()))
-                    .filter(own -> value == null || differs(value, own.value()))
+                    .filter(own -> valueInUse == null || isKnownToDiffer(valueInUse, own.value()))
                     .ifPresent(own -> keys.add(key));
         }
         return List.copyOf(keys);
     }
 
-    private static boolean lacks(ConfigSet inUse, String key, String expected) {
-        ConfigValue value = inUse.values().get(key);
-        if (value == null) {
-            // A time in milliseconds has no value until it is set. Other keys may be unknown to the broker's release.
+    private static boolean ignoresDefault(ConfigSet inUse, String key, String clusterDefault) {
+        ConfigValue valueInUse = inUse.values().get(key);
+        if (valueInUse == null) {
+            // A time in milliseconds that has weaker synonyms has no value until it is set, so here the default was
+            // not applied. Any other missing key may just be unknown to the broker's release, and a broker that
+            // reported no values is not judged.
             return !inUse.values().isEmpty() && InheritedConfigs.synonyms(key).size() > 1;
         }
-        return value.source() != ConfigValue.Source.DYNAMIC_BROKER && differs(value, expected);
+        // A broker's own dynamic value rightly overrides the cluster's default.
+        return valueInUse.source() != ConfigValue.Source.DYNAMIC_BROKER && isKnownToDiffer(valueInUse, clusterDefault);
     }
 
-    private static boolean differs(ConfigValue value, String expected) {
+    private static boolean isKnownToDiffer(ConfigValue value, String expected) {
         return !value.isHidden()
                 && !BrokerSettings.same(value.value(), expected)
-                && !isRounded(value.value(), expected);
+                && !isSameDouble(value.value(), expected);
     }
 
     /** A broker reports a config of type double with less precision than it may have been written with. */
-    private static boolean isRounded(String inUse, String expected) {
+    private static boolean isSameDouble(String inUse, String expected) {
         try {
             return inUse.contains(".") && Double.valueOf(inUse).equals(Double.valueOf(expected));
         } catch (NumberFormatException e) {
@@ -90,7 +103,7 @@ public final class IgnoredDefaults {
         }
     }
 
-    /** Says what a broker lacks, without the {@link #REMEDY}. */
+    /** Returns a clause that says which defaults a broker ignores, without the {@link #REMEDY}. */
     public static String describe(int nodeId, Collection<String> keys) {
         return "broker " + nodeId + " does not use the cluster's dynamic "
                 + Text.plural(keys.size(), "default", "defaults") + " of " + Text.list(keys);

@@ -18,13 +18,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The configs that a topic inherits from brokers, by their topic-level names. Each broker applies its own defaults, so there may be
- * several answers.
+ * Works out the configs that a topic inherits from its brokers if it has no override, that is, no value of its own. The static methods
+ * translate between broker configs and topic configs, such as {@code log.retention.hours} and {@code retention.ms}. An instance holds the
+ * defaults of the brokers in one cluster state.
  *
- * <p>They come from the brokers' configs, because the synonyms in a topic's description leave out {@code log.retention.hours}.
+ * <p>Plans need these defaults to judge the removal of an override, or a change of a broker's config: either can shorten a topic's
+ * retention. Each broker applies its own defaults to its replicas, so one topic can inherit several values for a key.
+ *
+ * <p>The defaults come from the brokers' configs, because the synonyms in a topic's description leave out {@code log.retention.hours}.
  */
 public final class InheritedConfigs {
-    /** Stands for the topics that were not seen, in the state in which a change does most harm. */
+    /**
+     * A stand-in for the topics that are hidden or could not be read. It has one replica, no leader and an empty ISR, the state in which a
+     * change does most harm.
+     */
     public static final Topic UNSEEN = Topic.builder("unseen")
             .partition(Partition.builder(0)
                     .replicas(List.of(0))
@@ -33,27 +40,28 @@ public final class InheritedConfigs {
                     .build())
             .build();
 
-    private static final String DEFAULT_OF = "default of ";
+    private static final String RECORDED_DEFAULT_PREFIX = "default of ";
 
     /** The broker configs behind each topic config, strongest first, as in Kafka's {@code ServerTopicConfigSynonyms}. */
-    private static final Map<String, List<String>> SYNONYMS = synonyms();
+    private static final Map<String, List<String>> BROKER_KEYS_BY_TOPIC_KEY = buildSynonymTable();
 
-    /** These have no broker config. */
+    /** These topic configs have no broker config behind them. */
     private static final Set<String> OFF_UNLESS_SET = Set.of(
             "remote.storage.enable",
             "remote.log.copy.disable",
             "remote.log.delete.on.disable",
             "errors.deadletterqueue.group.enable");
 
-    private final Map<Integer, Map<String, String>> brokers = new TreeMap<>();
-    private final List<Map<String, String>> distinct;
+    /** The topic defaults of each broker whose configs were read, by node id. */
+    private final Map<Integer, Map<String, String>> defaultsByBroker = new TreeMap<>();
+    private final List<Map<String, String>> distinctDefaults;
 
     public InheritedConfigs(ClusterState state) {
-        state.brokerConfigs().orElse(Map.of()).forEach((broker, configs) -> brokers.put(broker, of(configs)));
-        this.distinct = brokers.values().stream().distinct().toList();
+        state.brokerConfigs().orElse(Map.of()).forEach((broker, configs) -> defaultsByBroker.put(broker, of(configs)));
+        this.distinctDefaults = defaultsByBroker.values().stream().distinct().toList();
     }
 
-    private static Map<String, List<String>> synonyms() {
+    private static Map<String, List<String>> buildSynonymTable() {
         Map<String, List<String>> all = new HashMap<>();
         for (String key : List.of(
                 "cleanup.policy",
@@ -98,7 +106,10 @@ public final class InheritedConfigs {
         return Map.copyOf(all);
     }
 
-    /** Why there may be more topics. */
+    /**
+     * Returns a gap that explains why the cluster may have more topics than the state shows; empty if the state has all of them. A topic
+     * that was not found hides nothing.
+     */
     public static Optional<Gap> unseen(ClusterState state) {
         return state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
@@ -106,127 +117,143 @@ public final class InheritedConfigs {
                 .or(() -> state.topicVisibility().gap());
     }
 
-    /** The brokers with a replica; all if the cluster does not report replicas. */
-    public static Set<Integer> hosts(Topic topic, Set<Integer> all) {
-        Set<Integer> hosts = new TreeSet<>();
-        topic.partitions().forEach(partition -> hosts.addAll(partition.replicas()));
-        return hosts.isEmpty() || topic.replicaGap().isPresent() ? all : hosts;
+    /** Returns the brokers that have a replica of the topic, or {@code fallback} if the cluster does not report its replicas. */
+    public static Set<Integer> hosts(Topic topic, Set<Integer> fallback) {
+        Set<Integer> nodeIds = new TreeSet<>();
+        topic.partitions().forEach(partition -> nodeIds.addAll(partition.replicas()));
+        return nodeIds.isEmpty() || topic.replicaGap().isPresent() ? fallback : nodeIds;
     }
 
-    /** The broker configs that topics inherit. */
+    /** Returns the keys of all broker configs that topics inherit. */
     public static Set<String> brokerKeys() {
-        return SYNONYMS.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        return BROKER_KEYS_BY_TOPIC_KEY.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     }
 
-    /** What topics inherit from a broker with these effective configs; a key that is missing is unknown. */
+    /** Returns what topics inherit from a broker with these effective configs, by the keys of topic configs. A missing key is unknown. */
     public static Map<String, String> of(ConfigSet broker) {
         Map<String, String> values = new HashMap<>();
         withSources(broker).forEach((key, value) -> values.put(key, value.value()));
         return values;
     }
 
-    /** The topic configs that follow a broker config. */
+    /** Returns the keys of all topic configs whose default comes from a broker config. */
     public static Set<String> topicKeys() {
-        return SYNONYMS.keySet();
+        return BROKER_KEYS_BY_TOPIC_KEY.keySet();
     }
 
-    /** The topic config that follows a broker config. */
+    /** Returns the topic config that takes its default from this broker config; empty if topics do not inherit it. */
     public static Optional<String> topicKey(String brokerKey) {
-        return SYNONYMS.entrySet().stream()
+        return BROKER_KEYS_BY_TOPIC_KEY.entrySet().stream()
                 .filter(entry -> entry.getValue().contains(brokerKey))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
 
-    /** The broker configs that mean the same as this one, with it, strongest first. */
+    /**
+     * Returns all broker configs that set the same topic default as this one, including itself, strongest first. For example,
+     * {@code log.roll.hours} gives {@code log.roll.ms} and {@code log.roll.hours}. Any other key is its only synonym.
+     */
     public static List<String> synonyms(String brokerKey) {
-        return topicKey(brokerKey).map(SYNONYMS::get).orElse(List.of(brokerKey));
+        return topicKey(brokerKey).map(BROKER_KEYS_BY_TOPIC_KEY::get).orElse(List.of(brokerKey));
     }
 
-    /** The strongest broker config behind a topic config. */
+    /** Returns the strongest broker config behind a topic config; empty if it has none. */
     public static Optional<String> brokerKey(String topicKey) {
-        return SYNONYMS.getOrDefault(topicKey, List.of()).stream().findFirst();
+        return BROKER_KEYS_BY_TOPIC_KEY.getOrDefault(topicKey, List.of()).stream().findFirst();
     }
 
-    /** The topic configs that are {@code false} unless the topic has a value. */
+    /** Returns the topic configs that are {@code false} unless the topic has an override. */
     public static Set<String> offUnlessSet() {
         return OFF_UNLESS_SET;
     }
 
-    /** As {@link #of}, with the source of each value. */
+    /** Like {@link #of}, with the source of each value. The strongest synonym that has a value wins, whatever its source. */
     public static Map<String, ConfigValue> withSources(ConfigSet broker) {
         Map<String, ConfigValue> values = new HashMap<>();
-        SYNONYMS.forEach((key, names) -> names.stream()
-                .flatMap(name -> Optional.ofNullable(broker.values().get(name))
-                        .map(value -> new ConfigValue(converted(name, value.value()), value.source()))
+        BROKER_KEYS_BY_TOPIC_KEY.forEach((topicKey, brokerKeys) -> brokerKeys.stream()
+                .flatMap(brokerKey -> Optional.ofNullable(broker.values().get(brokerKey))
+                        .map(value -> new ConfigValue(converted(brokerKey, value.value()), value.source()))
                         .stream())
                 .findFirst()
-                .ifPresent(value -> values.put(key, value)));
+                .ifPresent(value -> values.put(topicKey, value)));
         return values;
     }
 
-    /** A broker config's value in the unit of the topic config. Synonyms show it as the file spells it, with any trailing space. */
-    public static String converted(String name, String value) {
+    /**
+     * Converts a broker config's value to the unit of its topic config: hours and minutes become milliseconds, and any negative retention
+     * time becomes -1 (unlimited). Every other value is returned as it is.
+     */
+    public static String converted(String brokerKey, String value) {
+        // Synonyms show a value as the broker's file spells it, with any trailing space.
         String number = value.strip();
-        if (name.startsWith("log.retention.") && !name.endsWith(".bytes") && number.matches("-\\d+")) {
+        if (brokerKey.startsWith("log.retention.") && !brokerKey.endsWith(".bytes") && number.matches("-\\d+")) {
             return "-1";
         }
-        long unit = name.endsWith(".hours") ? 3_600_000 : name.endsWith(".minutes") ? 60_000 : 1;
-        return unit > 1 && number.matches("\\+?0*\\d{1,10}") ? String.valueOf(unit * Long.parseLong(number)) : value;
+        long millisPerUnit = brokerKey.endsWith(".hours") ? 3_600_000 : brokerKey.endsWith(".minutes") ? 60_000 : 1;
+        return millisPerUnit > 1 && number.matches("\\+?0*\\d{1,10}") ? String.valueOf(millisPerUnit * Long.parseLong(number)) : value;
     }
 
-    /** The different sets of defaults. An empty one stands for the brokers of the topic whose configs were not read. */
+    /**
+     * Returns the distinct sets of defaults of all brokers that were read, not only of those with a replica of the topic. An empty set is
+     * added for the unknown defaults if no broker was read, or if a broker with a replica was not.
+     */
     public List<Map<String, String>> alternatives(Topic topic) {
-        List<Map<String, String>> all = new ArrayList<>(distinct);
+        List<Map<String, String>> all = new ArrayList<>(distinctDefaults);
         if (all.isEmpty() || !unread(topic).isEmpty()) {
             all.add(Map.of());
         }
         return all;
     }
 
-    /** The brokers of the topic whose configs were not read. */
+    /** Returns the brokers that have a replica of the topic and whose configs were not read. */
     public List<Integer> unread(Topic topic) {
         return topic.partitions().stream()
                 .flatMap(partition -> partition.replicas().stream())
-                .filter(broker -> !brokers.containsKey(broker))
+                .filter(broker -> !defaultsByBroker.containsKey(broker))
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    /** Whether defaults could be read, but from no replica of some partition. */
+    /** Returns whether the topic has a partition none of whose brokers was read, although other brokers were. */
     public boolean missesPartitionOf(Topic topic) {
-        return !brokers.isEmpty()
+        return !defaultsByBroker.isEmpty()
                 && topic.partitions().stream()
-                        .anyMatch(one -> !one.replicas().isEmpty()
-                                && one.replicas().stream().noneMatch(brokers::containsKey));
+                        .anyMatch(partition -> !partition.replicas().isEmpty()
+                                && partition.replicas().stream().noneMatch(defaultsByBroker::containsKey));
     }
 
-    /** Each default of a config that was read, with the brokers that have it. */
+    /** Returns each default that was read for a topic config, with the node ids of the brokers that have it. */
     public Map<String, List<Integer>> known(String key) {
         Map<String, List<Integer>> values = new TreeMap<>();
-        brokers.forEach((broker, defaults) -> Optional.ofNullable(defaults.get(key))
+        defaultsByBroker.forEach((broker, defaults) -> Optional.ofNullable(defaults.get(key))
                 .ifPresent(value ->
                         values.computeIfAbsent(value, none -> new ArrayList<>()).add(broker)));
         return values;
     }
 
-    /** Whether the topic is compacted, on any broker as far as is known. */
-    public boolean compacts(ConfigSet topic) {
+    /**
+     * Returns whether a topic with these effective configs is compacted on any broker, as far as is known. The configs are the view of one
+     * broker, so without an override the defaults of the other brokers count too.
+     */
+    public boolean compacts(ConfigSet topicConfigs) {
         String key = "cleanup.policy";
-        ConfigValue own = topic.values().get(key);
-        return own != null
-                && (own.value().contains("compact")
-                        || (own.source() != ConfigValue.Source.DYNAMIC_TOPIC
+        ConfigValue policy = topicConfigs.values().get(key);
+        return policy != null
+                && (policy.value().contains("compact")
+                        || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
                                 && known(key).keySet().stream().anyMatch(value -> value.contains("compact"))));
     }
 
-    /** The value of a config without its override, given one of the {@link #alternatives}. */
+    /** Returns the value that a topic config has without an override, given one of the {@link #alternatives}; empty if it is unknown. */
     public static Optional<String> afterRemoval(Map<String, String> defaults, String key) {
         return OFF_UNLESS_SET.contains(key) ? Optional.of("false") : Optional.ofNullable(defaults.get(key));
     }
 
-    /** The value of a config without its override, or all values if brokers differ; empty if one is unknown. */
+    /**
+     * Describes the value that a topic config has without an override. If brokers differ, their values are joined with "or". The result is
+     * empty if any of the {@link #alternatives} lacks the value.
+     */
     public Optional<String> describe(Topic topic, String key) {
         List<Optional<String>> values = alternatives(topic).stream()
                 .map(defaults -> afterRemoval(defaults, key))
@@ -240,8 +267,11 @@ public final class InheritedConfigs {
                         .collect(Collectors.joining(" or ")));
     }
 
-    /** The name under which a step records the default that it was planned with. */
+    /**
+     * Returns the name, such as {@code default of retention.ms}, under which a step of a topic plan records the default that it was planned
+     * with. The step is stale if that default changes before it is applied.
+     */
     public static String defaultOf(String key) {
-        return DEFAULT_OF + key;
+        return RECORDED_DEFAULT_PREFIX + key;
     }
 }

@@ -5,7 +5,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Words the suggestion of a config key. People rename a key and keep its value, which would turn 30 days into 30 ms. */
+/**
+ * Formats the config key in a "did you mean" message, with a reminder to convert the value if the unit may differ. Checks of broker, topic
+ * and client configs call it for the key that they suggest.
+ *
+ * <p>People correct a key and keep its value, so without the reminder {@code retention.days=30} would become 30 milliseconds.
+ */
 public final class KeySuggestion {
     private static final Set<String> KAFKA_UNITS = Set.of("ms", "seconds", "minutes", "hours", "bytes");
     private static final Pattern ANY_UNIT =
@@ -14,23 +19,26 @@ public final class KeySuggestion {
 
     private KeySuggestion() {}
 
-    /** The key that was meant, followed by its unit unless the written key has the same one. */
-    public static String of(String written, String meant) {
-        String from = lastWord(written);
-        String to = lastWord(meant);
-        // "hour" is a misspelling, but "mb" and "kbytes" are other units.
-        boolean misspelt =
-                to.length() > 2 && from.startsWith(to.substring(0, 1)) && NearestName.distance(from, to) == 1;
-        if (from.equals(to)
-                || (to.equals("ms") && from.matches("sm|mss"))
-                || misspelt
-                || NearestName.uniform(written).equals(NearestName.uniform(meant))) {
-            return meant;
+    /** Returns the suggested key, followed by a reminder if the value may need converting. The last word of a key is taken as its unit. */
+    public static String of(String writtenKey, String suggestedKey) {
+        String writtenUnit = lastWord(writtenKey);
+        String suggestedUnit = lastWord(suggestedKey);
+        // One edit that keeps the first letter is a misspelling, such as "hour" for "hours". In contrast, "kbytes" is
+        // another unit than "bytes". "ms" is too short for this rule, because "mb" is one edit away too.
+        boolean isUnitMisspelt =
+                suggestedUnit.length() > 2 && writtenUnit.startsWith(suggestedUnit.substring(0, 1)) && NearestName.distance(writtenUnit, suggestedUnit) == 1;
+        // No reminder if the unit is the same or only misspelt, or if the keys differ only in case and separators.
+        if (writtenUnit.equals(suggestedUnit)
+                || (suggestedUnit.equals("ms") && writtenUnit.matches("sm|mss"))
+                || isUnitMisspelt
+                || NearestName.uniform(writtenKey).equals(NearestName.uniform(suggestedKey))) {
+            return suggestedKey;
         }
-        if (KAFKA_UNITS.contains(to)) {
-            return meant + " (with the value converted to " + (to.equals("ms") ? "milliseconds" : to) + ")";
+        if (KAFKA_UNITS.contains(suggestedUnit)) {
+            return suggestedKey + " (with the value converted to " + (suggestedUnit.equals("ms") ? "milliseconds" : suggestedUnit) + ")";
         }
-        return ANY_UNIT.matcher(from).matches() ? meant + " (with the value converted to that key's unit)" : meant;
+        // The suggested key ends with none of Kafka's units, so remind only if the written key named a unit.
+        return ANY_UNIT.matcher(writtenUnit).matches() ? suggestedKey + " (with the value converted to that key's unit)" : suggestedKey;
     }
 
     private static String lastWord(String key) {

@@ -12,44 +12,59 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a plan says about Kafka's bugs when it changes log defaults: its pins, and two older bugs that no write can avoid. */
+/**
+ * Writes the notes about Kafka's bugs for a plan that changes log defaults, the dynamic broker configs that topics inherit. Config plans,
+ * restore plans and the durability plan's raise of {@code min.insync.replicas} include them.
+ *
+ * <p>The notes explain the {@link RetentionPins}, which the user did not ask for and which override later edits of the brokers' files. They
+ * also warn of two bugs before Kafka 2.6 that no write can avoid.
+ */
 public final class LogDefaultNotes {
     private LogDefaultNotes() {}
 
-    /** Empty if no broker can be affected. */
-    public static List<String> of(RetentionPins change, ClusterState state) {
-        List<String> notes = olderBugs(change);
-        if (change.values().isEmpty()) {
+    /**
+     * Returns the notes on the older bugs and on the pins; empty if no broker can be affected.
+     *
+     * @param pins the pins of the planned change, which also hold the brokers' settings before and after it
+     */
+    public static List<String> of(RetentionPins pins, ClusterState state) {
+        List<String> notes = describeBugsBefore26(pins);
+        if (pins.values().isEmpty()) {
             return notes;
         }
-        notes.add("Quorate pins " + change + ", as in the brokers' files, because a dynamic log setting may make these"
+        notes.add("Quorate pins " + pins + ", as in the brokers' files, because a dynamic log setting may make these"
                 + " brokers replace a time in hours or minutes with seven days (" + RetentionReset.BUG + ").");
         notes.add(
                 "A pin overrides later edits of the files, so change it with quorate.configs(). Remove it only once"
                         + " the brokers run with the same key in their files, or an upgrade to Kafka 3.9 or later is finalized.");
-        Set<Integer> unread = unread(change, state);
-        if (change.values().containsKey(RetentionPins.CLUSTER) && !unread.isEmpty()) {
-            notes.add("Records may be deleted on " + Text.named("broker", unread) + ", which could not be read, because"
+        Set<Integer> unreadBrokers = unreadBrokers(pins, state);
+        if (pins.values().containsKey(RetentionPins.CLUSTER) && !unreadBrokers.isEmpty()) {
+            notes.add("Records may be deleted on " + Text.named("broker", unreadBrokers) + ", which could not be read, because"
                     + " the cluster's pin also overrides a longer retention there. Unless the files agree, start the"
                     + " broker and plan again.");
         }
-        if (change.before().values().stream().map(RetentionReset::lost).anyMatch(RetentionReset::hasShorterRetention)) {
+        // A broker that the bug has already reset keeps records for seven days. The pin returns it to its configured
+        // retention, which deletes records if that is shorter.
+        if (pins.before().values().stream().map(RetentionReset::lost).anyMatch(RetentionReset::hasShorterRetention)) {
             notes.add("A broker that already uses seven days will delete the records beyond its configured retention.");
         }
         return notes;
     }
 
-    /** Where the change shortens the retention that topics inherit, including topics that do not exist yet. */
-    public static List<String> ofShorterRetention(RetentionPins change) {
-        Map<String, List<Integer>> brokers = new LinkedHashMap<>();
-        change.before().forEach((nodeId, before) -> {
-            BrokerSettings after = Objects.requireNonNull(change.after().get(nodeId));
+    /**
+     * Returns warnings for the brokers on which the change shortens the default retention, one for each pair of old and new time. This also
+     * concerns topics that do not exist yet, so restore plans add these warnings.
+     */
+    public static List<String> ofShorterRetention(RetentionPins pins) {
+        Map<String, List<Integer>> brokersByChange = new LinkedHashMap<>();
+        pins.before().forEach((nodeId, before) -> {
+            BrokerSettings after = Objects.requireNonNull(pins.after().get(nodeId));
             if (RetentionReset.keepsLess(after, before)) {
-                brokers.computeIfAbsent(retention(before) + " to " + retention(after), any -> new ArrayList<>())
+                brokersByChange.computeIfAbsent(describeRetention(before) + " to " + describeRetention(after), any -> new ArrayList<>())
                         .add(nodeId);
             }
         });
-        return brokers.entrySet().stream()
+        return brokersByChange.entrySet().stream()
                 .map(group -> "The default retention falls from " + group.getKey() + " on "
                         + Text.named("broker", group.getValue())
                         + ", because a dynamic log.retention.ms overrides the files. To keep the longer time,"
@@ -57,52 +72,57 @@ public final class LogDefaultNotes {
                 .toList();
     }
 
-    private static String retention(BrokerSettings broker) {
+    private static String describeRetention(BrokerSettings broker) {
         return RetentionReset.describe(
                 RetentionReset.millis(broker, RetentionReset.RETENTION).orElseThrow());
     }
 
-    /** Before Kafka 4.0, only its replicas show a broker that is down. */
-    private static Set<Integer> unread(RetentionPins change, ClusterState state) {
+    /** Returns the known brokers whose configs were not read. Before Kafka 4.0, a broker that is down appears only in replica lists. */
+    private static Set<Integer> unreadBrokers(RetentionPins pins, ClusterState state) {
         Set<Integer> all = new TreeSet<>(state.onlineBrokers());
         state.topics().orElse(Map.of()).values().forEach(topic -> all.addAll(InheritedConfigs.hosts(topic, Set.of())));
-        all.removeAll(change.before().keySet());
+        all.removeAll(pins.before().keySet());
         return all;
     }
 
-    private static List<String> olderBugs(RetentionPins change) {
-        Set<Integer> dropOverrides = new TreeSet<>();
-        Set<Integer> ignoreRemoval = new TreeSet<>();
-        change.before().forEach((nodeId, before) -> {
+    /**
+     * Warns of two bugs on the brokers whose log defaults change. Before Kafka 2.4.1, a broker can drop the topics' overrides (KAFKA-9254).
+     * Before 2.6, a broker can keep using a dynamic value that was removed (KAFKA-10268).
+     */
+    private static List<String> describeBugsBefore26(RetentionPins pins) {
+        Set<Integer> mayDropOverrides = new TreeSet<>();
+        Set<Integer> mayIgnoreRemoval = new TreeSet<>();
+        pins.before().forEach((nodeId, before) -> {
             if (!BrokerRelease.mayRun(before, "2.1", "2.5")) {
                 return;
             }
-            BrokerSettings after = Objects.requireNonNull(change.after().get(nodeId));
-            boolean isBefore25 = BrokerRelease.mayRun(before, "2.1", "2.4");
+            BrokerSettings after = Objects.requireNonNull(pins.after().get(nodeId));
+            boolean mayBeBefore25 = BrokerRelease.mayRun(before, "2.1", "2.4");
             for (String key : InheritedConfigs.brokerKeys()) {
                 if (before.strongest(key).equals(after.strongest(key))) {
                     continue;
                 }
-                if (isBefore25) {
-                    dropOverrides.add(nodeId);
+                if (mayBeBefore25) {
+                    mayDropOverrides.add(nodeId);
                 }
-                // Kafka 2.5 can return to a key's own default, but not to a time in hours or minutes.
+                // A removal is ignored if the key has no value afterwards, as when a time falls back to hours or
+                // minutes. Before Kafka 2.5 it is also ignored if the key falls back to Kafka's default.
                 if (after.strongest(key)
-                        .map(value -> isBefore25 && value.source() == ConfigValue.Source.DEFAULT)
+                        .map(value -> mayBeBefore25 && value.source() == ConfigValue.Source.DEFAULT)
                         .orElse(true)) {
-                    ignoreRemoval.add(nodeId);
+                    mayIgnoreRemoval.add(nodeId);
                 }
             }
         });
         List<String> notes = new ArrayList<>();
-        if (!dropOverrides.isEmpty()) {
+        if (!mayDropOverrides.isEmpty()) {
             notes.add(
-                    "Records may be deleted on " + Text.named("broker", dropOverrides) + ": at the second change of a"
+                    "Records may be deleted on " + Text.named("broker", mayDropOverrides) + ": at the second change of a"
                             + " dynamic log setting since its start, a broker drops the topics' own retention and cleanup policy"
                             + " (KAFKA-9254, fixed in Kafka 2.4.1). If there was such a change, restart the brokers before this one.");
         }
-        if (!ignoreRemoval.isEmpty()) {
-            notes.add("Restart " + Text.named("broker", ignoreRemoval) + " afterwards, because the removed value stays"
+        if (!mayIgnoreRemoval.isEmpty()) {
+            notes.add("Restart " + Text.named("broker", mayIgnoreRemoval) + " afterwards, because the removed value stays"
                     + " in effect until then, whatever is reported (KAFKA-10268, fixed in Kafka 2.6.0).");
         }
         return notes;

@@ -12,18 +12,24 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Looks up the partitions that a caller has named. */
+/**
+ * Looks up a partition that a user has named in a cluster state, and finds the replicas that can lead it. Elections, reassignments and
+ * health checks use it.
+ */
 public final class Partitions {
     private Partitions() {}
 
-    /** Finds a partition in a state. */
+    /** Returns the partition; empty if the state lacks its topic, or if the topic has no partition with that number. */
     public static Optional<Partition> find(ClusterState state, TopicPartition name) {
         return state.topic(name.topic())
                 .filter(topic -> name.partition() >= 0 && name.partition() < topic.partitionCount())
                 .map(topic -> topic.partition(name.partition()));
     }
 
-    /** Why a state does not have a partition. */
+    /**
+     * Explains why {@link #find} did not find a partition: its topic has no such partition, the topic could not be read, or the topic does
+     * not exist.
+     */
     public static Gap absent(ClusterState state, TopicPartition name) {
         Optional<Topic> topic = state.topic(name.topic());
         if (topic.isPresent()) {
@@ -44,14 +50,20 @@ public final class Partitions {
                         Reasons.typed("the topic does not exist", UnknownTopicOrPartitionException::new)));
     }
 
-    /** The replicas that have every committed record. After a reassignment, Kafka's ELR can list brokers that are no replicas. */
+    /**
+     * Returns the replicas that have every committed record: the ISR and the eligible leader replicas (ELR). After a reassignment, Kafka's
+     * ELR can list brokers that are no longer replicas, and those are left out.
+     */
     public static List<Integer> complete(Partition partition) {
         return Stream.concat(partition.isr().stream(), partition.elr().stream().filter(partition.replicas()::contains))
                 .distinct()
                 .toList();
     }
 
-    /** The replicas that lead without an unclean election once they run. Even a stale ELR keeps Kafka from the last known leader. */
+    /**
+     * Returns the replicas that Kafka makes leader without an unclean election once their broker runs. It uses the last known ELR, which
+     * may lack records, only if both the ISR and the ELR are empty. Even an ELR that lists only former replicas prevents that.
+     */
     public static List<Integer> eligible(Partition partition) {
         return partition.isr().isEmpty() && partition.elr().isEmpty()
                 ? partition.lastKnownElr().stream()

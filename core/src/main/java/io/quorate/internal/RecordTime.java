@@ -6,13 +6,18 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Times as Kafka compares records with them. Its protocol has no times before 1970: -1 to -6 are other questions, such as "where the
- * log ends", and so a time that a person means to be very early would be answered with the newest record.
+ * Converts a user's time to a timestamp that is safe to compare with records, or to send in a search for an offset. Reads and deletions of
+ * records, offset resets and backups use it.
+ *
+ * <p>Kafka's protocol has no times before 1970: the timestamps -1 to -6 ask other questions, such as "where does the log end?". Without
+ * this class, a time that a user means to be very early could be answered with the newest record.
  */
 public final class RecordTime {
     private RecordTime() {}
 
-    /** Milliseconds since 1970; 0 for all that is earlier, and the latest that Kafka can hold for all that is later. */
+    /**
+     * Returns the milliseconds since 1970. An earlier time gives 0, and a time too late for a {@code long} gives {@code Long.MAX_VALUE}.
+     */
     public static long millis(Instant time) {
         if (time.isBefore(Instant.EPOCH)) {
             return 0;
@@ -24,7 +29,7 @@ public final class RecordTime {
         }
     }
 
-    /** That long before; as early or late as there is a time, where there is none for it. */
+    /** Returns {@code now} minus {@code ago}, or the earliest or latest {@code Instant} if the result is out of range. */
     public static Instant before(Instant now, Duration ago) {
         try {
             return now.minus(ago);

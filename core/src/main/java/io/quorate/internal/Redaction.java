@@ -9,25 +9,31 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 
-/** Hides the values of broker settings in text that quotes them, such as a broker's error or log. */
+/**
+ * Hides the values of broker settings in text that quotes them, such as a broker's error or log. Config plans and upgrades pass such text
+ * through it before they show it, because Kafka's messages can repeat a password.
+ */
 public final class Redaction {
     /** For a JAAS config with a syntax error, Kafka quotes the token at which it stopped. */
     private static final Pattern JAAS_TOKEN = Pattern.compile("'[^']*'(?= in JAAS)");
 
     private Redaction() {}
 
-    /** Like {@link #hideValues}, and also hides the secret parts of a JAAS config or connection string. */
+    /**
+     * Like {@link #hideValues}, and also hides the secret parts of a JAAS config or connection string where the text quotes them alone. If
+     * there are any secrets, the token in a JAAS syntax error is hidden too.
+     */
     public static String hideSecrets(String text, Collection<String> secrets, int minLength) {
-        List<String> parts = new ArrayList<>(secrets);
+        List<String> secretsAndParts = new ArrayList<>(secrets);
         for (String secret : secrets) {
             SecretKeys.OPTION.matcher(secret).results().forEach(option -> {
                 for (int group = 1; group <= option.groupCount(); group++) {
-                    parts.add(Objects.requireNonNullElse(option.group(group), ""));
+                    secretsAndParts.add(Objects.requireNonNullElse(option.group(group), ""));
                 }
             });
         }
         return hideValues(
-                secrets.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(Password.HIDDEN), parts, minLength);
+                secrets.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(Password.HIDDEN), secretsAndParts, minLength);
     }
 
     /** Hides each value of at least {@code minLength} characters. The longest goes first, because it may contain another. */

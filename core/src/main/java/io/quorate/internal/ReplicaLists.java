@@ -15,24 +15,29 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
 /**
- * When the length of a replica list is not the replication factor: during a reassignment the list holds the old and the new replicas.
+ * Decides whether the length of a partition's replica list can be trusted as its replication factor. During a reassignment the list holds
+ * both the old and the new replicas.
  *
- * <p>Without the list of reassignments there is still evidence. The KRaft controller completes a reassignment in the same record that
- * fills the ISR, so a partition whose replicas are all in sync is not being reassigned.
+ * <p>Backups and exports of topics ask here, so that they do not silently save a replication factor that is too high. Operations that add
+ * partitions ask too, because the new partitions would keep the wrong number of replicas.
+ *
+ * <p>Without the list of reassignments there is still evidence. The KRaft controller completes a reassignment in the same record that fills
+ * the ISR, so a partition whose replicas are all in sync is not being reassigned.
  */
 public final class ReplicaLists {
     private ReplicaLists() {}
 
     /**
-     * The partitions whose target replication factor may be too high, because reassignments could not be listed, or because one may have
-     * completed after the topic was described and before they were listed.
+     * Returns the numbers of the partitions whose target replication factor may be too high. Either reassignments could not be listed, or
+     * one may have completed after the topic was described and before the reassignments were listed.
      */
     public static List<Integer> unconfirmed(ClusterState state, Topic topic) {
         List<Integer> suspects = suspects(topic);
         if (suspects.isEmpty() || !state.reassignments().isComplete()) {
             return suspects;
         }
-        // A reassignment completes only when a replica catches up, which needs its broker.
+        // The list is complete, so only a reassignment that has just ended can be missing. It ends only when a replica
+        // catches up, which needs that replica's broker to be online.
         Set<Integer> online = state.onlineBrokers();
         return suspects.stream()
                 .filter(index -> topic.targetReplicas(index).stream()
@@ -41,26 +46,28 @@ public final class ReplicaLists {
     }
 
     /**
-     * Why no partitions should be added now, with the remedy. The controller gives new partitions as many replicas as an arbitrary existing
-     * one has at that moment, and rejects assignments of another length ({@code ReplicationControlManager.createPartitions}).
+     * Returns why no partitions should be added to a topic now, with the remedy; empty if they may be. The controller gives new partitions
+     * as many replicas as an arbitrary existing one has at that moment, and rejects assignments of another length
+     * ({@code ReplicationControlManager.createPartitions}).
      */
     public static Optional<String> growthObjection(Topic topic, Observed<List<OngoingReassignment>> reassignments) {
-        List<OngoingReassignment> own = reassignments.orElse(List.of()).stream()
+        List<OngoingReassignment> topicReassignments = reassignments.orElse(List.of()).stream()
                 .filter(ongoing -> ongoing.partition().topic().equals(topic.name()))
                 .toList();
-        for (OngoingReassignment ongoing : own) {
-            int target = ongoing.target().size();
-            int other = IntStream.concat(
+        // A listed reassignment is harmless only if every current replica list of the topic has its target length.
+        for (OngoingReassignment ongoing : topicReassignments) {
+            int targetLength = ongoing.target().size();
+            int otherLength = IntStream.concat(
                             IntStream.of(ongoing.replicas().size()),
                             IntStream.range(0, topic.partitionCount()).map(topic::replicationFactor))
-                    .filter(length -> length != target)
+                    .filter(length -> length != targetLength)
                     .findFirst()
-                    .orElse(target);
-            if (other != target) {
+                    .orElse(targetLength);
+            if (otherLength != targetLength) {
                 return Optional.of(Reasons.typed(
                         "partition " + ongoing.partition().partition()
-                                + " is being reassigned, so new partitions could get replication factor " + other
-                                + " instead of " + target
+                                + " is being reassigned, so new partitions could get replication factor " + otherLength
+                                + " instead of " + targetLength
                                 + "; add them after the reassignment has completed or been cancelled",
                         ReassignmentInProgressException::new));
             }
@@ -68,6 +75,7 @@ public final class ReplicaLists {
         if (reassignments.isComplete()) {
             return Optional.empty();
         }
+        // Reassignments may be missing from the list, so object if the ISRs do not rule one out.
         Gap gap = reassignments.gaps().get(0);
         return suspects(topic).stream()
                 .findFirst()
@@ -79,7 +87,7 @@ public final class ReplicaLists {
                                 : ""));
     }
 
-    /** Why an unconfirmed partition may be one that is being reassigned. */
+    /** Returns a clause that says why an unconfirmed partition may be, or may just have been, in a reassignment. */
     public static String doubt(Topic topic, int index, Observed<List<OngoingReassignment>> reassignments) {
         return "partition " + index + " has " + topic.inSyncCount(index) + " of " + topic.replicationFactor(index)
                 + " replicas in sync and "
@@ -89,15 +97,19 @@ public final class ReplicaLists {
                         .orElse("may have been at the end of a reassignment");
     }
 
-    /** Partitions that are not fully in sync, and whose length no partition with a known replication factor confirms. */
+    /**
+     * Returns the numbers of the partitions whose replica list may be lengthened by an unlisted reassignment, judged by the topic alone. A
+     * partition's replication factor is certain if its reassignment is listed, or if all its replicas are in sync. Any other partition is a
+     * suspect, unless its list is as long as one of those certain factors.
+     */
     public static List<Integer> suspects(Topic topic) {
-        Set<Integer> known = IntStream.range(0, topic.partitionCount())
+        Set<Integer> certainFactors = IntStream.range(0, topic.partitionCount())
                 .filter(index ->
                         topic.isReassigning(index) || topic.inSyncCount(index) >= topic.replicationFactor(index))
                 .mapToObj(topic::targetReplicationFactor)
                 .collect(Collectors.toSet());
         return IntStream.range(0, topic.partitionCount())
-                .filter(index -> !known.contains(topic.targetReplicationFactor(index)))
+                .filter(index -> !certainFactors.contains(topic.targetReplicationFactor(index)))
                 .boxed()
                 .toList();
     }

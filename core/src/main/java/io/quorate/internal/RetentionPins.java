@@ -22,74 +22,92 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The values in milliseconds that a change of dynamic broker configs must also set, so that no broker loses its retention
- * ({@link RetentionReset}). A pin replaces the removal of its key, which would trigger the bug too.
+ * Works out the pins that a change of dynamic broker configs needs. A pin is a dynamic {@code log.retention.ms} or {@code log.roll.ms} that
+ * repeats the time which a broker's file gives in hours or minutes. Without the pin, the change makes a broker with the bug in
+ * {@link RetentionReset} use seven days instead, and so delete records early or keep them too long.
  *
- * <p>A change of the cluster's defaults pins the longest time there, which also protects brokers that are down or join later. Brokers
- * with a shorter time first get their own. Each write is safe on its own, so a process may die between them.
+ * <p>Plans compute the pins to show them, and the code that writes log defaults sends them together with the change. This class writes
+ * nothing. If the change removes a key that needs a pin, the pin is written instead, because the removal would trigger the bug too.
+ *
+ * <p>A change of the cluster's defaults pins the longest time of any broker as a cluster default, which also protects brokers that are down
+ * or join later. Brokers with a shorter time first get their own pin. For example, if the files of brokers 1 and 2 have 30 days and that of
+ * broker 3 has 14, broker 3 gets a pin of 14 days, and then the cluster one of 30. Each write is safe on its own, so a process may die
+ * between them.
+ *
+ * <p>A resource name is a broker's node id, or {@link #CLUSTER}.
  */
 public final class RetentionPins {
     /** The resource name of the cluster's defaults. */
     public static final String CLUSTER = "";
 
-    private final Map<Integer, BrokerSettings> before;
-    private final Map<Integer, BrokerSettings> after;
+    private final Map<Integer, BrokerSettings> brokersBefore;
+    private final Map<Integer, BrokerSettings> brokersAfter;
+
+    /** The pinned milliseconds, by resource name and then by key. */
     private final Map<String, Map<String, String>> pins = new TreeMap<>();
 
     private RetentionPins(Map<Integer, BrokerSettings> brokers) {
-        this.before = new TreeMap<>(brokers);
-        this.after = new TreeMap<>(brokers);
+        this.brokersBefore = new TreeMap<>(brokers);
+        this.brokersAfter = new TreeMap<>(brokers);
     }
 
     /**
-     * Finds the pins.
+     * Finds the pins by simulating the changes, those of the cluster's defaults first, which is the order in which they are written.
      *
-     * @param brokers those that could be read; with synonyms if a key is removed
-     * @param changes the edits by resource name, those of the cluster being written first; an empty value removes the key
+     * @param brokers the settings of the brokers that could be read. If a key is removed, they must have been read with synonyms, which
+     *     show the value that applies afterwards.
+     * @param changes the edits by resource name and then by key; an empty value removes the key
      */
     public static RetentionPins of(
             Map<Integer, BrokerSettings> brokers, Map<String, Map<String, Optional<String>>> changes) {
         RetentionPins all = new RetentionPins(brokers);
-        new TreeMap<>(changes).forEach(all::change);
+        new TreeMap<>(changes).forEach(all::simulateEditsAndAddPins);
         return all;
     }
 
-    /** Finds the pins for values that a plan sets, by resource name. */
+    /** Finds the pins for a plan that only sets values, which are given by resource name and then by key. */
     public static RetentionPins of(ClusterState state, Map<String, Map<String, String>> values) {
         Map<String, Map<String, Optional<String>>> changes = new HashMap<>();
-        values.forEach((name, set) -> set.forEach((key, value) ->
-                changes.computeIfAbsent(name, any -> new HashMap<>()).put(key, Optional.of(value))));
+        values.forEach((resourceName, set) -> set.forEach((key, value) ->
+                changes.computeIfAbsent(resourceName, any -> new HashMap<>()).put(key, Optional.of(value))));
         return of(BrokerSettings.byBroker(state), changes);
     }
 
-    /** Whether a pin would replace the removal of a broker's own value. */
+    /** Returns whether a request to remove a broker's own dynamic value of this key would write a pin instead. */
     public static boolean replacesRemoval(BrokerSettings broker, String key) {
-        return RetentionReset.KEYS.contains(key) && needsPin(List.of(withoutOwn(broker, key)), key);
+        return RetentionReset.KEYS.contains(key) && needsPin(List.of(withoutOwnDynamicValue(broker, key)), key);
     }
 
-    private void change(String name, Map<String, Optional<String>> edits) {
-        edits.forEach((key, value) -> edit(name, key, value));
+    /**
+     * Applies the edits of one resource to the simulated settings. If they can trigger the bug, adds the pins that the brokers then need.
+     */
+    private void simulateEditsAndAddPins(String resourceName, Map<String, Optional<String>> edits) {
+        edits.forEach((key, value) -> simulateEdit(resourceName, key, value));
         if (edits.keySet().stream().noneMatch(RetentionReset::isTrigger)) {
             return;
         }
         for (String key : RetentionReset.KEYS) {
-            Map<Integer, BrokerSettings> reached = new TreeMap<>(after);
-            reached.keySet().removeIf(nodeId -> !reaches(name, nodeId));
-            if (name.equals(CLUSTER)) {
-                // A broker's own value does not protect one that joins later with the same file.
-                reached.replaceAll((nodeId, broker) -> withoutOwn(broker, key));
+            Map<Integer, BrokerSettings> brokersInScope = new TreeMap<>(brokersAfter);
+            brokersInScope.keySet().removeIf(nodeId -> !appliesToBroker(resourceName, nodeId));
+            if (resourceName.equals(CLUSTER)) {
+                // Judge each broker without its own dynamic value, because that value does not protect a broker that
+                // joins later with the same file.
+                brokersInScope.replaceAll((nodeId, broker) -> withoutOwnDynamicValue(broker, key));
             }
-            if (needsPin(reached.values(), key)) {
-                pin(name, key, reached);
+            if (needsPin(brokersInScope.values(), key)) {
+                addPinsForKey(resourceName, key, brokersInScope);
             }
         }
     }
 
-    private static BrokerSettings withoutOwn(BrokerSettings broker, String key) {
+    private static BrokerSettings withoutOwnDynamicValue(BrokerSettings broker, String key) {
         return broker.with(DYNAMIC_BROKER, Map.of(key, Optional.empty()));
     }
 
-    /** If one broker reports a cluster default, the others only lag behind, and a pin would overwrite it. */
+    /**
+     * Returns whether some broker may have the bug and would lose its time for this key, and no broker reports a cluster default for the
+     * key. If one does report a default, the others only lag behind, and a pin would overwrite that default.
+     */
     private static boolean needsPin(Collection<BrokerSettings> brokers, String key) {
         return brokers.stream()
                         .anyMatch(broker -> RetentionReset.mayAffect(broker) && RetentionReset.isAtRisk(broker, key))
@@ -97,41 +115,48 @@ public final class RetentionPins {
                         .isEmpty());
     }
 
-    private void pin(String name, String key, Map<Integer, BrokerSettings> brokers) {
-        Map<Integer, Long> times = new TreeMap<>();
+    /**
+     * Pins the longest time of these brokers on the resource. That would lengthen the time of the other brokers, so each of them gets a pin
+     * of its own, unless it already has a dynamic value.
+     */
+    private void addPinsForKey(String resourceName, String key, Map<Integer, BrokerSettings> brokers) {
+        Map<Integer, Long> millisByBroker = new TreeMap<>();
         brokers.forEach(
-                (nodeId, broker) -> RetentionReset.millis(broker, key).ifPresent(time -> times.put(nodeId, time)));
-        long longest = times.containsValue(-1L) ? -1 : Collections.max(times.values());
-        times.forEach((nodeId, time) -> {
-            if (time != longest && !Objects.requireNonNull(after.get(nodeId)).isDynamic(key)) {
-                add(nodeId.toString(), key, time);
+                (nodeId, broker) -> RetentionReset.millis(broker, key).ifPresent(time -> millisByBroker.put(nodeId, time)));
+        // -1 means unlimited, which is longer than any time.
+        long longest = millisByBroker.containsValue(-1L) ? -1 : Collections.max(millisByBroker.values());
+        millisByBroker.forEach((nodeId, time) -> {
+            if (time != longest && !Objects.requireNonNull(brokersAfter.get(nodeId)).isDynamic(key)) {
+                addPin(nodeId.toString(), key, time);
             }
         });
-        add(name, key, longest);
+        addPin(resourceName, key, longest);
     }
 
-    private void add(String name, String key, long time) {
-        pins.computeIfAbsent(name, any -> new TreeMap<>()).put(key, String.valueOf(time));
-        edit(name, key, Optional.of(String.valueOf(time)));
+    /** Records a pin, and applies it to the simulated settings. */
+    private void addPin(String resourceName, String key, long time) {
+        pins.computeIfAbsent(resourceName, any -> new TreeMap<>()).put(key, String.valueOf(time));
+        simulateEdit(resourceName, key, Optional.of(String.valueOf(time)));
     }
 
-    private void edit(String name, String key, Optional<String> value) {
-        ConfigValue.Source level = name.equals(CLUSTER) ? DYNAMIC_CLUSTER_DEFAULT : DYNAMIC_BROKER;
-        after.replaceAll((nodeId, broker) -> reaches(name, nodeId)
-                ? broker.with(level, Map.of(key, value.map(text -> new ConfigValue(text, level))))
+    /** Sets a key in the simulated settings, or removes it if the value is empty, on each broker to which the resource applies. */
+    private void simulateEdit(String resourceName, String key, Optional<String> value) {
+        ConfigValue.Source source = resourceName.equals(CLUSTER) ? DYNAMIC_CLUSTER_DEFAULT : DYNAMIC_BROKER;
+        brokersAfter.replaceAll((nodeId, broker) -> appliesToBroker(resourceName, nodeId)
+                ? broker.with(source, Map.of(key, value.map(text -> new ConfigValue(text, source))))
                 : broker);
     }
 
-    private static boolean reaches(String name, Integer nodeId) {
-        return name.equals(CLUSTER) || name.equals(nodeId.toString());
+    private static boolean appliesToBroker(String resourceName, Integer nodeId) {
+        return resourceName.equals(CLUSTER) || resourceName.equals(nodeId.toString());
     }
 
-    /** The pins by resource name. */
+    /** Returns the pinned milliseconds, by resource name and then by key; empty if the change needs no pin. */
     public Map<String, Map<String, String>> values() {
         return Collections.unmodifiableMap(pins);
     }
 
-    /** The edits of a resource together with its pins. */
+    /** Returns a copy of a resource's edits with its pins added. A pin replaces an edit of the same key. */
     public Map<String, Optional<String>> addTo(ConfigResource resource, Map<String, Optional<String>> edits) {
         Map<String, Optional<String>> all = new TreeMap<>(edits);
         pins.getOrDefault(resource.name(), Map.of()).forEach((key, value) -> all.put(key, Optional.of(value)));
@@ -139,37 +164,40 @@ public final class RetentionPins {
     }
 
     Map<Integer, BrokerSettings> before() {
-        return before;
+        return brokersBefore;
     }
 
-    /** The brokers' settings after the changes and the pins. */
+    /** Returns the brokers' settings as they will be after the changes and the pins. */
     public Map<Integer, BrokerSettings> after() {
-        return Collections.unmodifiableMap(after);
+        return Collections.unmodifiableMap(brokersAfter);
     }
 
-    /** Why later pins must not be written in place of these: they do not know a broker's own time, and would change it. */
-    public Optional<String> outdatedBy(RetentionPins later) {
-        Set<Integer> unread = new TreeSet<>(before.keySet());
-        unread.removeAll(later.before.keySet());
-        return unread.isEmpty() || pins.equals(later.pins)
+    /**
+     * Compares the pins of a plan with those computed again just before it is applied, and returns a reason to refuse the plan if they
+     * differ and a broker can no longer be read. The fresh pins do not know that broker's time, and could change it.
+     */
+    public Optional<String> outdatedBy(RetentionPins fresh) {
+        Set<Integer> noLongerRead = new TreeSet<>(brokersBefore.keySet());
+        noLongerRead.removeAll(fresh.brokersBefore.keySet());
+        return noLongerRead.isEmpty() || pins.equals(fresh.pins)
                 ? Optional.empty()
-                : Optional.of(Text.named("broker", unread)
+                : Optional.of(Text.named("broker", noLongerRead)
                         + " can no longer be read, so the retention there would not be kept: start the broker");
     }
 
     @Override
     public String toString() {
         List<String> parts = new ArrayList<>();
-        Map<String, List<String>> brokers = new LinkedHashMap<>();
-        pins.forEach((name, values) -> {
+        Map<String, List<String>> brokersByPinText = new LinkedHashMap<>();
+        pins.forEach((resourceName, values) -> {
             String text = Text.and(values.entrySet());
-            if (name.equals(CLUSTER)) {
+            if (resourceName.equals(CLUSTER)) {
                 parts.add(text + " on the cluster");
             } else {
-                brokers.computeIfAbsent(text, any -> new ArrayList<>()).add(name);
+                brokersByPinText.computeIfAbsent(text, any -> new ArrayList<>()).add(resourceName);
             }
         });
-        brokers.forEach((text, ids) -> parts.add(text + " on " + Text.named("broker", ids)));
+        brokersByPinText.forEach((text, ids) -> parts.add(text + " on " + Text.named("broker", ids)));
         return String.join(", ", parts);
     }
 }

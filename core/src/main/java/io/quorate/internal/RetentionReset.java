@@ -10,9 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Recognizes KAFKA-17584. When any dynamic log config of a broker is set or removed, the broker rebuilds its log defaults from the keys
- * in milliseconds alone, so a time in hours or minutes becomes seven days. DescribeConfigs still reports the configured time. With
- * KRaft this recurs at each start, because the broker applies its dynamic configs as a change. {@link RetentionPins} avoids it.
+ * Recognizes KAFKA-17584. When any dynamic log config of a broker is set or removed, the broker rebuilds its log defaults from the keys in
+ * milliseconds alone, so a time in hours or minutes becomes seven days. With KRaft this recurs at each start, because the broker applies
+ * its dynamic configs as a change.
+ *
+ * <p>DescribeConfigs still reports the configured time, so the reset can only be inferred from a broker's settings. Health checks,
+ * reassignment plans and upgrade plans do that here, because such a broker deletes records that its topics should keep for longer.
+ * {@link RetentionPins} avoids the bug in Quorate's own writes.
  */
 public final class RetentionReset {
     /** The bug and its releases, for messages. */
@@ -23,7 +27,10 @@ public final class RetentionReset {
     /** Kafka's default of both {@link #KEYS}, in milliseconds. */
     public static final long SEVEN_DAYS = Duration.ofDays(7).toMillis();
 
-    /** The roll time counts too, because a segment is deleted only when its newest record has expired. */
+    /**
+     * The keys in milliseconds whose time the bug resets. The roll time matters to retention too, because a segment is deleted only when
+     * its newest record has expired.
+     */
     static final List<String> KEYS = List.of(RETENTION, "log.roll.ms");
 
     private RetentionReset() {}
@@ -34,7 +41,7 @@ public final class RetentionReset {
                 || (major == 3 && (minor < 7 || (minor == 7 && patch < 2) || (minor == 8 && patch < 1)));
     }
 
-    /** Whether a broker's release line has the bug in any patch release. */
+    /** Returns whether a broker may run a release line that has the bug in any patch release. Brokers do not report the patch release. */
     public static boolean mayAffect(BrokerSettings broker) {
         return BrokerRelease.mayRun(broker, "2.6", "3.8");
     }
@@ -44,7 +51,12 @@ public final class RetentionReset {
         return InheritedConfigs.topicKey(key).isPresent();
     }
 
-    /** The configured times, by their keys in milliseconds, that an affected broker with these dynamic configs has lost. */
+    /**
+     * Returns the configured times that the bug has replaced with seven days, in milliseconds by key. The result is empty unless the broker
+     * has a dynamic config that triggers the bug.
+     *
+     * <p>This method assumes that the broker's release has the bug, which {@link #mayAffect} and {@link #affects} check.
+     */
     public static SortedMap<String, Long> lost(BrokerSettings broker) {
         SortedMap<String, Long> lost = new TreeMap<>();
         if (broker.values().keySet().stream().anyMatch(key -> broker.isDynamic(key) && isTrigger(key))) {
@@ -54,13 +66,19 @@ public final class RetentionReset {
         return lost;
     }
 
-    /** Whether the bug would change one of the {@link #KEYS}. */
+    /**
+     * Returns whether the bug would change one of the {@link #KEYS}: the key itself has no value, and the time that the broker has in hours
+     * or minutes is not seven days.
+     */
     static boolean isAtRisk(BrokerSettings broker, String key) {
         return broker.strongest(key).isEmpty()
                 && millis(broker, key).filter(time -> time != SEVEN_DAYS).isPresent();
     }
 
-    /** The configured time: -1 if it is unlimited, and empty if it is not a number. */
+    /**
+     * Returns the configured time for one of the {@link #KEYS} in milliseconds, whichever unit it was set in: -1 if it is unlimited, seven
+     * days if it is not set, and empty if it is not a number.
+     */
     public static Optional<Long> millis(BrokerSettings broker, String key) {
         try {
             return Optional.of(broker.effective(key)
@@ -71,13 +89,13 @@ public final class RetentionReset {
         }
     }
 
-    /** Whether these times include a retention below seven days, so that restoring it deletes records. */
+    /** Returns whether the {@linkplain #lost lost times} include a retention below seven days, so that returning to it deletes records. */
     public static boolean hasShorterRetention(Map<String, Long> times) {
         long retention = times.getOrDefault(RETENTION, SEVEN_DAYS);
         return retention >= 0 && retention < SEVEN_DAYS;
     }
 
-    /** Whether the first retention is known to be shorter than the second. */
+    /** Returns whether the configured retention of {@code one} is shorter than that of {@code other}; false if either is not a number. */
     public static boolean keepsLess(BrokerSettings one, BrokerSettings other) {
         return millis(one, RETENTION)
                 .filter(time -> time >= 0)
@@ -85,7 +103,7 @@ public final class RetentionReset {
                 .isPresent();
     }
 
-    /** A retention in milliseconds, for messages. */
+    /** Formats a retention in milliseconds for a message. */
     public static String describe(long millis) {
         return millis < 0 ? "unlimited" : Text.duration(Duration.ofMillis(millis));
     }

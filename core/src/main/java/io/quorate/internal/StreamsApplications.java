@@ -11,25 +11,32 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Recognises Kafka Streams applications by their internal topics, which also works while they are stopped: the group id is the
+ * Recognizes Kafka Streams applications by their internal topics, which also works while they are stopped: the group id is the
  * {@code application.id}, and the topics are named {@code ID-NAME-changelog} or {@code ID-NAME-repartition}. Immutable.
+ *
+ * <p>Plans that add partitions or delete a topic use it to warn of the applications that would stop. Restores and cutover checks use it to
+ * find the changelogs whose state belongs to a group's offsets.
  */
 public final class StreamsApplications {
-    private static final String RESET =
+    private static final String RESET_ADVICE =
             "reset it with kafka-streams-application-reset.sh --input-topics, and delete its local state";
 
-    private final Map<String, List<String>> internalTopics = new TreeMap<>();
+    private final Map<String, List<String>> internalTopicsByApplication = new TreeMap<>();
 
-    /** Takes all visible groups and topics. A topic belongs to the longest group id that fits, as ids may begin alike. */
+    /**
+     * Takes all visible groups and topics. Ids can contain dashes and begin alike, so a topic belongs to the longest group id that fits:
+     * {@code shop-eu-counts-changelog} belongs to {@code shop-eu}, not to {@code shop}. A topic that fits no group is ignored.
+     */
     public StreamsApplications(Set<String> groups, Collection<String> topics) {
         topics.stream().filter(StreamsApplications::isInternal).sorted().forEach(topic -> {
-            int end = topic.lastIndexOf('-');
+            // Skip the suffix, then cut the name at each earlier dash until the rest is a group id.
+            int idEnd = topic.lastIndexOf('-');
             do {
-                end = topic.lastIndexOf('-', end - 1);
-            } while (end > 0 && !groups.contains(topic.substring(0, end)));
-            if (end > 0) {
-                internalTopics
-                        .computeIfAbsent(topic.substring(0, end), id -> new ArrayList<>())
+                idEnd = topic.lastIndexOf('-', idEnd - 1);
+            } while (idEnd > 0 && !groups.contains(topic.substring(0, idEnd)));
+            if (idEnd > 0) {
+                internalTopicsByApplication
+                        .computeIfAbsent(topic.substring(0, idEnd), id -> new ArrayList<>())
                         .add(topic);
             }
         });
@@ -39,34 +46,39 @@ public final class StreamsApplications {
         return topic.endsWith("-changelog") || topic.endsWith("-repartition");
     }
 
-    /** The topics that hold the state of a group; empty if it has none, or is no Streams application. */
+    /** Returns the topics that hold the state of a group; empty if it has no state, or is no Streams application. */
     public List<String> changelogs(String group) {
-        return internalTopics.getOrDefault(group, List.of()).stream()
+        return internalTopicsByApplication.getOrDefault(group, List.of()).stream()
                 .filter(topic -> topic.endsWith("-changelog"))
                 .toList();
     }
 
-    /** A clause for each application that more partitions may stop; {@code readers} are the groups that read the topic. */
+    /**
+     * Returns a warning clause for each application that may stop if the topic gets more partitions.
+     *
+     * @param readers the ids of the groups that read the topic
+     */
     public List<String> ofGrowth(String topic, Collection<String> readers) {
-        return dependents(topic, readers)
+        return describeDependents(topic, readers)
                 .map(application ->
-                        application + " and stops if the partition counts no longer match; to start it again, " + RESET
+                        application + " and stops if the partition counts no longer match; to start it again, " + RESET_ADVICE
                                 + " (its state is rebuilt only from input that is still retained)")
                 .toList();
     }
 
-    /** The same for the deletion of a topic. */
+    /** Like {@link #ofGrowth}, for the deletion of the topic. */
     public List<String> ofDeletion(String topic, Collection<String> readers) {
-        return dependents(topic, readers)
+        return describeDependents(topic, readers)
                 .map(application ->
                         application + " and stops or loses state without it; retire or change the application first")
                 .toList();
     }
 
-    private Stream<String> dependents(String topic, Collection<String> readers) {
-        return internalTopics.entrySet().stream()
-                .filter(one -> readers.contains(one.getKey()) || one.getValue().contains(topic))
-                .map(one -> "Kafka Streams application " + one.getKey() + " ("
-                        + Text.named("internal topic", one.getValue()) + ") depends on this topic");
+    /** Returns the start of a warning for each application that reads the topic, or has it as an internal topic. */
+    private Stream<String> describeDependents(String topic, Collection<String> readers) {
+        return internalTopicsByApplication.entrySet().stream()
+                .filter(application -> readers.contains(application.getKey()) || application.getValue().contains(topic))
+                .map(application -> "Kafka Streams application " + application.getKey() + " ("
+                        + Text.named("internal topic", application.getValue()) + ") depends on this topic");
     }
 }

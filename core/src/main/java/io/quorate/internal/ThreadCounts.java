@@ -8,13 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Recognizes KAFKA-20890. One change may at most double or halve a thread count. A starting KRaft broker applies its dynamic configs as
- * one change to its file, so it rejects a count that was reached in several steps, and the other dynamic configs with it.
+ * Recognizes KAFKA-20890. One dynamic change may at most double or halve a thread count. A starting KRaft broker applies all its dynamic
+ * configs as one change to the values in its file. So it rejects a count that was reached in several steps, such as 8 to 16 to 32, and the
+ * other dynamic configs with it.
+ *
+ * <p>Config plans warn of such a count, and upgrades check for it before they restart a broker. Otherwise the broker would start without
+ * its dynamic retention or {@code min.insync.replicas}.
  */
 public final class ThreadCounts {
     public static final String BUG = "KAFKA-20890";
 
-    private static final String FOLLOWERS = "remote.log.manager.follower.thread.pool.size";
+    private static final String FOLLOWER_POOL_KEY = "remote.log.manager.follower.thread.pool.size";
 
     /** The first release line that checks each count, as 100 * major + minor. {@code ThreadCountsIT} compares the keys with Kafka's. */
     private static final Map<String, Integer> CHECKED_SINCE = Map.ofEntries(
@@ -27,16 +31,16 @@ public final class ThreadCounts {
             Map.entry("remote.log.manager.copier.thread.pool.size", 400),
             Map.entry("remote.log.manager.expiration.thread.pool.size", 400),
             Map.entry("remote.log.reader.threads", 400),
-            Map.entry(FOLLOWERS, 402));
+            Map.entry(FOLLOWER_POOL_KEY, 402));
 
     public static final List<String> KEYS =
             CHECKED_SINCE.keySet().stream().sorted().toList();
 
     /**
-     * A dynamic count that is too far from the one with which the broker starts.
+     * A dynamic count that is more than twice, or less than half, the count with which the broker starts.
      *
      * @param file the count in the broker's file, or Kafka's default
-     * @param perBroker whether it is the broker's own value, and not the cluster's default
+     * @param perBroker whether the dynamic count is the broker's own value, and not the cluster's default
      */
     public record Jump(String key, int file, int dynamic, boolean perBroker) {
         /** Whether a release checks this count. An earlier one ignores its dynamic value, and applies the other configs. */
@@ -44,7 +48,7 @@ public final class ThreadCounts {
             return 100 * major + minor >= CHECKED_SINCE.getOrDefault(key, 0);
         }
 
-        /** The cause, the effect and the remedy. */
+        /** Describes the cause, the effect and the remedy, without a final period. */
         public String describe() {
             return "the dynamic " + key + "=" + dynamic + " is "
                     + (dynamic > file ? "more than twice" : "less than half")
@@ -57,39 +61,43 @@ public final class ThreadCounts {
 
     private ThreadCounts() {}
 
-    /** Whether a KRaft broker meets the bug at every start. From 4.1 it does only if it has no metadata snapshot with the count. */
+    /**
+     * Returns whether a KRaft broker of this release meets the bug at every start. From 4.1 it does so only if it has no metadata snapshot
+     * with the count.
+     */
     public static boolean affectsEveryStart(int major, int minor) {
         return major < 4 || (major == 4 && minor == 0);
     }
 
     /**
-     * The counts that a broker with the bug would reject.
+     * Returns the dynamic counts that a broker with the bug would reject at its start. The broker's release and mode are not checked here.
+     * A count whose static or dynamic value is unknown is skipped.
      *
      * @param broker read with synonyms, and with the static values that it will start with
      */
     public static List<Jump> rejected(BrokerSettings broker) {
         List<Jump> jumps = new ArrayList<>();
         for (String key : KEYS) {
-            int file = count(broker.at(ConfigValue.Source.STATIC_BROKER, key)
-                    // The deprecated name still sizes that pool.
-                    .or(() -> key.equals(FOLLOWERS)
+            int staticCount = parseCount(broker.at(ConfigValue.Source.STATIC_BROKER, key)
+                    // The deprecated key still sizes the follower pool if the file lacks the new one.
+                    .or(() -> key.equals(FOLLOWER_POOL_KEY)
                             ? broker.at(ConfigValue.Source.STATIC_BROKER, "remote.log.manager.thread.pool.size")
                             : Optional.empty())
                     .or(() -> broker.at(ConfigValue.Source.DEFAULT, key)));
-            int dynamic = broker.isDynamic(key) ? count(broker.strongest(key)) : 0;
-            if (file > 0 && dynamic > 0 && (dynamic > 2 * file || dynamic < file / 2)) {
+            int dynamicCount = broker.isDynamic(key) ? parseCount(broker.strongest(key)) : 0;
+            if (staticCount > 0 && dynamicCount > 0 && (dynamicCount > 2 * staticCount || dynamicCount < staticCount / 2)) {
                 jumps.add(new Jump(
                         key,
-                        file,
-                        dynamic,
+                        staticCount,
+                        dynamicCount,
                         broker.at(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()));
             }
         }
         return jumps;
     }
 
-    /** Zero if it is unknown. */
-    private static int count(Optional<ConfigValue> config) {
+    /** Returns 0 if the value is missing or is not a plain number. */
+    private static int parseCount(Optional<ConfigValue> config) {
         return config.map(value -> value.value().strip())
                 .filter(text -> text.matches("\\d{1,9}"))
                 .map(Integer::parseInt)

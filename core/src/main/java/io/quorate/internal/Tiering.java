@@ -6,16 +6,19 @@ import io.quorate.cluster.ConfigValue;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tells which topics and brokers use tiered storage, from configs that were already read. */
+/**
+ * Finds out which topics and brokers use tiered storage, from configs that were already read. Plans and backups ask because a tiered topic
+ * can have records in remote storage, which the sizes of log dirs do not include.
+ */
 public final class Tiering {
     public static final String BROKER_KEY = "remote.log.storage.system.enable";
 
-    /** Brokers do not flag it as internal. */
+    /** The topic in which Kafka tracks the remote segments. Brokers do not flag it as internal. */
     public static final String METADATA_TOPIC = "__remote_log_metadata";
 
     private Tiering() {}
 
-    /** False if the topic's configs were not read. */
+    /** Returns whether a topic has remote storage enabled; false if its configs were not read. */
     public static boolean isTiered(ClusterState state, String topic) {
         var configs = state.topicConfigs().orElse(Map.of()).get(topic);
         return configs != null && isTiered(configs.values());

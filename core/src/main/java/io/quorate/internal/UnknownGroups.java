@@ -5,13 +5,19 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import java.util.Collection;
 
-/** The gap for groups of a type that is newer than kafka-clients or Quorate. Backups store its subject. */
+/**
+ * Builds and recognizes the gap for groups of a type that is newer than kafka-clients or Quorate. A listing of all types of groups adds the
+ * gap, and restore plans recognize it. Backups store its subject, so the subject must not change.
+ */
 public final class UnknownGroups {
     private static final String SUBJECT = "groups of an unknown type";
 
     private UnknownGroups() {}
 
-    /** Worded so that {@link Gap#needsNewerClient()} holds: the groups exist, so a backup without them is partial. */
+    /**
+     * Returns the gap for these groups. Its cause is worded so that {@link Gap#needsNewerClient()} holds: the groups exist, so a backup
+     * without them is partial.
+     */
     public static Gap gap(Collection<String> ids) {
         return new Gap(
                 SUBJECT,

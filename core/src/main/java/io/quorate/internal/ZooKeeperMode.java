@@ -6,15 +6,23 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import java.util.Map;
 
-/** Tells a cluster that has no metadata quorum from one that does not report it. */
+/**
+ * Distinguishes a cluster that has no metadata quorum, because it uses ZooKeeper, from one that only does not report its quorum.
+ *
+ * <p>Restart checks and health checks ask before they judge the quorum. Otherwise they would treat the missing quorum of every ZooKeeper
+ * cluster as something that could not be read. The durability plan asks before it judges the ZooKeeper ensemble.
+ */
 public final class ZooKeeperMode {
-    /** The gap that health reports in place of the quorum. No Kafka release can fill it. */
+    /** The gap that health reports in place of the quorum's gap. No Kafka release can supply what is missing. */
     public static final Gap ZOOKEEPER_NOT_CHECKED =
             new Gap("quorum: ZooKeeper itself is not checked", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper");
 
     private ZooKeeperMode() {}
 
-    /** False if no broker's configs were read, and during a migration, when KRaft controllers may already be in charge. */
+    /**
+     * Returns whether describing the quorum is unsupported and every broker that was read uses only ZooKeeper. The answer is false if no
+     * broker's configs were read, and during a migration, when KRaft controllers may already be in charge.
+     */
     public static boolean isCertain(ClusterState state) {
         var brokers = state.brokerConfigs().orElse(Map.of()).values();
         return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)

@@ -45,10 +45,13 @@ public final class OpenControllerListeners {
         List<NodeListeners> nodes =
                 settingsOfNodes.stream().map(NodeListeners::new).toList();
         Set<String> open = new TreeSet<>();
+        // There is no login to bypass unless some node is a broker and every broker listener authenticates.
         if (nodes.stream().allMatch(node -> node.brokerListeners().isEmpty())
                 || !nodes.stream().allMatch(NodeListeners::authenticatesOnEveryBrokerListener)) {
             return open;
         }
+        // Judge the controllers' own listeners if any controller is among the nodes. Otherwise only the listener
+        // through which the brokers reach them is known.
         boolean includesController =
                 nodes.stream().anyMatch(node -> !node.boundControllerListeners().isEmpty());
         for (NodeListeners node : nodes) {
@@ -92,6 +95,7 @@ public final class OpenControllerListeners {
             return !boundHosts().isEmpty() && brokerListeners().stream().allMatch(this::authenticates);
         }
 
+        /** Returns whether a listener accepts clients without a login or a certificate, on an address that other hosts may reach. */
         boolean isOpen(String listener) {
             boolean acceptsAnyone = protocol(listener).equals("PLAINTEXT")
                     || (protocol(listener).equals("SSL") && clientAuth(listener).matches("none|requested"));
@@ -104,7 +108,7 @@ public final class OpenControllerListeners {
          */
         Optional<String> plaintextListenerOfRemoteControllers() {
             boolean controllersAreRemote = Stream.of("controller.quorum.voters", "controller.quorum.bootstrap.servers")
-                    .flatMap(key -> list(key).stream())
+                    .flatMap(key -> listSetting(key).stream())
                     .map(address -> address.replaceFirst(".*@", "").replaceFirst(":\\d+$", ""))
                     .anyMatch(OpenControllerListeners::isKnownAndNotLoopback);
             return controllerListenerNames().stream()
@@ -123,7 +127,7 @@ public final class OpenControllerListeners {
             if (!settings.containsKey(key)) {
                 return listener;
             }
-            return list(key).stream()
+            return listSetting(key).stream()
                     .map(entry -> entry.toUpperCase(Locale.ROOT).split("\\s*:\\s*", 2))
                     .filter(entry -> entry.length == 2 && entry[0].equals(listener))
                     .map(entry -> entry[1])
@@ -139,7 +143,7 @@ public final class OpenControllerListeners {
         }
 
         private List<String> controllerListenerNames() {
-            return list("controller.listener.names").stream()
+            return listSetting("controller.listener.names").stream()
                     .map(name -> name.toUpperCase(Locale.ROOT))
                     .toList();
         }
@@ -147,7 +151,7 @@ public final class OpenControllerListeners {
         /** Returns the host that each listener binds. An empty host stands for every interface. */
         private Map<String, String> boundHosts() {
             Map<String, String> hosts = new HashMap<>();
-            for (String listener : list("listeners")) {
+            for (String listener : listSetting("listeners")) {
                 Matcher parts = LISTENER.matcher(listener);
                 if (parts.matches()) {
                     hosts.put(parts.group(1).toUpperCase(Locale.ROOT), parts.group(2));
@@ -156,7 +160,7 @@ public final class OpenControllerListeners {
             return hosts;
         }
 
-        private List<String> list(String key) {
+        private List<String> listSetting(String key) {
             return Stream.of(settings.getOrDefault(key, "").split(",", -1))
                     .map(String::strip)
                     .filter(element -> !element.isEmpty())
