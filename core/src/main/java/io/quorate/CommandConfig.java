@@ -29,7 +29,8 @@ final class CommandConfig {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }
         if (Collections.disjoint(settings.keySet(), AdminClientConfig.configNames()) && isOfAnApplication(file)) {
-            // Its security settings would be ignored, and its placeholders have defaults that may name another cluster.
+            // An application's file would be misread: its security settings would be ignored, and its placeholders have
+            // defaults that may name another cluster.
             throw new IllegalArgumentException("Cannot connect: " + file
                     + " is an application's configuration, not a --command-config file. Read it with ClientConfigFile,"
                     + " and pass the settings of one of its clients to Quorate.connect.");
@@ -49,7 +50,7 @@ final class CommandConfig {
         }
     }
 
-    /** With the defaults of the properties, and with values that are not strings. */
+    /** Copies the properties, including their defaults and values that are not strings. */
     static Map<String, Object> of(Properties properties) {
         Map<String, Object> settings = new HashMap<>();
         properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));

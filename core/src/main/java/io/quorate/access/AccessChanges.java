@@ -125,11 +125,14 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         }
         List<String> lines =
                 new ArrayList<>(Repeats.same(steps, AccessChanges::resource, step -> "will " + text(step)));
-        lines.addAll(Repeats.same(leftOut, AccessChanges::name, LeftOut::text));
+        lines.addAll(Repeats.same(leftOut, AccessChanges::leftOutName, LeftOut::text));
         return String.join("\n", lines);
     }
 
-    /** Only ACLs that differ in nothing but this name are merged. The wildcard is always shown. */
+    /**
+     * The resource name by which {@link #describe} merges otherwise equal lines. Empty for a quota, and for the wildcard, which is always
+     * shown.
+     */
     private static String resource(AccessStep step) {
         String name = step instanceof AccessStep.CreateAcl create
                 ? create.acl().pattern().name()
@@ -139,7 +142,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         return name.equals("*") ? "" : name;
     }
 
-    private static String name(LeftOut left) {
+    private static String leftOutName(LeftOut left) {
         return left.drift().steps().stream()
                 .filter(step -> !(step instanceof AccessStep.ChangeLimit))
                 .findFirst()

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Compares what is declared with what was seen: ACLs in {@link AclComparison}, quotas in {@link QuotaComparison}, users here. */
+/**
+ * Finds the drifts for {@link AccessPolicy#validate}. Compares SCRAM users itself, ACLs through {@link AclComparison} and quotas through
+ * {@link QuotaComparison}.
+ */
 final class AccessComparison {
     private final AccessPolicy policy;
     private final List<AccessDrift> drifts = new ArrayList<>();
@@ -23,27 +26,30 @@ final class AccessComparison {
 
     static AccessReport compare(AccessPolicy policy, AccessState state, HostRanges ranges) {
         AccessComparison comparison = new AccessComparison(policy);
-        comparison.with(
+        comparison.compareSection(
                 state.access().acls(),
                 !policy.grants().isEmpty(),
                 "set authorizer.class.name on the brokers and controllers",
                 acls -> comparison.drifts.addAll(
                         new AclComparison(policy, acls, state.withoutAcls(), ranges).drifts()));
-        comparison.with(
+        comparison.compareSection(
                 state.access().quotas(),
                 !policy.quotas().isEmpty(),
                 "use brokers that offer the quota API (Kafka 2.6 or later)",
                 quotas -> comparison.drifts.addAll(QuotaComparison.drifts(policy, quotas)));
-        comparison.with(
+        comparison.compareSection(
                 state.access().scramUsers(),
                 !policy.users().isEmpty(),
                 "use brokers that offer the SCRAM API (Kafka 2.7 or later, 3.5 with KRaft)",
-                comparison::users);
+                comparison::addUserDrifts);
         return new AccessReport(state, comparison.drifts);
     }
 
-    /** What nobody could see is no drift of single things: it is not known whether they differ. */
-    private <T> void with(Observed<T> seen, boolean isDeclared, String howToEnable, Consumer<T> compare) {
+    /**
+     * Compares one section (ACLs, quotas or users), unless the policy neither declares anything in it nor owns names. An incomplete section
+     * is not compared: its gaps are reported instead, because it is unknown whether its entries differ.
+     */
+    private <T> void compareSection(Observed<T> seen, boolean isDeclared, String howToEnable, Consumer<T> compare) {
         if (!isDeclared && policy.owned().names().isEmpty()) {
             return;
         }
@@ -77,7 +83,7 @@ final class AccessComparison {
         };
     }
 
-    private void users(Map<String, Map<String, Integer>> seen) {
+    private void addUserDrifts(Map<String, Map<String, Integer>> seen) {
         policy.users().forEach((name, mechanisms) -> {
             Set<String> there = seen.getOrDefault(name, Map.of()).keySet();
             boolean isThere = mechanisms.isEmpty() ? !there.isEmpty() : there.containsAll(mechanisms);

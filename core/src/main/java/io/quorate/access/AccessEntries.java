@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Says for each difference of access which steps remove it, or why none does. */
+/** Builds the entries of {@link AccessChanges#explain}: for each violation, the steps that fix it, or the reason why it is left out. */
 final class AccessEntries {
     private AccessEntries() {}
 
-    /** A step that {@code outcomes} does not have is still to be made. */
+    /** A step that is missing from {@code outcomes} is reported as planned. */
     static List<Entry> of(AccessReport report, AccessChanges changes, Map<AccessStep, Decision> outcomes) {
         Set<AccessStep> steps = new HashSet<>(changes.steps());
         List<Entry> entries = new ArrayList<>();

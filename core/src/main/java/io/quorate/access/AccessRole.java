@@ -181,7 +181,7 @@ public enum AccessRole {
 
     abstract void add(Needs needs, String name);
 
-    /** Collects ACLs. */
+    /** Collects the ALLOW ACLs that a role needs for one principal and host. */
     record Needs(String principal, String host, List<AclBinding> acls) {
         void on(ResourceType type, String name, AclOperation... operations) {
             Arrays.stream(operations)

@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Compares declared rights with the ACLs of a cluster. */
+/**
+ * Finds the ACL drifts for {@link AccessComparison}: first the declared ACLs that are missing, then the existing ACLs that are not
+ * declared. The constructor does the whole comparison. An ACL is <em>owned</em> if its resource matches {@link AccessPolicy#owned()}; only
+ * undeclared ACLs that are owned may be removed.
+ */
 final class AclComparison {
     private static final String ANYBODY = "User:*";
 
@@ -24,20 +28,21 @@ final class AclComparison {
     private final Set<AclBinding> seen;
     private final Set<AclBinding> declared = new HashSet<>();
     private final Set<String> principals = new HashSet<>();
-    /** Neither declared nor implied by what is declared. */
-    private final List<AclBinding> others = new ArrayList<>();
-    /** What counts when a right is looked for: an ACL that is to go gives none. */
+    /** The existing ACLs that are neither declared nor implied by a declared ACL. */
+    private final List<AclBinding> undeclared = new ArrayList<>();
+    /** The existing ACLs, without those that are undeclared and owned. An ACL that is to be removed must not satisfy a declaration. */
     private final AclIndex staying;
 
-    private final AclIndex denials;
-    private final AclIndex ofAnybody;
-    /** As {@link #ofAnybody}, once all that is declared is there and nothing else that is owned. */
-    private final AclIndex ofAnybodyAfter;
+    private final AclIndex undeclaredDenials;
+    /** The existing ACLs of all principals, to find resources without any. Empty unless such resources may be open to everyone. */
+    private final AclIndex aclsOfAllPrincipals;
+    /** As {@link #aclsOfAllPrincipals}, after the declared ACLs have been created and the undeclared, owned ones removed. */
+    private final AclIndex aclsOfAllPrincipalsAfter;
 
     private final HostRanges ranges;
     private final NeededDenials neededDenials;
     private final boolean mayBeOpen;
-    private final Map<AclBinding, String> beaten = new LinkedHashMap<>();
+    private final Map<AclBinding, String> blockedGrantByDenial = new LinkedHashMap<>();
     private final List<AccessDrift> drifts = new ArrayList<>();
 
     AclComparison(AccessPolicy policy, Collection<AclBinding> acls, WithoutAcls withoutAcls, HostRanges ranges) {
@@ -50,44 +55,44 @@ final class AclComparison {
         });
         AclIndex wanted = new AclIndex(declared);
         for (AclBinding acl : acls) {
-            if (!declared.contains(acl) && !(AclRules.allows(acl) && isGiven(acl, wanted))) {
-                others.add(acl);
+            if (!declared.contains(acl) && !(AclRules.allows(acl) && isImpliedBy(acl, wanted))) {
+                undeclared.add(acl);
             }
         }
-        Set<AclBinding> going = others.stream().filter(this::isOwned).collect(Collectors.toSet());
+        Set<AclBinding> toRemove = undeclared.stream().filter(this::isOwned).collect(Collectors.toSet());
         this.staying =
-                new AclIndex(acls.stream().filter(acl -> !going.contains(acl)).toList());
-        this.denials = new AclIndex(
-                others.stream().filter(acl -> !AclRules.allows(acl)).toList());
+                new AclIndex(acls.stream().filter(acl -> !toRemove.contains(acl)).toList());
+        this.undeclaredDenials = new AclIndex(
+                undeclared.stream().filter(acl -> !AclRules.allows(acl)).toList());
         this.neededDenials = new NeededDenials(
-                others.stream().filter(acl -> !going.contains(acl)).toList(), declared, ranges);
-        // Where resources without ACLs are closed anyway, nobody asks which is the first one.
+                undeclared.stream().filter(acl -> !toRemove.contains(acl)).toList(), declared, ranges);
+        // A resource's first and last ACL matter only if resources without ACLs may be open to everyone.
         this.mayBeOpen = withoutAcls == WithoutAcls.PERHAPS_ALLOWED;
-        this.ofAnybody = AclIndex.ignoringPrincipals(mayBeOpen ? acls : List.of());
-        this.ofAnybodyAfter = AclIndex.ignoringPrincipals(
+        this.aclsOfAllPrincipals = AclIndex.ignoringPrincipals(mayBeOpen ? acls : List.of());
+        this.aclsOfAllPrincipalsAfter = AclIndex.ignoringPrincipals(
                 mayBeOpen
-                        ? Stream.concat(acls.stream().filter(acl -> !going.contains(acl)), declared.stream())
+                        ? Stream.concat(acls.stream().filter(acl -> !toRemove.contains(acl)), declared.stream())
                                 .toList()
                         : List.of());
-        policy.grants().forEach(grant -> compare(grant, withoutAcls));
-        others.forEach(this::other);
+        policy.grants().forEach(grant -> addGrantDrifts(grant, withoutAcls));
+        undeclared.forEach(this::addUndeclaredAclDrift);
     }
 
     List<AccessDrift> drifts() {
         return drifts;
     }
 
-    private void compare(AccessGrant grant, WithoutAcls withoutAcls) {
+    private void addGrantDrifts(AccessGrant grant, WithoutAcls withoutAcls) {
         grant.roles()
                 .forEach((role, names) -> names.forEach(name -> grant.hosts().forEach(host -> {
                     String what = role.word()
                             + (role.isClusterWide() ? "" : " " + name)
                             + (host.equals("*") ? "" : " from " + host);
-                    right(grant, what, role.acls(grant.principal(), host, name), withoutAcls);
+                    addAllowDrifts(grant, what, role.acls(grant.principal(), host, name), withoutAcls);
                 })));
         for (AclBinding acl : grant.rawAcls()) {
             if (AclRules.allows(acl)) {
-                right(grant, AclText.of(acl), List.of(acl), withoutAcls);
+                addAllowDrifts(grant, AclText.of(acl), List.of(acl), withoutAcls);
             } else if (ranges.mayIgnore(acl)) {
                 drifts.add(HostRanges.drift(acl));
             } else if (!seen.contains(acl)) {
@@ -97,7 +102,7 @@ final class AclComparison {
                         "missing DENY ACL: " + AclText.of(acl),
                         "create it with consent: it may revoke access that is in use"
                                 + (mayBeOpen
-                                                && !withoutAcl(List.of(acl), ofAnybody)
+                                                && !describeResourcesWithoutAcl(List.of(acl), aclsOfAllPrincipals)
                                                         .isEmpty()
                                         ? ", and as the resource's first ACL it may lock out all"
                                                 + " other principals (allow.everyone.if.no.acl.found)"
@@ -107,13 +112,17 @@ final class AclComparison {
         }
     }
 
-    private void right(AccessGrant grant, String what, List<AclBinding> needed, WithoutAcls withoutAcls) {
+    /**
+     * Adds drifts for the ALLOW ACLs that are missing or have an unsupported host. Also records the undeclared DENY ACLs that block them,
+     * which {@link #addUndeclaredAclDrift} reports afterwards.
+     */
+    private void addAllowDrifts(AccessGrant grant, String what, List<AclBinding> needed, WithoutAcls withoutAcls) {
         needed.stream().filter(ranges::mayIgnore).map(HostRanges::drift).forEach(drifts::add);
         List<AclBinding> missing = needed.stream()
                 .filter(acl -> !ranges.mayIgnore(acl) && !seen.contains(acl) && !isProvided(acl))
                 .toList();
         if (!missing.isEmpty()) {
-            String firstOn = withoutAcls == WithoutAcls.DENIED ? "" : withoutAcl(missing, ofAnybody);
+            String firstOn = withoutAcls == WithoutAcls.DENIED ? "" : describeResourcesWithoutAcl(missing, aclsOfAllPrincipals);
             boolean isFirst = !firstOn.isEmpty();
             drifts.add(new AccessDrift(
                     isFirst ? Kind.FIRST_ACL : Kind.MISSING_RIGHT,
@@ -125,12 +134,15 @@ final class AclComparison {
                             : "grant it",
                     missing.stream().<AccessStep>map(AccessStep.CreateAcl::new).toList()));
         }
-        needed.forEach(acl -> denials.touching(grant.principal(), acl.pattern())
+        needed.forEach(acl -> undeclaredDenials.touching(grant.principal(), acl.pattern())
                 .filter(denial -> AclRules.beats(denial, acl))
-                .forEach(denial -> beaten.putIfAbsent(denial, "'" + what + "' of " + grant.principal())));
+                .forEach(denial -> blockedGrantByDenial.putIfAbsent(denial, "'" + what + "' of " + grant.principal())));
     }
 
-    /** A wider ACL counts only if it is declared: whoever made it can remove it without knowing who relies on it. */
+    /**
+     * Whether an existing ACL already grants this one. A wider ACL (a wildcard, a prefix or the operation ALL) counts only if it is
+     * declared, because its creator could remove it without knowing who relies on it.
+     */
     private boolean isProvided(AclBinding acl) {
         return staying.covering(acl.entry().principal(), acl.pattern())
                 .filter(other -> AclRules.implies(other, acl))
@@ -144,8 +156,8 @@ final class AclComparison {
                 && other.entry().operation() != AclOperation.ALL;
     }
 
-    /** What of it no ACL is about, for people; empty if each has one. */
-    private static String withoutAcl(List<AclBinding> acls, AclIndex ofAnybody) {
+    /** Names those resources of the given ACLs that no ACL in the index covers. Empty if there are none. */
+    private static String describeResourcesWithoutAcl(List<AclBinding> acls, AclIndex ofAnybody) {
         return acls.stream()
                 .map(AclBinding::pattern)
                 .filter(pattern ->
@@ -155,8 +167,8 @@ final class AclComparison {
                 .collect(Collectors.joining(", "));
     }
 
-    private void other(AclBinding acl) {
-        String victim = beaten.get(acl);
+    private void addUndeclaredAclDrift(AclBinding acl) {
+        String blockedGrant = blockedGrantByDenial.get(acl);
         String principal = acl.entry().principal();
         if (isOwned(acl)) {
             boolean isRight = AclRules.allows(acl);
@@ -164,22 +176,22 @@ final class AclComparison {
             drifts.add(new AccessDrift(
                     isRight ? Kind.UNDECLARED_RIGHT : Kind.UNDECLARED_DENIAL,
                     principal,
-                    "undeclared ACL: " + AclText.of(acl) + (victim == null ? "" : ", which blocks " + victim),
+                    "undeclared ACL: " + AclText.of(acl) + (blockedGrant == null ? "" : ", which blocks " + blockedGrant),
                     restricted
                             .map(
                                     allow ->
                                             "it is not removed, because it restricts an ALLOW ACL that this policy does not own: "
                                                     + AclText.of(allow)
                                                     + "; declare the DENY ACL to keep it, or declare the access that it denies to remove it")
-                            .orElseGet(() -> "declare it, or remove it with consent" + opened(acl)),
+                            .orElseGet(() -> "declare it, or remove it with consent" + lastAclWarning(acl)),
                     restricted.isPresent() ? List.of() : List.of(new AccessStep.RemoveAcl(acl))));
-        } else if (victim != null && ranges.mayIgnore(acl)) {
+        } else if (blockedGrant != null && ranges.mayIgnore(acl)) {
             drifts.add(HostRanges.drift(acl));
-        } else if (victim != null) {
+        } else if (blockedGrant != null) {
             drifts.add(new AccessDrift(
                     Kind.DENIED_RIGHT,
                     principal,
-                    AclText.of(acl) + " blocks " + victim + ": DENY takes precedence over ALLOW",
+                    AclText.of(acl) + " blocks " + blockedGrant + ": DENY takes precedence over ALLOW",
                     "ask its owner to remove it; this policy does not own the resource",
                     List.of()));
         } else if (principals.contains(principal)) {
@@ -192,9 +204,11 @@ final class AclComparison {
         }
     }
 
-    /** The last ACL of something is what keeps everybody else out, where brokers are open without one. */
-    private String opened(AclBinding acl) {
-        return mayBeOpen && withoutAcl(List.of(acl), ofAnybodyAfter).length() > 0
+    /**
+     * A clause for the remedy if removing the ACL would leave its resource without ACLs, and so perhaps open to everyone. Otherwise empty.
+     */
+    private String lastAclWarning(AclBinding acl) {
+        return mayBeOpen && describeResourcesWithoutAcl(List.of(acl), aclsOfAllPrincipalsAfter).length() > 0
                 ? "; it is the last ACL on " + AclText.describe(acl.pattern())
                         + ", which may then be open to all principals, so that resource needs its own consent"
                 : "";
@@ -204,7 +218,7 @@ final class AclComparison {
         return policy.owned().owns(acl.pattern());
     }
 
-    private static boolean isGiven(AclBinding acl, AclIndex index) {
+    private static boolean isImpliedBy(AclBinding acl, AclIndex index) {
         return index.covering(acl.entry().principal(), acl.pattern()).anyMatch(other -> AclRules.implies(other, acl));
     }
 

@@ -25,7 +25,10 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Turns ACLs that are to be added or removed into drifts, so that they are planned by the rules of declarations. */
+/**
+ * Implements {@link AccessState#compareAcls}: turns single ACLs that are to be added or removed into drifts, so that they are planned by
+ * the same rules as a policy.
+ */
 final class AclEdits {
     private static final Pattern PRINCIPAL = Pattern.compile("(?!(?i:user:user:))(?!user:|USER:)[^:\\s]+:\\S(.*\\S)?");
 
@@ -48,9 +51,9 @@ final class AclEdits {
         }
         Set<AclBinding> seen = new HashSet<>(state.access().acls().orElse(List.of()));
         AclIndex ofAnybody = AclIndex.ignoringPrincipals(seen);
-        Set<AclBinding> going = new LinkedHashSet<>(absent);
+        Set<AclBinding> toRemove = new LinkedHashSet<>(absent);
         AclIndex staying =
-                new AclIndex(seen.stream().filter(acl -> !going.contains(acl)).toList());
+                new AclIndex(seen.stream().filter(acl -> !toRemove.contains(acl)).toList());
         for (AclBinding acl : new LinkedHashSet<>(present)) {
             if (ranges.mayIgnore(acl)) {
                 drifts.add(HostRanges.drift(acl));
@@ -62,16 +65,19 @@ final class AclEdits {
                                 .isEmpty();
                 drifts.add(missing(acl, isFirst));
             }
-            denial(acl, staying).ifPresent(drifts::add);
+            driftIfCancelledByDeny(acl, staying).ifPresent(drifts::add);
         }
-        going.stream().filter(seen::contains).map(AclEdits::unwanted).forEach(drifts::add);
-        drifts.addAll(notFound(going, seen));
+        toRemove.stream().filter(seen::contains).map(AclEdits::unwanted).forEach(drifts::add);
+        drifts.addAll(driftsForUnmatchedRemovals(toRemove, seen));
         return new AccessReport(state, drifts);
     }
 
-    /** A misspelt name must not look like a revoked right. It is enough if a principal has some of those on a resource. */
-    private static List<AccessDrift> notFound(Set<AclBinding> going, Set<AclBinding> seen) {
-        Map<List<Object>, List<AclBinding>> bySubject = going.stream()
+    /**
+     * Returns a drift for each principal and resource that has none of the ACLs to be removed, so that a misspelled name is not mistaken
+     * for revoked access.
+     */
+    private static List<AccessDrift> driftsForUnmatchedRemovals(Set<AclBinding> toRemove, Set<AclBinding> seen) {
+        Map<List<Object>, List<AclBinding>> bySubject = toRemove.stream()
                 .collect(Collectors.groupingBy(
                         acl -> List.of(acl.entry().principal(), acl.pattern()),
                         LinkedHashMap::new,
@@ -111,8 +117,8 @@ final class AclEdits {
                 List.of(new AccessStep.RemoveAcl(acl)));
     }
 
-    /** Only a DENY that cancels the whole ALLOW counts. A narrower one is an exception that somebody has meant. */
-    private static Optional<AccessDrift> denial(AclBinding acl, AclIndex staying) {
+    /** Returns a drift if an existing DENY cancels the whole ALLOW. A narrower DENY is taken as a deliberate exception. */
+    private static Optional<AccessDrift> driftIfCancelledByDeny(AclBinding acl, AclIndex staying) {
         return staying.covering(acl.entry().principal(), acl.pattern())
                 .filter(other -> AclRules.allows(acl)
                         && !AclRules.allows(other)
@@ -127,10 +133,10 @@ final class AclEdits {
                         List.of()));
     }
 
-    /** Kafka stores most of these, and they never match. */
+    /** Rejects ACLs to be added that could never match a request, or that are also to be removed. Kafka itself would store most of them. */
     private static void requireValid(Collection<AclBinding> present, Collection<AclBinding> absent) {
         Set<String> problems = new LinkedHashSet<>();
-        Set<AclBinding> going = new HashSet<>(absent);
+        Set<AclBinding> toRemove = new HashSet<>(absent);
         for (AclBinding acl : present) {
             String principal = acl.entry().principal();
             String host = acl.entry().host();
@@ -141,13 +147,13 @@ final class AclEdits {
                 Slips.principal(principal).ifPresent(slip -> problems.add("principal '" + principal + "' " + slip));
             }
             AclHosts.slip(host).ifPresent(slip -> problems.add("host '" + host + "' " + slip));
-            slip(pattern).ifPresent(slip -> problems.add(AclText.describe(pattern) + " " + slip));
+            likelyMistake(pattern).ifPresent(slip -> problems.add(AclText.describe(pattern) + " " + slip));
             List<String> checked = Slips.checkedOperations(pattern.resourceType());
             AclOperation operation = acl.entry().operation();
             if (!AclRules.allows(acl) && operation != AclOperation.ALL && !checked.contains(operation.name())) {
                 problems.add(AclText.of(acl) + " denies nothing, because brokers check only " + checked + " there");
             }
-            if (acl.isUnknown() || going.contains(acl)) {
+            if (acl.isUnknown() || toRemove.contains(acl)) {
                 problems.add(
                         AclText.of(acl) + (acl.isUnknown() ? " has an UNKNOWN part" : " is both added and removed"));
             }
@@ -157,7 +163,7 @@ final class AclEdits {
         }
     }
 
-    private static Optional<String> slip(ResourcePattern pattern) {
+    private static Optional<String> likelyMistake(ResourcePattern pattern) {
         String name = pattern.name();
         if (pattern.resourceType() == ResourceType.CLUSTER) {
             return name.equals(Resource.CLUSTER_NAME)

@@ -21,10 +21,12 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * the same guard are safe in any order, and if only some of them succeed.
  */
 final class AclGuard {
+    /** The target's ACLs that do not exist yet, or that brokers may never match. */
     private final AclIndex missing;
+    /** The existing ACLs that are not in the target. */
     private final AclIndex unwanted;
     private final Set<AclBinding> ignored;
-    private final Optional<Open> open;
+    private final Optional<Open> openByDefault;
 
     /** For brokers that may allow everything on a resource without ACLs. The indexes ignore principals. */
     private record Open(AclIndex current, AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
@@ -42,11 +44,11 @@ final class AclGuard {
         this.unwanted = new AclIndex(
                 current.stream().filter(acl -> !basis.target().contains(acl)).toList());
         if (without == AccessState.WithoutAcls.DENIED) {
-            this.open = Optional.empty();
+            this.openByDefault = Optional.empty();
         } else {
             Set<AclBinding> staying = after(
                     current, steps.stream().filter(RemoveAcl.class::isInstance).toList());
-            this.open = Optional.of(new Open(
+            this.openByDefault = Optional.of(new Open(
                     AclIndex.ignoringPrincipals(current),
                     AclIndex.ignoringPrincipals(staying),
                     AclIndex.ignoringPrincipals(absent),
@@ -79,7 +81,7 @@ final class AclGuard {
             Optional<String> reason = AclRules.allows(acl)
                     ? waitsFor("the DENY ACL that restricts it", missing, acl, false)
                     : Optional.empty();
-            return reason.or(() -> open.flatMap(brokers -> closes(acl, brokers)));
+            return reason.or(() -> openByDefault.flatMap(brokers -> objectionToFirstAcl(acl, brokers)));
         }
         if (step instanceof RemoveAcl removed) {
             AclBinding acl = removed.acl();
@@ -87,7 +89,7 @@ final class AclGuard {
                     ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
                     : waitsFor("the DENY ACL that replaces it", missing, acl, false)
                             .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
-            return reason.or(() -> open.flatMap(brokers -> opens(acl.pattern(), brokers)));
+            return reason.or(() -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
         }
         return Optional.empty();
     }
@@ -100,7 +102,7 @@ final class AclGuard {
                         + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : ""));
     }
 
-    private static Optional<String> closes(AclBinding acl, Open brokers) {
+    private static Optional<String> objectionToFirstAcl(AclBinding acl, Open brokers) {
         AccessConsent consent = new AccessConsent(acl.entry().principal(), Risk.AVAILABILITY);
         if (brokers.isGiven().test(consent)
                 || brokers.current()
@@ -116,7 +118,7 @@ final class AclGuard {
                 ConsentRequiredException::new));
     }
 
-    private static Optional<String> opens(ResourcePattern pattern, Open brokers) {
+    private static Optional<String> objectionToRemovingLastAcl(ResourcePattern pattern, Open brokers) {
         if (brokers.staying().covering(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
             return Optional.empty();
         }

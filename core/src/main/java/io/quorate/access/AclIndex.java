@@ -18,7 +18,10 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** ACLs by principal and resource: a cluster may have 50,000, and each is compared with those that touch it alone. */
+/**
+ * Indexes ACLs by principal and resource. A cluster may have 50,000 ACLs, so each is compared only with those whose principal and resource
+ * it can share.
+ */
 final class AclIndex {
     static final String ANYBODY = "User:*";
     private static final String ALL = ResourcePattern.WILDCARD_RESOURCE;
@@ -41,19 +44,19 @@ final class AclIndex {
         return new AclIndex(acls, acl -> ANYBODY);
     }
 
-    /** Those that match a request that this ACL matches, too. */
+    /** The ACLs that may match a request that the given ACL also matches. */
     Stream<AclBinding> overlapping(AclBinding acl) {
         String principal = acl.entry().principal();
         Stream<String> affected = principal.equals(ANYBODY) ? byPrincipal.keySet().stream() : Stream.of(principal);
         return affected.flatMap(name -> touching(name, acl.pattern())).filter(other -> AclRules.overlap(acl, other));
     }
 
-    /** Those for a principal, or for anybody, that are about all that a pattern is about. */
+    /** The ACLs of the principal or of {@code User:*} that apply to every resource that the pattern matches. */
     Stream<AclBinding> covering(String principal, ResourcePattern pattern) {
         return names(principal, pattern.resourceType()).flatMap(names -> names.covering(pattern));
     }
 
-    /** Those that are about some of it, or all. */
+    /** The ACLs of the principal or of {@code User:*} that apply to at least one resource that the pattern matches. */
     Stream<AclBinding> touching(String principal, ResourcePattern pattern) {
         return names(principal, pattern.resourceType())
                 .flatMap(names -> Stream.concat(names.covering(pattern), names.within(pattern)));
@@ -67,18 +70,18 @@ final class AclIndex {
 
     private static final class Names {
         private final NavigableMap<String, List<AclBinding>> literal = new TreeMap<>();
-        private final NavigableMap<String, List<AclBinding>> beginnings = new TreeMap<>();
-        /** A name is looked up with as many beginnings as there are lengths of them, not with all it has. */
-        private final Set<Integer> lengths = new TreeSet<>();
+        private final NavigableMap<String, List<AclBinding>> prefixed = new TreeMap<>();
+        /** The lengths of the indexed prefixes. A lookup tries only the name's prefixes of these lengths. */
+        private final Set<Integer> prefixLengths = new TreeSet<>();
 
         void add(AclBinding acl) {
             String name = acl.pattern().name();
-            boolean isBeginning = acl.pattern().patternType() == PatternType.PREFIXED;
-            (isBeginning ? beginnings : literal)
+            boolean isPrefixed = acl.pattern().patternType() == PatternType.PREFIXED;
+            (isPrefixed ? prefixed : literal)
                     .computeIfAbsent(name, any -> new ArrayList<>(1))
                     .add(acl);
-            if (isBeginning) {
-                lengths.add(name.length());
+            if (isPrefixed) {
+                prefixLengths.add(name.length());
             }
         }
 
@@ -88,33 +91,33 @@ final class AclIndex {
             if (isAll(pattern)) {
                 return all;
             }
-            Stream<AclBinding> longer = lengths.stream()
+            Stream<AclBinding> byPrefix = prefixLengths.stream()
                     .filter(length -> length <= name.length())
-                    .flatMap(length -> of(beginnings, name.substring(0, length)));
+                    .flatMap(length -> of(prefixed, name.substring(0, length)));
             Stream<AclBinding> same = pattern.patternType() == PatternType.PREFIXED ? Stream.of() : of(literal, name);
-            return Stream.of(all, longer, same).flatMap(some -> some);
+            return Stream.of(all, byPrefix, same).flatMap(some -> some);
         }
 
-        /** Those that are about less than the pattern. */
+        /** The ACLs whose patterns are narrower than the given one, and lie within it. */
         Stream<AclBinding> within(ResourcePattern pattern) {
             if (isAll(pattern)) {
                 return Stream.concat(
                         literal.entrySet().stream()
                                 .filter(entry -> !entry.getKey().equals(ALL))
                                 .flatMap(entry -> entry.getValue().stream()),
-                        beginnings.values().stream().flatMap(List::stream));
+                        prefixed.values().stream().flatMap(List::stream));
             }
             if (pattern.patternType() != PatternType.PREFIXED) {
                 return Stream.of();
             }
             String from = pattern.name();
             return Stream.concat(
-                    after(literal, from, true)
+                    startingWith(literal, from, true)
                             .filter(acl -> !acl.pattern().name().equals(ALL)),
-                    after(beginnings, from, false));
+                    startingWith(prefixed, from, false));
         }
 
-        private static Stream<AclBinding> after(
+        private static Stream<AclBinding> startingWith(
                 NavigableMap<String, List<AclBinding>> names, String from, boolean inclusive) {
             return names.tailMap(from, inclusive).entrySet().stream()
                     .takeWhile(entry -> entry.getKey().startsWith(from))

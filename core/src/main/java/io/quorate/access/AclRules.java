@@ -15,7 +15,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 
-/** What Kafka's authorizer makes of ACLs: one that allows can imply another, one that denies beats all. */
+/** The matching rules of Kafka's authorizer for operations and hosts. {@link AclIndex} matches principals and resources. */
 final class AclRules {
     private static final String ANYWHERE = "*";
     private static final Set<AclOperation> IMPLY_DESCRIBE = Set.of(READ, WRITE, DELETE, ALTER);
@@ -26,7 +26,7 @@ final class AclRules {
         return acl.entry().permissionType() == AclPermissionType.ALLOW;
     }
 
-    /** Whether being allowed one thing is being allowed another. */
+    /** Whether an ALLOW for the operation {@code allowed} also allows {@code wanted}. */
     static boolean implies(AclOperation allowed, AclOperation wanted) {
         return allowed == wanted
                 || allowed == ALL
@@ -46,8 +46,8 @@ final class AclRules {
     }
 
     /**
-     * Whether a denial takes some of what an ACL gives, apart from principal and resource. Without being allowed to describe a
-     * topic, nobody reads or writes it: clients ask for its partitions first.
+     * Whether the DENY blocks some of what the ALLOW grants, ignoring principal and resource. A DENY of DESCRIBE also blocks READ and
+     * WRITE, because clients first ask for the topic's partitions.
      */
     static boolean beats(AclBinding denial, AclBinding allowed) {
         return !allows(denial) && overlap(denial, allowed);
@@ -65,7 +65,7 @@ final class AclRules {
         return allows(acl) ? implies(named, operation) : named == operation || named == ALL;
     }
 
-    /** Newer brokers know ranges of addresses; what is in them is theirs to say, so they may be the same. */
+    /** Whether two ACL hosts may match the same address. CIDR ranges are not evaluated: a range is assumed to overlap every host. */
     static boolean isSameHost(String one, String other) {
         return one.equals(ANYWHERE)
                 || other.equals(ANYWHERE)

@@ -49,8 +49,8 @@ public final class AclText {
         if (name.isBlank()) {
             throw new IllegalArgumentException("a " + word(type) + " name must not be empty; use * for all names");
         }
-        boolean isBeginning = name.endsWith(ALL) && !name.equals(ALL);
-        return isBeginning
+        boolean isPrefix = name.endsWith(ALL) && !name.equals(ALL);
+        return isPrefix
                 ? new ResourcePattern(type, name.substring(0, name.length() - 1), PatternType.PREFIXED)
                 : new ResourcePattern(type, name, PatternType.LITERAL);
     }

@@ -28,8 +28,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * @param leftOut a message for each item that cannot be declared or could not be read
  */
 public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
-    /** Roles that can be told from their ACLs; those that manage come first, since they need more. */
-    private static final List<AccessRole> TOLD = List.of(
+    /** The roles that can be recognized from their ACLs. A role that needs more ACLs is tried before one that it includes. */
+    private static final List<AccessRole> RECOGNIZED_ROLES = List.of(
             AccessRole.OPERATE,
             AccessRole.INSPECT,
             AccessRole.MONITOR,
@@ -67,7 +67,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
                 access.quotas().gaps(),
                 access.scramUsers().gaps())) {
             gaps.stream()
-                    // What is switched off in a cluster is not there.
+                    // A feature that the cluster lacks or has disabled has no entries to declare.
                     .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED || gap.needsNewerClient())
                     .forEach(gap -> leftOut.add("Could not read " + gap.describe()));
         }
@@ -84,7 +84,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
                 leftOut.add("ACLs of " + principal + ": " + e.getMessage());
             }
         }));
-        access.quotas().orElse(List.of()).forEach(quota -> quota(quota, policy, leftOut));
+        access.quotas().orElse(List.of()).forEach(quota -> declareQuota(quota, policy, leftOut));
         access.scramUsers().orElse(Map.of()).forEach((name, mechanisms) -> {
             policy.user(name);
             for (String mechanism : mechanisms.keySet()) {
@@ -98,7 +98,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
         return new ExistingAccess(policy.build(), leftOut);
     }
 
-    private static void quota(QuotaBackup quota, AccessPolicy.Builder policy, List<String> leftOut) {
+    private static void declareQuota(QuotaBackup quota, AccessPolicy.Builder policy, List<String> leftOut) {
         if (quota.entity().isEmpty() || !ENTITIES.containsAll(quota.entity().keySet())) {
             leftOut.add(
                     quota.subject() + ": a policy file supports quotas only for users, client ids and IP addresses");
@@ -131,7 +131,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
         acls.forEach(acl -> AclText.name(acl.pattern()).ifPresent(names::add));
         names.add(ResourcePattern.WILDCARD_RESOURCE);
         Set<AclBinding> given = new HashSet<>();
-        for (AccessRole role : TOLD) {
+        for (AccessRole role : RECOGNIZED_ROLES) {
             for (String name : role.isClusterWide() ? Set.of("*") : names) {
                 Collection<AclBinding> needed = role.acls(principal, host, name);
                 if (acls.containsAll(needed) && !given.containsAll(needed)) {

@@ -31,7 +31,10 @@ enum HostRanges {
         return this != SUPPORTED && isRange(acl.entry().host());
     }
 
-    /** Its step is never planned. It names the ACL that other steps must not rely on, even if it exists. */
+    /**
+     * The drift for an ACL that brokers may never match. Its step is never planned: the step only tells {@link AccessPlanning} which ACL
+     * other steps must not rely on, even if that ACL exists.
+     */
     static AccessDrift drift(AclBinding acl) {
         return new AccessDrift(
                 Kind.UNSUPPORTED_HOST,

@@ -47,29 +47,33 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         Set<AclBinding> before = new HashSet<>(state.access().acls().orElse(List.of()));
         before.removeIf(acl -> !isOfCluster(acl));
         Control named = new Control(before, caller, state.withoutAcls());
-        Optional<String> doubt = named.doubt();
+        Optional<String> doubt = named.doubtAboutCallerName();
         Control control = doubt.isEmpty() ? named : new Control(before, Caller.unknown(), state.withoutAcls());
-        if (control.staysAfter(ofCluster) && control.staysAfter(firstWritten(ofCluster))) {
+        if (control.keepsPermissionsAfter(ofCluster) && control.keepsPermissionsAfter(firstWritten(ofCluster))) {
             return NONE;
         }
-        // What gives rights is left out only if that alone does it: by being the first ACL of the cluster.
-        List<AccessStep> taking = ofCluster.stream().filter(LockOut::takes).toList();
-        List<AccessStep> giving =
-                ofCluster.stream().filter(step -> !taking.contains(step)).toList();
+        // Refuse only the revoking steps, unless the granting steps alone lock the caller out, which they can by
+        // creating the first ACL on the cluster resource.
+        List<AccessStep> revoking = ofCluster.stream().filter(LockOut::revokesAccess).toList();
+        List<AccessStep> granting =
+                ofCluster.stream().filter(step -> !revoking.contains(step)).toList();
         return new LockOut(
-                new HashSet<>(control.staysAfter(giving) ? taking : ofCluster),
+                new HashSet<>(control.keepsPermissionsAfter(granting) ? revoking : ofCluster),
                 doubt.map(why -> "it may lock the caller out of the cluster, and " + why)
                         .orElseGet(() -> "it would lock the caller "
                                 + caller.principal().orElseThrow() + " out of the cluster; declare 'operate' for that"
                                 + " principal first, or apply it as a super user"));
     }
 
-    /** An ALLOW ACL is created only after the DENY ACLs that restrict it, and the caller must be able to do that. */
+    /**
+     * The steps of the first write: new DENY ACLs, and new ALLOW ACLs that none of them restricts. The caller must keep its permissions
+     * after this write too, or it could not create the remaining ACLs.
+     */
     private static List<AccessStep> firstWritten(List<AccessStep> steps) {
         AclIndex created = new AclIndex(AclGuard.after(List.of(), steps));
         return steps.stream()
                 .filter(step -> step instanceof CreateAcl first
-                        && (takes(first) || created.overlapping(first.acl()).allMatch(AclRules::allows)))
+                        && (revokesAccess(first) || created.overlapping(first.acl()).allMatch(AclRules::allows)))
                 .toList();
     }
 
@@ -82,16 +86,19 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         return acl.pattern().resourceType() == ResourceType.CLUSTER;
     }
 
-    private static boolean takes(AccessStep step) {
+    private static boolean revokesAccess(AccessStep step) {
         return step instanceof CreateAcl created
                 ? !AclRules.allows(created.acl())
                 : step instanceof RemoveAcl removed && AclRules.allows(removed.acl());
     }
 
-    /** Whoever the caller may be, wherever it may call from: what it may do now, it must be able to do afterwards. */
+    /**
+     * Checks that the caller keeps each needed permission that it has on the cluster resource, from every host. For an unknown caller,
+     * every principal must keep them.
+     */
     private record Control(Set<AclBinding> before, Caller caller, WithoutAcls withoutAcls) {
         /** Why the caller's name cannot be relied on. A misspelled name has nothing to lose, so it would pass every check. */
-        Optional<String> doubt() {
+        Optional<String> doubtAboutCallerName() {
             if (caller.principal().isEmpty()) {
                 return Optional.of("the caller is unknown; name it with as(Caller.of(...)) or --as, and plan again");
             }
@@ -101,7 +108,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
             }
             boolean hasControl = Stream.concat(Stream.of(ANY), before.stream().map(acl -> acl.entry()
                             .host()))
-                    .anyMatch(host -> may(before, name, host, AclOperation.ALTER));
+                    .anyMatch(host -> isAllowed(before, name, host, AclOperation.ALTER));
             // Any other caller who can read ACLs without one of its own is a super user.
             return NearestName.of(
                             name,
@@ -111,7 +118,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
                             + "?), or name a super user with Caller.superUser() or --as super-user");
         }
 
-        boolean staysAfter(List<AccessStep> steps) {
+        boolean keepsPermissionsAfter(List<AccessStep> steps) {
             Set<AclBinding> after = AclGuard.after(before, steps);
             Set<AclBinding> all = new HashSet<>(before);
             all.addAll(after);
@@ -122,15 +129,15 @@ public record LockOut(Set<AccessStep> steps, String reason) {
                 hosts.add(acl.entry().host());
             });
             principals.add(ANYBODY);
-            Collection<String> perhaps =
+            Collection<String> possibleCallers =
                     caller.principal().<Collection<String>>map(List::of).orElse(principals);
             List<Predicate<Set<AclBinding>>> rights = new ArrayList<>();
-            perhaps.forEach(who -> hosts.forEach(
-                    host -> NEEDED.forEach(operation -> rights.add(acls -> may(acls, who, host, operation)))));
+            possibleCallers.forEach(who -> hosts.forEach(
+                    host -> NEEDED.forEach(operation -> rights.add(acls -> isAllowed(acls, who, host, operation)))));
             return rights.stream().noneMatch(right -> right.test(before) && !right.test(after));
         }
 
-        private boolean may(Set<AclBinding> acls, String who, String host, AclOperation operation) {
+        private boolean isAllowed(Set<AclBinding> acls, String who, String host, AclOperation operation) {
             if (acls.isEmpty()) {
                 return withoutAcls == WithoutAcls.PERHAPS_ALLOWED;
             }

@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Finds DENY ACLs that must stay, because they restrict an ALLOW ACL that the file neither declares nor owns. */
+/**
+ * Finds, for {@link AclComparison}, undeclared DENY ACLs that must stay because they restrict an ALLOW ACL that the policy neither declares
+ * nor owns.
+ */
 final class NeededDenials {
     private final AclIndex foreign;
     private final AclIndex deciding;
@@ -24,7 +27,7 @@ final class NeededDenials {
                         .toList());
     }
 
-    /** An ALLOW ACL that would grant something without this DENY ACL that the file does not grant. */
+    /** Finds a foreign ALLOW ACL that, without this DENY ACL, would grant access that the policy does not declare. */
     Optional<AclBinding> restrictedBy(AclBinding denial) {
         return foreign.overlapping(denial)
                 .filter(allow -> Stream.of(AclOperation.values())
@@ -34,8 +37,8 @@ final class NeededDenials {
     }
 
     /**
-     * Whether the file grants, or another DENY ACL denies, the requests that both ACLs match. For each of principal, resource and host,
-     * it is enough to cover that of either ACL.
+     * Whether a declared ACL or a foreign DENY ACL already decides the requests that both given ACLs match. For each of principal, resource
+     * and host, it is enough to cover that of either ACL.
      */
     private boolean isDecided(AclOperation operation, AclBinding denial, AclBinding allow) {
         return Stream.of(denial.entry().principal(), allow.entry().principal())

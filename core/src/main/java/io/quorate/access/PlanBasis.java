@@ -13,8 +13,8 @@ import org.apache.kafka.common.acl.AclBinding;
  *
  * @param target the ACLs that the cluster would have had with every drift removed
  * @param ignored those of the target that brokers may never match, so they count as missing even if they exist
- * @param isGiven whether the plan was made with a consent
- * @param warnings for the steps that have one
+ * @param isGiven tests whether a consent was given for the plan
+ * @param warnings the warning of each step that has one
  */
 record PlanBasis(
         Set<AclBinding> target,
@@ -29,7 +29,10 @@ record PlanBasis(
         return new PlanBasis(target, ignored, isGiven, Map.copyOf(byStep));
     }
 
-    /** Steps that the caller has put together have no other target than their own result, and count as consented to. */
+    /**
+     * Returns the basis attached to the steps. Steps that the caller assembled have none: their own result is then the target, and every
+     * consent counts as given.
+     */
     static PlanBasis of(List<AccessStep> steps, List<AclBinding> current) {
         return PlannedSteps.basis(steps, PlanBasis.class)
                 .orElseGet(() -> new PlanBasis(AclGuard.after(current, steps), Set.of(), consent -> true));

@@ -59,7 +59,7 @@ final class QuotaComparison {
         return limits;
     }
 
-    /** A default is everybody's, so it takes the whole cluster to own it. */
+    /** A default entity applies to all clients, so only a policy that owns all names owns its quota. */
     private static boolean isOwned(AccessPolicy policy, QuotaBackup quota) {
         return policy.owned().ownsAll()
                 || quota.entity().values().stream()

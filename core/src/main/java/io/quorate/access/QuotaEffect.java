@@ -60,7 +60,7 @@ final class QuotaEffect {
             return changed.containsKey(entity) ? changed.get(entity).isPresent() : before.containsKey(entity);
         }
 
-        /** One name for each class of clients that the entity matches. */
+        /** The names to check for one entity type: the entity's own name if it has one, otherwise every known name and {@code UNNAMED}. */
         Collection<String> matching(Map<String, Optional<String>> entity, String type) {
             return entity.getOrDefault(type, Optional.empty())
                     .map(Set::of)
@@ -71,17 +71,17 @@ final class QuotaEffect {
     QuotaEffect(List<QuotaBackup> quotas, Collection<AccessStep> steps) {
         for (QuotaBackup quota : quotas) {
             List<Part> entity = parts(quota.entity());
-            quota.limits().forEach((key, value) -> limits(key, entity).before.put(entity, new Limit(entity, value)));
+            quota.limits().forEach((key, value) -> registerAndGetLimits(key, entity).before.put(entity, new Limit(entity, value)));
         }
         for (AccessStep step : steps) {
             if (step instanceof ChangeLimit change) {
                 List<Part> entity = parts(change.entity());
-                limits(change.key(), entity).changed.put(entity, change.to());
+                registerAndGetLimits(change.key(), entity).changed.put(entity, change.to());
             }
         }
     }
 
-    private Limits limits(String key, List<Part> entity) {
+    private Limits registerAndGetLimits(String key, List<Part> entity) {
         Limits limits = byKey.computeIfAbsent(key, any -> new Limits());
         entity.forEach(part -> part.name().ifPresent(name -> limits.names
                 .computeIfAbsent(part.type(), any -> new TreeSet<>(Set.of(UNNAMED)))
@@ -94,7 +94,7 @@ final class QuotaEffect {
      * {@link #tightening}, this assumes that all steps are applied.
      */
     Optional<String> overriding(ChangeLimit step) {
-        Limits limits = limits(step.key(), List.of());
+        Limits limits = registerAndGetLimits(step.key(), List.of());
         List<Part> entity = parts(step.entity());
         Part anybody = new Part(USER, Optional.empty());
         List<List<Part>> defaults = List.of(List.of(anybody), List.of(new Part(CLIENT_ID, Optional.empty()), anybody));
@@ -119,7 +119,7 @@ final class QuotaEffect {
 
     /** How the step would tighten a client's limit; empty if it does so for none. */
     Optional<String> tightening(ChangeLimit step) {
-        Limits limits = limits(step.key(), List.of());
+        Limits limits = registerAndGetLimits(step.key(), List.of());
         List<Part> entity = parts(step.entity());
         String type = step.entity().containsKey(IP) ? IP : USER;
         for (String name : limits.matching(step.entity(), type)) {
@@ -143,6 +143,7 @@ final class QuotaEffect {
             return to.map(value -> "clients without a quota would get " + new Limit(entity, value).describe());
         }
         Limit effective = old.get();
+        // An entity of higher precedence sets this client's limit, so the step does not affect the client.
         if (precedence.indexOf(effective.entity()) < rank) {
             return Optional.empty();
         }

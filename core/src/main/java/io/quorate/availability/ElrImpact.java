@@ -121,7 +121,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
         };
     }
 
-    /** A release that knows no features has no ELR; any other cluster that does not tell may have. */
+    /** A release without the features API has no ELR. If the features are unreadable for another reason, ELR may be enabled. */
     private static boolean mayHaveElr(ClusterState state) {
         return state.features()
                 .value()

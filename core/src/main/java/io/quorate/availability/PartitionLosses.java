@@ -12,10 +12,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * What an outage takes from partitions. Let I be the ISR of a partition, m its effective
- * {@code min.insync.replicas} and f the margin: it can spare {@code |I| - max(m + f, 1)} of its in-sync replicas at a time. Nodes that are down
- * already and have not left the ISR yet count as spared. No object is made for a partition that is well: there may be a million.
+ * Finds the partitions that stopping the nodes would leave offline or with too few in-sync replicas, for {@link RestartSafety} and
+ * {@link FailureImpact}. A partition can spare {@code ISR size - max(min.insync.replicas + isrMargin, 1)} in-sync replicas at a time. Nodes
+ * that are already down but still in the ISR count as lost. No object is allocated for a healthy partition, because there may be a million.
  *
+ * @param nodes the nodes to be stopped
+ * @param alreadyDown other nodes that are down on purpose, or not yet back in their ISRs
  * @param down all nodes that are, or would be, down
  */
 record PartitionLosses(
@@ -37,20 +39,20 @@ record PartitionLosses(
         RestartSafety.unseen(state.topicConfigs(), Gap.Kind.VANISHED, reasons);
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
-            boolean unread = false;
+            boolean reportedUnknownMinIsr = false;
             for (int index = 0; index < topic.partitionCount(); index++) {
                 if (policy.level() == Level.FULLY_REPLICATED && !isFull(topic, index)) {
                     reasons.add(new UnsafeReason.TooFewInSync(
                             topic.topicPartition(index), topic.partition(index).isr(), topic.replicationFactor(index)));
                 }
-                if (count(topic, index, nodes, false) == 0
+                if (countReplicasOn(topic, index, nodes, false) == 0
                         || policy.interruptibleTopics().contains(topic.name())) {
                     continue;
                 }
                 if (minIsr.isPresent()) {
-                    check(topic, index, state.minIsr().required(topic, index, minIsr.getAsInt()), reasons);
-                } else if (!unread) {
-                    unread = true;
+                    addReasonIfUnsafe(topic, index, state.minIsr().required(topic, index, minIsr.getAsInt()), reasons);
+                } else if (!reportedUnknownMinIsr) {
+                    reportedUnknownMinIsr = true;
                     reasons.add(new UnsafeReason.NotObserved(minIsrGap(topic.name())));
                 }
             }
@@ -58,30 +60,32 @@ record PartitionLosses(
     }
 
     private boolean isFull(Topic topic, int index) {
-        return topic.inSyncCount(index) - count(topic, index, alreadyDown, true)
-                == topic.replicationFactor(index) - count(topic, index, alreadyDown, false);
+        return topic.inSyncCount(index) - countReplicasOn(topic, index, alreadyDown, true)
+                == topic.replicationFactor(index) - countReplicasOn(topic, index, alreadyDown, false);
     }
 
-    private static int count(Topic topic, int index, Set<Integer> of, boolean inSync) {
+    private static int countReplicasOn(Topic topic, int index, Set<Integer> brokers, boolean onlyInSync) {
         int count = 0;
         for (int position = 0; position < topic.replicationFactor(index); position++) {
             int replica = topic.replica(index, position);
-            count += of.contains(replica) && (!inSync || topic.isInSync(index, replica)) ? 1 : 0;
+            count += brokers.contains(replica) && (!onlyInSync || topic.isInSync(index, replica)) ? 1 : 0;
         }
         return count;
     }
 
-    private void check(Topic topic, int index, int minIsr, List<UnsafeReason> reasons) {
-        int left = topic.inSyncCount(index) - count(topic, index, down, true);
-        int taken = count(topic, index, nodes, true);
-        boolean isUnderMinIsr = left + taken < minIsr;
-        if (left == 0 || topic.leader(index) == Partition.NO_LEADER) {
+    private void addReasonIfUnsafe(Topic topic, int index, int minIsr, List<UnsafeReason> reasons) {
+        int inSyncAfterStop = topic.inSyncCount(index) - countReplicasOn(topic, index, down, true);
+        int inSyncToStop = countReplicasOn(topic, index, nodes, true);
+        // Whether the partition is under min ISR even without the stop. The policy's level decides if that is an
+        // obstacle.
+        boolean isUnderMinIsr = inSyncAfterStop + inSyncToStop < minIsr;
+        if (inSyncAfterStop == 0 || topic.leader(index) == Partition.NO_LEADER) {
             reasons.add(new UnsafeReason.PartitionOffline(
                     topic.topicPartition(index), topic.partition(index).isr()));
-        } else if (isUnderMinIsr ? policy.level() != Level.HEALTHY_PARTITIONS_STAY_HEALTHY : left < minIsr) {
+        } else if (isUnderMinIsr ? policy.level() != Level.HEALTHY_PARTITIONS_STAY_HEALTHY : inSyncAfterStop < minIsr) {
             reasons.add(new UnsafeReason.UnderMinIsr(
                     topic.topicPartition(index), topic.partition(index).isr(), minIsr));
-        } else if (!isUnderMinIsr && left < minIsr + policy.isrMargin()) {
+        } else if (!isUnderMinIsr && inSyncAfterStop < minIsr + policy.isrMargin()) {
             reasons.add(new UnsafeReason.TooFewInSync(
                     topic.topicPartition(index), topic.partition(index).isr(), minIsr + policy.isrMargin()));
         }

@@ -91,8 +91,8 @@ public final class RestartSafety {
         if (nodes.isEmpty()) {
             throw new IllegalArgumentException("Cannot check restart safety: specify at least one node");
         }
-        Set<Integer> meant = new TreeSet<>(nodes);
-        meant.addAll(alreadyDown);
+        Set<Integer> meantToBeDown = new TreeSet<>(nodes);
+        meantToBeDown.addAll(alreadyDown);
         List<UnsafeReason> reasons = new ArrayList<>();
         for (int node : new TreeSet<>(nodes)) {
             var inQuorum = state.quorum().value().flatMap(quorum -> quorum.replica(node));
@@ -100,12 +100,12 @@ public final class RestartSafety {
                 reasons.add(new UnsafeReason.UnknownNode(node));
             }
         }
-        Set<Integer> down = others(state, meant, reasons);
-        down.addAll(meant);
+        Set<Integer> down = findAndReportOtherDownBrokers(state, meantToBeDown, reasons);
+        down.addAll(meantToBeDown);
         if (ZooKeeperMode.isCertain(state)) {
-            withoutQuorum(state, down, reasons);
+            addZooKeeperReasons(state, down, reasons);
         } else if (policy.quorumRule() != QuorumRule.ABSENT) {
-            quorum(state, nodes, meant, policy.quorumRule(), reasons);
+            addQuorumReasons(state, nodes, meantToBeDown, policy.quorumRule(), reasons);
         }
         new PartitionLosses(state, nodes, alreadyDown, down, policy).addTo(reasons);
         if (state.topics().value().isPresent()) { // otherwise, that is a reason already
@@ -117,9 +117,9 @@ public final class RestartSafety {
         return reasons.isEmpty() ? new Verdict.Safe() : new Verdict.Unsafe(reasons);
     }
 
-    /** Returns the brokers that are down, or seem to be, and are not meant to. */
-    private static Set<Integer> others(ClusterState state, Set<Integer> meant, List<UnsafeReason> reasons) {
-        // Which registrations are fenced is not told before Kafka 4.0.
+    /** Returns the brokers that are fenced or behind the metadata log without being meant to be down, and adds a reason for each. */
+    private static Set<Integer> findAndReportOtherDownBrokers(ClusterState state, Set<Integer> meantToBeDown, List<UnsafeReason> reasons) {
+        // Kafka does not list fenced brokers before 4.0, so that gap is tolerated.
         unseen(state.brokers(), Gap.Kind.UNSUPPORTED, reasons);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         Set<Integer> down = new TreeSet<>();
@@ -128,7 +128,7 @@ public final class RestartSafety {
             Optional<Duration> silent = quorum.flatMap(
                             found -> found.replica(node).flatMap(found::behindLeader))
                     .filter(behind -> behind.compareTo(QuorumImpact.TOLERANCE) > 0);
-            if (!meant.contains(node) && (broker.fenced() || silent.isPresent())) {
+            if (!meantToBeDown.contains(node) && (broker.fenced() || silent.isPresent())) {
                 down.add(node);
                 reasons.add(
                         broker.fenced()
@@ -140,7 +140,7 @@ public final class RestartSafety {
     }
 
     /** With ZooKeeper, no quorum shows a silent broker or a missing controller, and a broker that is down is not listed. */
-    private static void withoutQuorum(ClusterState state, Set<Integer> knownDown, List<UnsafeReason> reasons) {
+    private static void addZooKeeperReasons(ClusterState state, Set<Integer> knownDown, List<UnsafeReason> reasons) {
         Set<Integer> online = state.onlineBrokers();
         Set<String> ofOthers = online.stream()
                 .filter(node -> !knownDown.contains(node))
@@ -160,34 +160,34 @@ public final class RestartSafety {
                 .forEach(node -> reasons.add(new UnsafeReason.NodeDown(node)));
     }
 
-    private static void quorum(
-            ClusterState state, Set<Integer> nodes, Set<Integer> meant, QuorumRule rule, List<UnsafeReason> reasons) {
+    private static void addQuorumReasons(
+            ClusterState state, Set<Integer> nodes, Set<Integer> meantToBeDown, QuorumRule rule, List<UnsafeReason> reasons) {
         state.quorum().gaps().forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
             return;
         }
-        QuorumImpact impact = QuorumImpact.of(state, meant);
+        QuorumImpact impact = QuorumImpact.of(state, meantToBeDown);
         int leader = quorum.leadership().leaderId();
-        boolean votersGo = nodes.stream().anyMatch(quorum::isVoter);
-        if (votersGo && rule == QuorumRule.MAY_BE_LOST && impact.outcome() != QuorumImpact.Outcome.UNKNOWN) {
+        boolean stopsVoter = nodes.stream().anyMatch(quorum::isVoter);
+        if (stopsVoter && rule == QuorumRule.MAY_BE_LOST && impact.outcome() != QuorumImpact.Outcome.UNKNOWN) {
             return;
         } else if (!impact.isKept()) {
             reasons.add(new UnsafeReason.QuorumNotKept(impact));
-        } else if (votersGo
+        } else if (stopsVoter
                 && rule == QuorumRule.MAJORITY_AND_ONE_MORE
                 && impact.left().size() < Math.min(impact.majority() + 1, impact.voters() - 1)) {
             reasons.add(new UnsafeReason.NoVoterToSpare(impact));
         } else if (nodes.contains(leader)
-                && meant.stream().filter(quorum::isVoter).count() > 1) {
+                && meantToBeDown.stream().filter(quorum::isVoter).count() > 1) {
             reasons.add(new UnsafeReason.ActiveController(leader));
         }
     }
 
-    /** Adds what could not be seen of a section, but for gaps of a kind that does not matter there. */
-    static void unseen(Observed<?> section, Gap.Kind but, List<UnsafeReason> reasons) {
+    /** Adds a reason for each gap of the section, except for gaps of the ignored kind. */
+    static void unseen(Observed<?> section, Gap.Kind ignoredKind, List<UnsafeReason> reasons) {
         section.gaps().stream()
-                .filter(gap -> gap.kind() != but)
+                .filter(gap -> gap.kind() != ignoredKind)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
     }
 }

@@ -140,7 +140,7 @@ public final class Claims implements AutoCloseable {
      * @throws ClaimException if the topic could not be created, or exists and is not compacted
      */
     public void enable() {
-        String policy = guarded("enable claims", () -> {
+        String policy = callOrThrowClaimException("enable claims", () -> {
             CompactedTopic compacted = new CompactedTopic(calls, Claim.TOPIC, Time.system());
             String found = compacted.ensure();
             if (found.equals(CompactedTopic.COMPACT)) {
@@ -151,7 +151,7 @@ public final class Claims implements AutoCloseable {
                     .inARow(3)
                     .until(
                             "topic " + Claim.TOPIC,
-                            () -> topic().isPresent() && observe().isComplete(),
+                            () -> describeClaimsTopic().isPresent() && observe().isComplete(),
                             ready -> ready);
             if (!wait.last() && found.equals(CompactedTopic.COMPACT)) {
                 LOG.warn(
@@ -176,11 +176,11 @@ public final class Claims implements AutoCloseable {
      */
     public Observed<List<Claim>> observe() {
         try {
-            // Runs proceed for a principal that cannot tell, so that they need no ACL. A reader must not take that for
-            // "none".
-            var found = topic(
+            // If it is unknown whether the topic exists, runs proceed, so that they need no ACL. This method reports a
+            // gap instead, because "unknown" must not be read as "no claims".
+            var found = describeClaimsTopic(
                     state -> state.usesClaims() || state.topicVisibility().status() == TopicVisibility.Status.UNKNOWN);
-            return Observed.present(found.map(topic -> log(topic).claims()).orElse(List.of()).stream()
+            return Observed.present(found.map(topic -> followClaimLog(topic).claims()).orElse(List.of()).stream()
                     .filter(this::isForeign)
                     .toList());
         } catch (KafkaException e) {
@@ -206,7 +206,7 @@ public final class Claims implements AutoCloseable {
      * @throws ClaimException if a node is already claimed, claims are unreadable, or claims are not enabled
      */
     public HeldClaim takeCluster(String purpose) {
-        return take(claim(Set.of(), purpose));
+        return take(newClaim(Set.of(), purpose));
     }
 
     /**
@@ -222,7 +222,7 @@ public final class Claims implements AutoCloseable {
         if (nodeIds.isEmpty()) {
             throw new IllegalArgumentException("Expected at least one node. To claim all, use takeCluster.");
         }
-        return take(claim(nodeIds, purpose));
+        return take(newClaim(nodeIds, purpose));
     }
 
     /**
@@ -234,7 +234,7 @@ public final class Claims implements AutoCloseable {
      * @throws ClaimException if the role is already claimed, claims are unreadable, or claims are not enabled
      */
     public HeldClaim takeRole(String role, String purpose) {
-        return take(claim(Set.of(), purpose).forRole(notBlank("role", role)));
+        return take(newClaim(Set.of(), purpose).forRole(notBlank("role", role)));
     }
 
     /**
@@ -247,9 +247,9 @@ public final class Claims implements AutoCloseable {
      */
     @CanIgnoreReturnValue
     public boolean breakClaim(String id) {
-        return guarded(
+        return callOrThrowClaimException(
                 "break claim " + id,
-                () -> topic().map(topic -> log(topic).breakClaim(id)).orElse(false));
+                () -> describeClaimsTopic().map(topic -> followClaimLog(topic).breakClaim(id)).orElse(false));
     }
 
     /**
@@ -284,14 +284,14 @@ public final class Claims implements AutoCloseable {
      * @throws ClaimException if the run must not proceed
      */
     public HeldClaim takeForRun(Work work, Set<Integer> nodeIds, String purpose) {
-        Claim claim = claim(nodeIds, purpose);
+        Claim claim = newClaim(nodeIds, purpose);
         Optional<TopicDescription> topic = Optional.empty();
         try {
-            topic = guarded("claim " + claim.subject(), this::topic);
+            topic = callOrThrowClaimException("claim " + claim.subject(), this::describeClaimsTopic);
             if (topic.isEmpty()) {
                 return parents.isEmpty() ? HeldClaim.none() : new HeldClaim(null, claim.subject(), parents, false);
             } else if (work != Work.RECOVER) {
-                Lease lease = lease(
+                Lease lease = acquireLease(
                         topic.get(),
                         claim,
                         work == Work.STOP ? other -> other.role().isEmpty() : claim::overlaps);
@@ -305,7 +305,8 @@ public final class Claims implements AutoCloseable {
                 throw e;
             }
         }
-        // Writing to a topic that may not exist could create it, and so opt the cluster in.
+        // The run proceeds without a lock: it recovers nodes, or tolerates unreadable claims. Announce its claim only
+        // if the topic is known to exist, because a write could create the topic and so enable claims.
         return new HeldClaim(topic.isPresent() ? announce(claim) : null, claim.subject(), parents, true);
     }
 
@@ -318,7 +319,7 @@ public final class Claims implements AutoCloseable {
     }
 
     private HeldClaim take(Claim claim) {
-        Optional<TopicDescription> topic = guarded("claim " + claim.subject(), this::topic);
+        Optional<TopicDescription> topic = callOrThrowClaimException("claim " + claim.subject(), this::describeClaimsTopic);
         if (topic.isEmpty()) {
             throw new ClaimException(
                     "Could not claim " + claim.subject()
@@ -326,13 +327,13 @@ public final class Claims implements AutoCloseable {
                     List.of(),
                     Optional.empty());
         }
-        return new HeldClaim(lease(topic.get(), claim, claim::overlaps), claim.subject(), parents, false);
+        return new HeldClaim(acquireLease(topic.get(), claim, claim::overlaps), claim.subject(), parents, false);
     }
 
-    private Lease lease(TopicDescription topic, Claim claim, Predicate<Claim> isRival) {
+    private Lease acquireLease(TopicDescription topic, Claim claim, Predicate<Claim> isRival) {
         requireParentsHeld();
-        Lease.Attempt attempt = guarded(
-                "claim " + claim.subject(), () -> Lease.take(log(topic), claim, expiry, isRival.and(this::isForeign)));
+        Lease.Attempt attempt = callOrThrowClaimException(
+                "claim " + claim.subject(), () -> Lease.take(followClaimLog(topic), claim, expiry, isRival.and(this::isForeign)));
         return attempt.lease()
                 .orElseThrow(() -> new ClaimException(
                         "Could not claim " + claim.subject() + " for \"" + claim.purpose() + "\": "
@@ -342,7 +343,7 @@ public final class Claims implements AutoCloseable {
                         Optional.empty()));
     }
 
-    private <T> T guarded(String what, Supplier<T> call) {
+    private <T> T callOrThrowClaimException(String what, Supplier<T> call) {
         try {
             return call.get();
         } catch (KafkaException e) {
@@ -368,23 +369,29 @@ public final class Claims implements AutoCloseable {
     }
 
     /** Empty if the cluster has not opted in. */
-    private Optional<TopicDescription> topic() {
-        return topic(ClusterState::usesClaims);
+    private Optional<TopicDescription> describeClaimsTopic() {
+        return describeClaimsTopic(ClusterState::usesClaims);
     }
 
-    private Optional<TopicDescription> topic(Predicate<ClusterState> isHidden) {
+    /**
+     * Describes the claims topic. Empty if it does not exist, or if access is denied and the predicate does not take it for a hidden topic.
+     */
+    private Optional<TopicDescription> describeClaimsTopic(Predicate<ClusterState> isHidden) {
         Reply<TopicDescription> topic =
                 calls.topics().describe(List.of(Claim.TOPIC), found -> found).only();
         AdminErrors.Kind error = topic.error().map(AdminErrors::classify).orElse(null);
         if (error == AdminErrors.Kind.NOT_FOUND
-                || (topic.error().filter(AdminErrors::isMissingAcl).isPresent() && !isHidden.test(visibility()))) {
+                || (topic.error().filter(AdminErrors::isMissingAcl).isPresent() && !isHidden.test(observeTopicVisibility()))) {
             return Optional.empty();
         }
         return Optional.of(topic.get());
     }
 
-    /** Kafka denies a topic whether or not it exists. Without the opt-in, no ACL may be needed, so only the log dirs can tell. */
-    private ClusterState visibility() {
+    /**
+     * Reads the log dirs, which show whether the claims topic exists. A denial does not show that, because Kafka denies access to a topic
+     * whether or not it exists, and a cluster without claims must not need an ACL for it.
+     */
+    private ClusterState observeTopicVisibility() {
         try {
             return ClusterObserver.builder(calls.admin())
                     .callTimeout(calls.callTimeout())
@@ -397,7 +404,7 @@ public final class Claims implements AutoCloseable {
         }
     }
 
-    private ClaimLog log(TopicDescription topic) {
+    private ClaimLog followClaimLog(TopicDescription topic) {
         if (log == null) {
             throw new UnsupportedVersionException(
                     "the cluster uses claims, which an Admin cannot read; use Quorate.connect");
@@ -414,7 +421,7 @@ public final class Claims implements AutoCloseable {
         return parents.stream().noneMatch(parent -> parent.includes(claim.id()));
     }
 
-    private Claim claim(Set<Integer> nodeIds, String purpose) {
+    private Claim newClaim(Set<Integer> nodeIds, String purpose) {
         return Claim.on(
                 nodeIds,
                 holder == null ? FileLease.thisProcess() : holder,

@@ -20,6 +20,7 @@ public final class HeldClaim implements AutoCloseable {
     private final @Nullable Lease lease;
     private final String subject;
     private final List<HeldClaim> parents;
+    /** Whether the run proceeds without having acquired the claim. Its own lease then counts as lost only if it is broken. */
     private final boolean announced;
 
     HeldClaim(@Nullable Lease lease, String subject, List<HeldClaim> parents, boolean announced) {
@@ -67,12 +68,15 @@ public final class HeldClaim implements AutoCloseable {
         });
     }
 
-    /** Whether this claim has the id, or one that it was taken under. */
+    /** Whether this claim or one of its ancestors has the id. */
     boolean includes(String claimId) {
         return id().equals(claimId) || parents.stream().anyMatch(parent -> parent.includes(claimId));
     }
 
-    /** A copy without the type of its cause: no run can take its caller's claim anew, so none must wait for a login to do so. */
+    /**
+     * The loss as a new string, which drops the exception type that {@link Reasons} attaches. A run cannot take its caller's claim again,
+     * so it must not see a failed login here and wait for it to succeed.
+     */
     private Optional<String> lossAsParent() {
         return loss().map(String::new);
     }

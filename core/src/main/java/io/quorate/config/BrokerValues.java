@@ -15,7 +15,10 @@ record BrokerValues(Config config, boolean isRead, BrokerSettings settings) {
         return new BrokerValues(broker, true, new BrokerSettings(ConfigCalls.bySource(broker)));
     }
 
-    /** Either the cluster's default applies there, or a value of the broker's own, which no change of the default affects. */
+    /**
+     * Stands in for a broker that could not be read. Either the cluster's default applies there, or the broker has its own value, which a
+     * change of the default does not affect.
+     */
     static BrokerValues unread(Config clusterDefaults) {
         return new BrokerValues(clusterDefaults, false, new BrokerSettings(ConfigCalls.bySource(clusterDefaults)));
     }

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Checks keys against those that brokers describe. Brokers accept any key for themselves, and then call its value sensitive. */
+/**
+ * Checks the keys of an update against the keys that brokers describe. Brokers do not catch a misspelled broker config: they accept any
+ * key, and then report its value as sensitive.
+ */
 final class ConfigKeys {
     private static final Pattern OF_LISTENER = Pattern.compile("listener\\.name\\.([^.]+)\\.(.+)");
 
@@ -31,7 +34,7 @@ final class ConfigKeys {
             "follower.replication.throttled.rate",
             "replica.alter.log.dirs.io.max.bytes.per.second");
 
-    /** Brokers before 4.0 describe only those that are set. */
+    /** The keys of a client metrics subscription. Brokers before 4.0 describe only those that are set. */
     private static final Set<String> OF_CLIENT_METRICS = Set.of("metrics", "interval.ms", "match");
 
     private ConfigKeys() {}
@@ -46,6 +49,7 @@ final class ConfigKeys {
                         .findFirst();
     }
 
+    /** False for an unknown key that was merely stored: brokers describe such a key as sensitive and without a type. */
     private static boolean isDefined(ConfigEntry entry) {
         // Brokers before 2.6 report no types.
         return !entry.isSensitive()
@@ -53,29 +57,29 @@ final class ConfigKeys {
                 || BrokerKeys.isKnownToAnyRelease(entry.name());
     }
 
-    private static Set<String> undescribed(ConfigResource resource) {
+    private static Set<String> keysValidWithoutDescription(ConfigResource resource) {
         if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
             return OF_CLIENT_METRICS;
         }
         return Resources.isBrokers(resource) ? THROTTLES : Set.of();
     }
 
-    /** A misspelt key may hold a secret, too. */
+    /** An unknown key counts as sensitive, because it may be the misspelled key of a secret. */
     static boolean isSensitive(SeenConfigs seen, String key) {
-        return !undescribed(seen.resource()).contains(key)
+        return !keysValidWithoutDescription(seen.resource()).contains(key)
                 && definition(seen, key).map(ConfigEntry::isSensitive).orElse(true);
     }
 
-    /** Why the key cannot be written. What is set can always be removed. */
+    /** Why the key cannot be written; empty if it can. A key that is set on the resource can always be removed. */
     static Optional<String> objection(SeenConfigs seen, String key, Optional<String> wanted, ConfigUpdate change) {
         if (change.isUnchecked(key)
-                || undescribed(seen.resource()).contains(key)
+                || keysValidWithoutDescription(seen.resource()).contains(key)
                 || (wanted.isEmpty() && seen.own(key).isPresent())) {
             return Optional.empty();
         }
         Optional<ConfigEntry> definition = definition(seen, key);
         if (definition.isEmpty()) {
-            return Optional.of(unknown(seen, key));
+            return Optional.of(describeUnknownKey(seen, key));
         }
         if (!Resources.isBrokers(seen.resource())) {
             return Optional.empty();
@@ -95,9 +99,9 @@ final class ConfigKeys {
         return change.edits().containsKey("listeners") ? Optional.empty() : unknownListener(seen, key);
     }
 
-    private static String unknown(SeenConfigs seen, String key) {
+    private static String describeUnknownKey(SeenConfigs seen, String key) {
         ConfigResource resource = seen.resource();
-        Set<String> known = new TreeSet<>(undescribed(resource));
+        Set<String> known = new TreeSet<>(keysValidWithoutDescription(resource));
         seen.definitions().forEach(config -> config.entries().stream()
                 .filter(ConfigKeys::isDefined)
                 .forEach(entry -> known.add(entry.name())));

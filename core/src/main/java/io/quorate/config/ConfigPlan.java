@@ -261,7 +261,7 @@ public final class ConfigPlan implements Plan {
     @Override
     public void requireSameAs(String approvedJson) {
         Plan.super.requireSameAs(approvedJson);
-        // From the effects, which the tickets of every release have.
+        // Read the approved risks from the effects, because the tickets of every release contain those.
         Map<String, Set<String>> shown = new HashMap<>();
         var unused = StoredJson.read(
                 approvedJson,

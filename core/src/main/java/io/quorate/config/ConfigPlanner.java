@@ -25,7 +25,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
-/** Decides what a change would do, and what speaks against it. */
+/**
+ * Makes a {@link ConfigPlan} from the observed configs: checks the keys, lets brokers validate the writes, and then computes the effects,
+ * risks and notes. Runs when a change is planned, and again when {@link ConfigRun} applies it.
+ */
 final class ConfigPlanner {
     private final SeenConfigs seen;
     private final ConfigResource resource;
@@ -47,17 +50,17 @@ final class ConfigPlanner {
             ConfigUpdate change,
             Function<Map<String, Optional<String>>, Optional<KafkaException>> validator) {
         ConfigPlanner planner = new ConfigPlanner(seen, change);
-        planner.checkKeys();
+        planner.addKeyRefusals();
         if (planner.refusals.isEmpty() && !planner.basis.writes().isEmpty()) {
-            validator.apply(planner.basis.toValidate()).ifPresent(planner::validationFailed);
+            validator.apply(planner.basis.toValidate()).ifPresent(planner::recordValidationError);
         }
         if (planner.refusals.isEmpty()) {
-            planner.judge();
+            planner.addEffectsAndNotes();
         }
         return new ConfigPlan(planner.basis, planner.effects, planner.refusals, planner.notes);
     }
 
-    private void checkKeys() {
+    private void addKeyRefusals() {
         ConfigUpdate change = basis.change();
         change.edits().forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
                 .map(reason -> Reasons.typed(reason, InvalidConfigurationException::new))
@@ -77,7 +80,7 @@ final class ConfigPlanner {
         }
     }
 
-    private void validationFailed(KafkaException error) {
+    private void recordValidationError(KafkaException error) {
         String reason = basis.redact(AdminErrors.reason(error));
         if (AdminErrors.isRejection(error)) {
             refusals.add(Rejections.reason(reason));
@@ -86,8 +89,9 @@ final class ConfigPlanner {
         }
     }
 
-    private void judge() {
-        // An effect of its own, so that a plan from before an outage is stale.
+    private void addEffectsAndNotes() {
+        // The risk to eligible leader replicas is a separate effect, so that a plan made before an outage becomes
+        // stale.
         ConfigRisk.ofEligibleLeaders(seen.state(), resource, basis.writes().keySet())
                 .ifPresent(risk -> effects.add(new ConfigPlan.Effect(
                         "eligible leader replicas",
@@ -95,10 +99,10 @@ final class ConfigPlanner {
                         Values.of(seen.config().get(ElrImpact.CONFIG)),
                         basis.shown()
                                 .getOrDefault(ElrImpact.CONFIG, Optional.empty())
-                                .or(() -> afterRemoval(ElrImpact.CONFIG)),
+                                .or(() -> valueAfterRemoval(ElrImpact.CONFIG)),
                         List.of(risk))));
         if (Resources.isBrokers(resource)) {
-            seen.brokers().forEach(this::judgeBroker);
+            seen.brokers().forEach(this::addBrokerEffects);
             TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
@@ -115,14 +119,14 @@ final class ConfigPlanner {
                             Resources.subject(resource),
                             key,
                             Values.of(seen.config().get(key)),
-                            value.or(() -> afterRemoval(key)),
+                            value.or(() -> valueAfterRemoval(key)),
                             List.of())));
         }
         effects.stream()
                 .flatMap(effect -> effect.warnings().stream().map(warning -> effect.key() + ": " + warning))
                 .distinct()
                 .forEach(notes::add);
-        basis.change().edits().forEach(this::remark);
+        basis.change().edits().forEach(this::addNoteForEdit);
         basis.irreversible()
                 .forEach(key -> notes.add(
                         "the current value of " + key + " cannot be read, so the change cannot be rolled back"));
@@ -140,7 +144,7 @@ final class ConfigPlanner {
                 .forEach(notes::add);
     }
 
-    private void remark(String key, Optional<String> wanted) {
+    private void addNoteForEdit(String key, Optional<String> wanted) {
         if (wanted.isEmpty() && seen.own(key).isEmpty()) {
             notes.add(key + " is not set on " + Resources.subject(resource) + ", so there is nothing to remove");
         } else if (basis.replacedRemovals().contains(key)) {
@@ -156,7 +160,7 @@ final class ConfigPlanner {
         }
     }
 
-    private Optional<ConfigValue> afterRemoval(String key) {
+    private Optional<ConfigValue> valueAfterRemoval(String key) {
         if (Resources.isLoggers(resource)) {
             return seen.parentLevel(key);
         }
@@ -166,7 +170,7 @@ final class ConfigPlanner {
                 .findFirst());
     }
 
-    private void judgeBroker(int nodeId, BrokerValues broker) {
+    private void addBrokerEffects(int nodeId, BrokerValues broker) {
         BrokerSettings before = broker.settings();
         BrokerSettings after = before.with(Resources.level(resource), basis.shown());
         basis.change().edits().forEach((key, wanted) -> {
@@ -191,10 +195,10 @@ final class ConfigPlanner {
                 }
             }
             if (basis.writes().containsKey(key)) {
-                boolean stays = shadowed || Values.is(from, to.map(ConfigValue::value));
+                boolean keepsEffectiveValue = shadowed || Values.is(from, to.map(ConfigValue::value));
                 List<ConfigRisk> risks =
                         ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value));
-                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, stays ? List.of() : risks));
+                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, keepsEffectiveValue ? List.of() : risks));
             }
         });
     }

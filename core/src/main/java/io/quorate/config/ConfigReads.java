@@ -28,7 +28,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** Reads configs, and what else a plan needs. */
+/**
+ * Reads a resource's configs for {@link Configs} and {@link ConfigRun}. For a plan, also reads the brokers and topics that the change
+ * affects.
+ */
 final class ConfigReads {
     private final AdminCalls calls;
     private final boolean assumeVisible;
@@ -42,10 +45,10 @@ final class ConfigReads {
         if (Resources.isOfOneBroker(resource)) {
             requireRunning(resource, observer(Set.of()).build().observe());
         }
-        return config(resource);
+        return readConfig(resource);
     }
 
-    private Config config(ConfigResource resource) {
+    private Config readConfig(ConfigResource resource) {
         try {
             return calls.configs().describeWithSynonyms(resource).get();
         } catch (KafkaException e) {
@@ -60,7 +63,7 @@ final class ConfigReads {
         return "the configs of " + Resources.subject(resource);
     }
 
-    /** The client would wait for such a broker until its timeout. */
+    /** Fails at once for a broker that is not running. The client would wait for that broker until its timeout. */
     private static void requireRunning(ConfigResource resource, ClusterState state) {
         int nodeId = Integer.parseInt(resource.name());
         if (!state.onlineBrokers().contains(nodeId)) {
@@ -78,11 +81,11 @@ final class ConfigReads {
         ConfigResource resource = change.resource();
         boolean reachesTopics = Resources.isBrokers(resource)
                 && !InheritedChange.topicKeys(change.edits().keySet()).isEmpty();
-        ClusterState state = state(change, reachesTopics);
+        ClusterState state = observeClusterFor(change, reachesTopics);
         if (Resources.isOfOneBroker(resource)) {
             requireRunning(resource, state);
         }
-        Config config = config(resource);
+        Config config = readConfig(resource);
         List<String> notes = new ArrayList<>();
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
         if (resource.equals(Resources.CLUSTER)) {
@@ -126,7 +129,10 @@ final class ConfigReads {
         return new SeenConfigs(resource, config, state, brokers, notes);
     }
 
-    /** Brokers accept configs for any group id, which is right for a group that is about to start. */
+    /**
+     * Whether a complete listing lacks the group. That only causes a note: brokers accept configs for any group id, so that a group can be
+     * configured before it starts.
+     */
     private boolean isUnlisted(String groupId) {
         if (!ClientFeature.GROUPS_OF_EVERY_TYPE.isAvailable()) {
             return false;
@@ -144,7 +150,7 @@ final class ConfigReads {
     /** Reads the resource again, and for the cluster's defaults the brokers that answered before. */
     SeenConfigs again(SeenConfigs before) {
         ConfigResource resource = before.resource();
-        Config config = config(resource);
+        Config config = readConfig(resource);
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
         List<Gap> gaps = List.of();
         if (resource.equals(Resources.CLUSTER)) {
@@ -175,7 +181,7 @@ final class ConfigReads {
                         (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
     }
 
-    private ClusterState state(ConfigUpdate change, boolean reachesTopics) {
+    private ClusterState observeClusterFor(ConfigUpdate change, boolean reachesTopics) {
         ConfigResource resource = change.resource();
         // Only the risks of min ISR depend on reassignments, and the controller logs a denied listing as an error.
         boolean needsTargets = change.edits().containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
@@ -198,7 +204,8 @@ final class ConfigReads {
                     .withoutListing()
                     .build()
                     .observe();
-            // A reassignment has a replica out of sync. A listing shows whether another broker knows a new topic.
+            // Read again, with the listings, in two cases: the reassignment targets are needed and a replica is out of
+            // sync, as it is during a reassignment; or the topic was not found, but another broker may already know it.
             boolean isEnough = state.topic(resource.name())
                     .map(topic -> !needsTargets || topic.partitions().stream().allMatch(Partition::isFullyInSync))
                     .orElse(!state.topics().isComplete());

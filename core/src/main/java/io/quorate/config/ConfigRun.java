@@ -32,7 +32,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies a plan: checks that it still holds, writes, and reads back. */
+/** Implements {@link Configs#apply}: plans the change again, refuses it if it is stale or lacks a consent, writes it, and reads it back. */
 final class ConfigRun {
     private static final Duration SEEN_WITHIN = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRun.class);
@@ -85,7 +85,10 @@ final class ConfigRun {
         return readBack(fresh, seen);
     }
 
-    /** The write itself is validated, except for the file of a reload, which may have been replaced since the plan was made. */
+    /**
+     * Plans the same change from the current configs. Brokers validate the write itself, so a separate validation is requested only for a
+     * keystore or truststore reload, whose file may have been replaced since planning.
+     */
     private ConfigPlan replan(ConfigPlan plan, SeenConfigs seen) {
         boolean reloads = new PlanBasis(seen, plan.basis().change()).reloads();
         return ConfigPlanner.plan(
@@ -114,15 +117,16 @@ final class ConfigRun {
             plan.basis().pins().outdatedBy(fresh.basis().pins()).ifPresent(stale::add);
         }
         if (stale.isEmpty()) {
-            // Consent is to what the plan showed. A topic that is new and not at risk makes no difference.
+            // The consent covers only what the plan showed, so a new risk or another resulting value makes the plan
+            // stale. A new topic that is not at risk does not.
             Set<String> shown =
-                    plan.effects().stream().flatMap(ConfigRun::hazards).collect(Collectors.toSet());
+                    plan.effects().stream().flatMap(ConfigRun::riskKeys).collect(Collectors.toSet());
             Map<String, Set<Optional<String>>> outcomes = plan.effects().stream()
                     .collect(Collectors.groupingBy(
-                            ConfigRun::place, Collectors.mapping(ConfigRun::outcome, Collectors.toSet())));
+                            ConfigRun::subjectAndKey, Collectors.mapping(ConfigRun::valueAfter, Collectors.toSet())));
             stale.addAll(ConfigPlan.lines(fresh.effects().stream()
-                    .filter(effect -> !hazards(effect).allMatch(shown::contains)
-                            || endsOtherwise(effect, outcomes.getOrDefault(place(effect), Set.of())))
+                    .filter(effect -> !riskKeys(effect).allMatch(shown::contains)
+                            || resultsInUnplannedValue(effect, outcomes.getOrDefault(subjectAndKey(effect), Set.of())))
                     .toList()));
         }
         if (!stale.isEmpty()) {
@@ -146,23 +150,26 @@ final class ConfigRun {
                         ConsentRequiredException::new));
     }
 
-    private static Stream<String> hazards(ConfigPlan.Effect effect) {
-        return effect.risks().keySet().stream().map(risk -> place(effect) + " " + risk);
+    private static Stream<String> riskKeys(ConfigPlan.Effect effect) {
+        return effect.risks().keySet().stream().map(risk -> subjectAndKey(effect) + " " + risk);
     }
 
-    /** A removal ends with another value if somebody has changed the default since. */
-    private static boolean endsOtherwise(ConfigPlan.Effect effect, Set<Optional<String>> planned) {
-        return outcome(effect).isPresent()
+    /**
+     * Whether the effect now results in a known value other than the planned ones, as a removal does if the default has changed since
+     * planning. False if a planned value is unknown.
+     */
+    private static boolean resultsInUnplannedValue(ConfigPlan.Effect effect, Set<Optional<String>> planned) {
+        return valueAfter(effect).isPresent()
                 && !planned.isEmpty()
                 && !planned.contains(Optional.<String>empty())
-                && !planned.contains(outcome(effect));
+                && !planned.contains(valueAfter(effect));
     }
 
-    private static String place(ConfigPlan.Effect effect) {
+    private static String subjectAndKey(ConfigPlan.Effect effect) {
         return effect.subject() + " " + effect.key();
     }
 
-    private static Optional<String> outcome(ConfigPlan.Effect effect) {
+    private static Optional<String> valueAfter(ConfigPlan.Effect effect) {
         return effect.after().map(ConfigValue::value);
     }
 
@@ -213,7 +220,7 @@ final class ConfigRun {
         }
     }
 
-    /** What is not as the edits want it. */
+    /** Describes each value that does not match the edits yet, and each broker that could not be read. */
     static List<String> differences(Map<String, Optional<String>> edits, SeenConfigs now) {
         List<String> differences = new ArrayList<>(now.notes());
         ConfigValue.Source level = Resources.level(now.resource());

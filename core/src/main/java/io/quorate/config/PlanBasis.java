@@ -19,7 +19,10 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What a plan was made from, and what it writes. */
+/**
+ * The values from which a {@link ConfigPlan} was made, and the writes that it needs. Used to apply the plan, to detect that it is stale,
+ * and to undo it. A <em>pin</em> is an extra write that preserves a broker's retention or roll time; see {@link RetentionPins}.
+ */
 final class PlanBasis {
     private final ConfigUpdate change;
     private final String clusterId;
@@ -36,7 +39,8 @@ final class PlanBasis {
         this.topicId = seen.topic().map(Topic::id);
         change.edits().forEach((key, wanted) -> {
             before.put(key, seen.own(key));
-            // Brokers do not tell a logger's own level from one that it inherits.
+            // Write a value that differs. Always write a logger's level, because brokers do not show whether it is
+            // inherited, and a keystore or truststore path, because the write makes the broker reload the file.
             if (!Values.is(seen.own(key), wanted)
                     || Resources.isLoggers(change.resource())
                     || (wanted.isPresent() && Values.isStorePath(key))) {
@@ -61,7 +65,7 @@ final class PlanBasis {
         this.pins = RetentionPins.of(brokers, Map.of(change.resource().name(), writes));
     }
 
-    /** They keep effective values as they are, so they are not among the {@link #facts()}, and an undo leaves them. */
+    /** Pins do not change effective values, so they are not among the {@link #facts()}, and an undo leaves them in place. */
     RetentionPins pins() {
         return pins;
     }
@@ -109,8 +113,8 @@ final class PlanBasis {
     }
 
     /**
-     * The writes for brokers to validate. They open a store only if its path differs, and only log a reload that fails, so the path of
-     * a reload is spelled in another way.
+     * The writes for brokers to validate. Brokers open a keystore or truststore only if its path differs, and merely log a failed reload,
+     * so the path of a reload gets a {@code /./} before the file name.
      */
     Map<String, Optional<String>> toValidate() {
         Map<String, Optional<String>> probes = new TreeMap<>(writes);
@@ -123,7 +127,7 @@ final class PlanBasis {
         return secrets.contains(key);
     }
 
-    /** The writes as they may be shown. */
+    /** The writes, with sensitive values hidden. */
     Map<String, Optional<ConfigValue>> shown() {
         ConfigValue.Source level = Resources.level(change.resource());
         Map<String, Optional<ConfigValue>> shown = new TreeMap<>();
@@ -143,7 +147,7 @@ final class PlanBasis {
         return facts;
     }
 
-    /** Brokers quote the value that they reject. */
+    /** Hides the secrets of this change in an error message, because brokers quote the value that they reject. */
     String redact(String text) {
         List<String> values = secrets.stream()
                 .flatMap(key -> writes.getOrDefault(key, Optional.empty()).stream())
@@ -191,8 +195,8 @@ final class PlanBasis {
         irreversible().forEach(back::remove);
         Set<String> unchecked = new TreeSet<>(back.keySet());
         if (Resources.isTopic(change.resource())) {
-            // An unchecked key is also a consent. Only a removed one may no longer be described, and must skip the
-            // check.
+            // The undo skips the check of its keys, but on a topic an unchecked key also waives the risk of an unknown
+            // key. So a key stays unchecked only if it was so before, or was removed and may no longer be described.
             unchecked.removeIf(key -> !change.isUnchecked(key)
                     && writes.getOrDefault(key, Optional.empty()).isPresent());
         }

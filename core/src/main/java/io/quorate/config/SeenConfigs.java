@@ -11,11 +11,11 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What was read for a plan.
+ * The configs and cluster state that {@link ConfigReads} read to plan or confirm a change of one resource.
  *
- * @param config that of the resource, with synonyms
- * @param brokers those that the change concerns, by id
- * @param notes what the reader has noticed
+ * @param config the resource's configs, with synonyms
+ * @param brokers the configs of the brokers that the change affects, by id
+ * @param notes remarks from the read, such as brokers that did not respond
  */
 record SeenConfigs(
         ConfigResource resource,
@@ -32,7 +32,7 @@ record SeenConfigs(
         return Resources.isTopic(resource) ? state.topic(resource.name()) : Optional.empty();
     }
 
-    /** The descriptions that define which keys exist. That of the cluster has only what is set. */
+    /** The descriptions that show which keys exist. The cluster's defaults list only keys that are set, so the brokers' are used there. */
     List<Config> definitions() {
         return resource.equals(Resources.CLUSTER)
                 ? brokers.values().stream()

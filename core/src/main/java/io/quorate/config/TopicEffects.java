@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What a change does to topics, judged by the rules of declarations. Each replica follows the defaults of its own broker. */
+/**
+ * Computes for {@link ConfigPlanner} how a change of topic or broker configs affects topics, with the same risks as for a topic policy.
+ * Each replica inherits the defaults of its own broker, so one key of a topic can have several effects.
+ */
 final class TopicEffects {
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
     private final Set<String> refusals = new LinkedHashSet<>();
@@ -40,23 +43,23 @@ final class TopicEffects {
     }
 
     static TopicEffects ofBrokerChange(SeenConfigs seen, PlanBasis basis) {
-        Function<BrokerValues, Defaults> of = broker ->
+        Function<BrokerValues, Defaults> defaultsOf = broker ->
                 Defaults.of(broker.settings(), broker.settings().with(Resources.level(seen.resource()), basis.shown()));
         Map<Integer, Defaults> brokers = new TreeMap<>();
-        seen.brokers().forEach((nodeId, broker) -> brokers.put(nodeId, of.apply(broker)));
+        seen.brokers().forEach((nodeId, broker) -> brokers.put(nodeId, defaultsOf.apply(broker)));
         // Old clients do not list a broker that is down.
         Optional<Defaults> unlisted = Optional.of(seen.config())
                 .filter(config -> seen.resource().isDefault())
-                .map(config -> of.apply(BrokerValues.unread(config)));
+                .map(config -> defaultsOf.apply(BrokerValues.unread(config)));
 
         TopicEffects all = new TopicEffects(basis.change());
         InheritedChange.of(
                         seen.state(), InheritedChange.topicKeys(basis.writes().keySet()), brokers, unlisted)
-                .forEach(all::inherit);
+                .forEach(all::addInheritedEffect);
         return all;
     }
 
-    private void inherit(InheritedChange inherited) {
+    private void addInheritedEffect(InheritedChange inherited) {
         String topic = inherited.topic().name();
         String key = inherited.key();
         String subject = inherited.isOfUnseenTopics()

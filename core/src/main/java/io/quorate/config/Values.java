@@ -13,7 +13,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and compares single values. */
+/** Reads, compares and formats single config values. An empty {@code Optional} stands for a value that is not set or unknown. */
 final class Values {
     private static final Pattern STORE = Pattern.compile("listener\\.name\\.[^.]+\\.ssl\\.(key|trust)store\\.location");
 
@@ -37,7 +37,9 @@ final class Values {
         return !seen.get().isHidden() && BrokerSettings.same(seen.get().value(), wanted.get());
     }
 
-    /** The same, or it cannot be compared: it is sensitive, or a config provider resolves it. */
+    /**
+     * Whether the value that was read is the wanted one, or cannot be compared because it is sensitive or a config provider resolves it.
+     */
     static boolean mayBe(Optional<ConfigValue> seen, Optional<String> wanted) {
         return is(seen, wanted)
                 || (seen.isPresent()
@@ -47,7 +49,7 @@ final class Values {
                                 || BrokerSettings.same(seen.get().value(), withoutDuplicates(wanted.get()))));
     }
 
-    /** Newer brokers drop them from a list. */
+    /** Newer brokers drop duplicates from a list value. */
     private static String withoutDuplicates(String list) {
         return Stream.of(list.split(",", -1)).map(String::strip).distinct().collect(Collectors.joining(","));
     }

@@ -179,7 +179,7 @@ public final class ElectionPlan implements Plan {
         return basis;
     }
 
-    /** Everything that stands against the whole plan. */
+    /** The reasons to refuse the whole plan: its problems, and the topics that lack a consent to data loss. */
     List<Gap> refusals(Set<TopicConsent> consents) {
         Stream<Gap> missing = choices.stream()
                 .map(choice -> choice.partition().topic())

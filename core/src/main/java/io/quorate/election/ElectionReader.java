@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.TopicPartition;
 
-/** What elections read from a cluster. */
+/** Reads partitions, producer state, end offsets and committed offsets, for planning and running elections. */
 record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
@@ -52,7 +52,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                 partitions, Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS, Section.LOG_DIRS));
     }
 
-    /** Adds the producer state of those partitions that are offline and have more than one online replica. */
+    /** Reads the producer state of the offline partitions that have more than one online replica, and returns a planner with it. */
     UncleanPlanning planning(
             ClusterState state, Collection<TopicPartition> partitions, Map<TopicPartition, Integer> wanted) {
         Set<Integer> online = state.onlineBrokers();
@@ -94,7 +94,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         return Poller.every(INTERVAL, time).timeout(calls.callTimeout());
     }
 
-    /** The first end that each new leader reports. A broker may not know the leader yet. */
+    /** Polls for the end offsets, and keeps the first that each new leader reports. A broker may not know the leader yet. */
     Observed<Map<TopicPartition, Long>> ends(Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         List<Gap> gaps = poller().until(

@@ -31,7 +31,7 @@ final class PreferredElection {
     private final Set<TopicPartition> notNeeded = new HashSet<>();
     private final Map<TopicPartition, Gap> failed = new TreeMap<>(ByPartition.ORDER);
     /** The partitions that may still get their leader, each with the reason why it does not have it yet. */
-    private final Map<TopicPartition, Gap> open = new TreeMap<>(ByPartition.ORDER);
+    private final Map<TopicPartition, Gap> pending = new TreeMap<>(ByPartition.ORDER);
 
     private final Set<TopicPartition> sent = new HashSet<>();
 
@@ -46,39 +46,39 @@ final class PreferredElection {
                     .isPresent()) {
                 notNeeded.add(name);
             } else {
-                open.put(name, ElectionReader.failure(name, "the election was not sent"));
+                pending.put(name, ElectionReader.failure(name, "the election was not sent"));
             }
         }
-        round(state);
+        updateAndElect(state);
         boolean progress = true;
-        while (progress && !open.isEmpty()) {
-            int before = open.size();
+        while (progress && !pending.isEmpty()) {
+            int before = pending.size();
             progress = reader.poller()
-                    .until("preferred leaders", this::poll, left -> left < before)
+                    .until("preferred leaders", this::pollAndElect, left -> left < before)
                     .isMet();
         }
-        failed.putAll(open);
+        failed.putAll(pending);
         return ElectionResult.of(
                 elected,
                 notNeeded,
                 Stream.concat(unseen.stream(), failed.values().stream()).toList());
     }
 
-    private int poll() {
-        reader.tryToRead(open.keySet(), Set.of(Section.TOPICS)).ifPresent(this::round);
-        return open.size();
+    private int pollAndElect() {
+        reader.tryToRead(pending.keySet(), Set.of(Section.TOPICS)).ifPresent(this::updateAndElect);
+        return pending.size();
     }
 
-    private void round(ClusterState state) {
-        List.copyOf(open.keySet()).forEach(name -> judge(state, name));
-        // Those that were never sent go first, so that one batch that keeps failing does not hold up the others.
-        List<TopicPartition> due = PreferredLeaders.due(state, open.keySet()).stream()
+    private void updateAndElect(ClusterState state) {
+        List.copyOf(pending.keySet()).forEach(name -> updateOutcome(state, name));
+        // Partitions that were never sent go first, so that a batch that keeps failing does not hold up the others.
+        List<TopicPartition> due = PreferredLeaders.due(state, pending.keySet()).stream()
                 .sorted(Comparator.comparing(sent::contains))
                 .toList();
         PreferredLeaders.electSome(due, this::send).forEach((name, error) -> {
             Gap gap = AdminErrors.gap(name.toString(), error);
             if (AdminErrors.isTransient(error)) {
-                open.put(name, new Gap(gap.subject(), gap.kind(), "the outcome is unknown: " + gap.cause()));
+                pending.put(name, new Gap(gap.subject(), gap.kind(), "the outcome is unknown: " + gap.cause()));
             } else {
                 fail(name, gap);
             }
@@ -88,7 +88,7 @@ final class PreferredElection {
     private Map<TopicPartition, KafkaException> send(Set<TopicPartition> batch) {
         sent.addAll(batch);
         batch.forEach(
-                name -> open.put(
+                name -> pending.put(
                         name,
                         new Gap(
                                 name.toString(),
@@ -97,14 +97,14 @@ final class PreferredElection {
         return reader.calls().replicas().electPreferredLeaders(batch);
     }
 
-    private void judge(ClusterState state, TopicPartition name) {
+    private void updateOutcome(ClusterState state, TopicPartition name) {
         Optional<Partition> found = Partitions.find(state, name);
         if (found.isEmpty()) {
             Gap gap = Partitions.absent(state, name);
             if (gap.kind() != Gap.Kind.UNREACHABLE) {
                 fail(name, gap);
             } else if (!sent.contains(name)) {
-                open.put(name, gap);
+                pending.put(name, gap);
             }
             return;
         }
@@ -113,11 +113,11 @@ final class PreferredElection {
         if (now.replicas().isEmpty()) {
             fail(name, new Gap(name.toString(), Gap.Kind.UNSUPPORTED, "the cluster does not report replicas"));
         } else if (isLedAsPreferred(now)) {
-            open.remove(name);
+            pending.remove(name);
             elected.put(name, preferred);
         } else if (!now.isr().contains(preferred) || now.isOffline()) {
             if (state.onlineBrokers().contains(preferred)) {
-                open.put(
+                pending.put(
                         name,
                         ElectionReader.failure(
                                 name,
@@ -139,7 +139,7 @@ final class PreferredElection {
     }
 
     private void fail(TopicPartition name, Gap gap) {
-        open.remove(name);
+        pending.remove(name);
         failed.put(name, gap);
     }
 

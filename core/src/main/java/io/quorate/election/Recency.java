@@ -34,7 +34,7 @@ record Recency(Observed<Map<Integer, List<ProducerState>>> producers, Map<Intege
                 && !configs.value("remote.storage.enable").orElse("").equalsIgnoreCase("true");
     }
 
-    /** Departs from the first candidate, which is Kafka's choice, only for one that is shown to be ahead. */
+    /** Returns the first candidate, which is Kafka's choice, unless the evidence shows that a later one is ahead. */
     int newest(List<Integer> candidates) {
         return candidates.stream()
                 .reduce((best, next) -> isAhead(next, best) ? next : best)
@@ -48,19 +48,24 @@ record Recency(Observed<Map<Integer, List<ProducerState>>> producers, Map<Intege
                 && laterWrites(other, broker).findAny().isEmpty();
     }
 
-    /** What shows that a broker {@link #isAhead}. */
+    /** Names the evidence by which a broker {@link #isAhead}, as the end of a sentence. */
     String basis(int broker, int other) {
         return hasLaterWrite(broker, other)
                 ? "judging by producer state."
                 : "judging by log size, which misleads if deleteRecords or an earlier config has removed records.";
     }
 
+    /**
+     * Whether producer state shows a write that the other replica lacks. A producer that both know is evidence by itself. A producer that
+     * the other does not know counts only if this broker knows all of the other's producers that are not near expiry.
+     */
     private boolean hasLaterWrite(int broker, int other) {
         Map<Long, ProducerState> ours = states(broker);
         Map<Long, ProducerState> theirs = states(other);
         boolean knowsAll =
                 theirs.values().stream().allMatch(state -> ours.containsKey(state.producerId()) || isOld(state));
-        // An open transaction never expires, so it outlives the other's producers also where they expire early.
+        // A producer with an open transaction never expires. If the other replica knows no producer at all, its state
+        // may have expired early, so such a producer proves nothing.
         return laterWrites(broker, other)
                 .anyMatch(state -> theirs.containsKey(state.producerId())
                         || (knowsAll
@@ -68,7 +73,11 @@ record Recency(Observed<Map<Integer, List<ProducerState>>> producers, Map<Intege
                                         || state.currentTransactionStartOffset().isEmpty())));
     }
 
-    /** The producers whose last write the other replica seems to lack. An old one that it does not know may have expired there. */
+    /**
+     * The producers on the first broker whose last write the other replica seems to lack. If the other replica does not know a producer,
+     * that producer counts only if the replica answered, and the write is newer than all that the replica knows and too recent to have
+     * expired there.
+     */
     private Stream<ProducerState> laterWrites(int on, int than) {
         Map<Long, ProducerState> theirs = states(than);
         boolean answered = producers.orElse(Map.of()).containsKey(than);

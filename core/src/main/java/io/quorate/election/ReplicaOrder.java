@@ -24,7 +24,10 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Changes the order of replicas for an election, and restores it. */
+/**
+ * Puts the chosen replica first for an {@link UncleanElection}, because Kafka elects the first online replica, and restores the original
+ * order afterwards. Both changes are reassignments.
+ */
 final class ReplicaOrder {
     private static final Pattern UNREGISTERED = Pattern.compile("broker (\\d+), but no such broker is registered");
 
@@ -38,7 +41,10 @@ final class ReplicaOrder {
         this.before = before;
     }
 
-    /** Returns the errors. Without one, the controller has the new order, and it is the controller that elects. */
+    /**
+     * Writes the temporary orders, and returns the errors by partition. An order that is rejected for an unregistered broker is written
+     * again without that broker. Success needs no read-back: the controller has the new order, and the controller elects.
+     */
     Map<TopicPartition, KafkaException> change(Map<TopicPartition, List<Integer>> orders) {
         changed.putAll(orders);
         Map<TopicPartition, KafkaException> errors = new HashMap<>(write(orders));
@@ -70,7 +76,7 @@ final class ReplicaOrder {
         return failure;
     }
 
-    /** Returns a failure for each partition that was not seen with its original order afterwards. */
+    /** Restores the original orders. Returns a failure for each partition that was not observed with its original order afterwards. */
     List<Gap> restore() {
         Map<TopicPartition, Gap> left = new TreeMap<>(ByPartition.ORDER);
         changed.keySet().forEach(name -> left.put(name, notRestored(name, "the partition could not be read")));
@@ -93,7 +99,7 @@ final class ReplicaOrder {
         return failures;
     }
 
-    /** What is to be said if restoring was cut short. */
+    /** The failures to report if an interrupt ended the restoring. */
     List<Gap> unrestored() {
         return changed.keySet().stream()
                 .map(name -> notRestored(name, "the thread was interrupted"))
@@ -104,7 +110,7 @@ final class ReplicaOrder {
             ClusterState state, Map<TopicPartition, Gap> left, Set<TopicPartition> written, List<Gap> failures) {
         Map<TopicPartition, List<Integer>> orders = new HashMap<>();
         for (TopicPartition name : List.copyOf(left.keySet())) {
-            List<Integer> original = original(name);
+            List<Integer> original = orderToRestore(name);
             Optional<Partition> now = Partitions.find(state, name);
             if (now.isEmpty()) {
                 Gap why = Partitions.absent(state, name);
@@ -114,14 +120,14 @@ final class ReplicaOrder {
                 }
                 continue;
             }
-            if (!UncleanElection.isSameTopic(before.state(), state, name) || !isOurs(name, now.get())) {
+            if (!UncleanElection.isSameTopic(before.state(), state, name) || !isUnchangedByOthers(name, now.get())) {
                 left.remove(name);
                 failures.add(notRestored(
                         name,
                         "another client has changed the replicas to "
                                 + now.get().targetReplicas()));
             } else if (!written.contains(name)) {
-                // Also if the original order is reported: this broker may not know of the change yet.
+                // Write even if the original order is reported: the answering broker may not know of the change yet.
                 orders.put(name, original);
             } else if (now.get().targetReplicas().equals(original)) {
                 left.remove(name);
@@ -142,8 +148,11 @@ final class ReplicaOrder {
         }
     }
 
-    /** The replicas, or the target of their move, without unregistered brokers. A move to such a broker cannot be resumed. */
-    private List<Integer> original(TopicPartition name) {
+    /**
+     * The order to restore: the original replicas, or the target of the reassignment that was in progress. Unregistered brokers are
+     * dropped. If the target contains one, that reassignment cannot be resumed, and the replicas are used.
+     */
+    private List<Integer> orderToRestore(TopicPartition name) {
         Partition partition = before.partition(name);
         List<Integer> registered = changed.getOrDefault(name, partition.replicas());
         if (before.startsEmpty(name)) {
@@ -154,14 +163,17 @@ final class ReplicaOrder {
                 : partition.replicas().stream().filter(registered::contains).toList();
     }
 
-    /** Replicas that are being removed may leave at any moment, so only the order of the others is compared. */
-    private boolean isOurs(TopicPartition name, Partition now) {
+    /**
+     * Whether the partition has its original or its temporary replica list, so that no other client has reassigned it. Replicas that a
+     * reassignment is removing may leave at any moment, so only the order of the others is compared.
+     */
+    private boolean isUnchangedByOthers(TopicPartition name, Partition now) {
         Partition was = before.partition(name);
         if (before.startsEmpty(name)) {
-            return List.of(was.targetReplicas(), original(name)).contains(now.targetReplicas());
+            return List.of(was.targetReplicas(), orderToRestore(name)).contains(now.targetReplicas());
         }
         List<Integer> staying =
-                original(name).stream().filter(was.targetReplicas()::contains).toList();
+                orderToRestore(name).stream().filter(was.targetReplicas()::contains).toList();
         return was.replicas().containsAll(now.replicas())
                 && now.targetReplicas().containsAll(staying)
                 && Stream.of(was.replicas(), changed.getOrDefault(name, List.of()))
@@ -182,7 +194,7 @@ final class ReplicaOrder {
         return new Gap(
                 "replica order of " + name,
                 Gap.Kind.FAILED,
-                "could not restore " + original(name) + ": " + why
+                "could not restore " + orderToRestore(name) + ": " + why
                         + ". The order decides only which replica is preferred; a reassignment restores it");
     }
 }

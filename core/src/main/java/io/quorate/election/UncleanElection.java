@@ -30,11 +30,14 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Applies one plan: checks it against the cluster, reorders, elects, reads the new ends, and restores the order. */
+/**
+ * Runs one {@link ElectionPlan} for {@link Elections#apply}: drops the stale choices, puts each chosen replica first, elects, reads the new
+ * end offsets, and restores the order of the replicas.
+ */
 final class UncleanElection {
     private final ElectionReader reader;
     private final ElectionPlan plan;
-    private final Map<TopicPartition, Choice> open = new TreeMap<>(ByPartition.ORDER);
+    private final Map<TopicPartition, Choice> pending = new TreeMap<>(ByPartition.ORDER);
     private final Map<TopicPartition, Integer> elected = new HashMap<>();
     private final Set<TopicPartition> notNeeded = new HashSet<>();
     private final List<Gap> failures = new ArrayList<>();
@@ -45,8 +48,8 @@ final class UncleanElection {
     }
 
     ElectionResult run() {
-        plan.choices().forEach(choice -> open.put(choice.partition(), choice));
-        ClusterState state = reader.forUnclean(Stream.concat(open.keySet().stream(), plan.basis().notNeeded().stream())
+        plan.choices().forEach(choice -> pending.put(choice.partition(), choice));
+        ClusterState state = reader.forUnclean(Stream.concat(pending.keySet().stream(), plan.basis().notNeeded().stream())
                 .toList());
         if (!state.clusterId().equals(plan.clusterId())) {
             return ElectionResult.of(
@@ -61,7 +64,7 @@ final class UncleanElection {
                                     OutdatedPlanException::new))));
         }
         UncleanPlanning now =
-                reader.planning(state, open.keySet(), plan.basis().planning().wanted());
+                reader.planning(state, pending.keySet(), plan.basis().planning().wanted());
         failures.addAll(plan.leftOut());
         dropWhatHasChanged(now);
         ReplicaOrder order = new ReplicaOrder(reader, now);
@@ -69,7 +72,7 @@ final class UncleanElection {
         try {
             reorder(now, order);
             elect(order);
-            // At once: producers are about to move the ends past the commits.
+            // Read the end offsets at once, before new records move them past the committed offsets.
             ends = reader.ends(elected.keySet());
             failures.addAll(order.restore());
         } catch (RuntimeException e) {
@@ -77,7 +80,7 @@ final class UncleanElection {
             throw e;
         }
         return new ElectionResult(
-                ElectionType.UNCLEAN, elected, notNeeded, failures, ends.orElse(Map.of()), commits(ends.gaps()));
+                ElectionType.UNCLEAN, elected, notNeeded, failures, ends.orElse(Map.of()), highestCommits(ends.gaps()));
     }
 
     static boolean isSameTopic(ClusterState before, ClusterState now, TopicPartition name) {
@@ -105,7 +108,7 @@ final class UncleanElection {
             } else if (!isSameTopic(before.state(), now.state(), name)) {
                 fail(name, stale(name, "the topic was deleted and created again"));
             } else if (!now.partition(name).isOffline()) {
-                settle(choice, now.partition(name).leader());
+                recordLeader(choice, now.partition(name).leader());
             } else {
                 now.changeSince(before, choice).ifPresent(change -> fail(name, stale(name, change)));
             }
@@ -114,7 +117,7 @@ final class UncleanElection {
 
     private void reorder(UncleanPlanning now, ReplicaOrder order) {
         Map<TopicPartition, List<Integer>> orders = new HashMap<>();
-        open.values().stream()
+        pending.values().stream()
                 .filter(now::needsReordering)
                 .forEach(choice -> orders.put(choice.partition(), now.order(choice)));
         order.change(orders)
@@ -125,7 +128,7 @@ final class UncleanElection {
 
     private void elect(ReplicaOrder order) {
         Map<TopicPartition, KafkaException> errors = AdminCalls.writeAndRecheck(
-                open.keySet(), some -> reader.calls().replicas().electLeaders(ElectionType.UNCLEAN, some), some -> {
+                pending.keySet(), some -> reader.calls().replicas().electLeaders(ElectionType.UNCLEAN, some), some -> {
                     ClusterState state = reader.topics(some);
                     return name -> Partitions.find(state, name)
                             .map(found -> Recheck.appliedIf(!found.isOffline()))
@@ -137,10 +140,10 @@ final class UncleanElection {
             }
         });
         reader.poller().until("the new leaders", this::readLeaders, done -> done);
-        if (!open.isEmpty()) {
+        if (!pending.isEmpty()) {
             readLeaders(); // one read that timed out has used up the wait
         }
-        for (TopicPartition name : open.keySet()) {
+        for (TopicPartition name : pending.keySet()) {
             KafkaException error = errors.get(name);
             failures.add(new Gap(
                     name.toString(),
@@ -158,19 +161,22 @@ final class UncleanElection {
 
     @CanIgnoreReturnValue
     private boolean readLeaders() {
-        if (!open.isEmpty()) {
-            reader.tryToRead(open.keySet(), Set.of(Section.TOPICS)).ifPresent(state -> List.copyOf(open.values())
+        if (!pending.isEmpty()) {
+            reader.tryToRead(pending.keySet(), Set.of(Section.TOPICS)).ifPresent(state -> List.copyOf(pending.values())
                     .forEach(choice -> Partitions.find(state, choice.partition())
                             .filter(found -> !found.isOffline())
-                            .ifPresent(found -> settle(choice, found.leader()))));
+                            .ifPresent(found -> recordLeader(choice, found.leader()))));
         }
-        return open.isEmpty();
+        return pending.isEmpty();
     }
 
-    /** The partition has a leader, whoever elected it. */
-    private void settle(Choice choice, int leader) {
+    /**
+     * Records the outcome for a partition that has a leader, whoever elected it. A leader from {@code startFirst} needed no unclean
+     * election. Any other counts as elected, and also as a failure if it is not the chosen one.
+     */
+    private void recordLeader(Choice choice, int leader) {
         TopicPartition name = choice.partition();
-        open.remove(name);
+        pending.remove(name);
         if (choice.startFirst().contains(leader)) {
             notNeeded.add(name);
             return;
@@ -182,8 +188,11 @@ final class UncleanElection {
         }
     }
 
-    /** A consumer that finds its offset out of range commits another one, so the commits that the plan read count too. */
-    private Observed<Map<String, Map<TopicPartition, Long>>> commits(List<Gap> unknownEnds) {
+    /**
+     * The higher of the offsets committed at planning time and now. A consumer that finds its offset out of range commits another one,
+     * which would hide that it has read lost records.
+     */
+    private Observed<Map<String, Map<TopicPartition, Long>>> highestCommits(List<Gap> unknownEnds) {
         Observed<Map<String, Map<TopicPartition, Long>>> now = reader.commits(elected.keySet());
         Map<String, Map<TopicPartition, Long>> highest = new HashMap<>();
         for (var read : List.of(plan.basis().commits(), now)) {
@@ -213,7 +222,7 @@ final class UncleanElection {
     }
 
     private void fail(TopicPartition name, Gap gap) {
-        open.remove(name);
+        pending.remove(name);
         failures.add(gap);
     }
 

@@ -14,7 +14,6 @@ public final class OperationFailedException extends KafkaOperationException {
         this.result = result;
     }
 
-    /** A summary has nothing but its text, so only the message is shortened. */
 
     /** {@return the result of the operation} */
     public OperationResult result() {

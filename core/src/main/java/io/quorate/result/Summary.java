@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A result without details of its own. */
+/** The result that {@link OperationResult#allOf} and {@link OperationResult#ofFailures} return: a text, and any combined results. */
 record Summary(boolean isSuccess, String describe, List<OperationResult> parts) implements OperationResult {
-    /** Merges similar lines, but never one of a part that succeeded with one of a part that failed. */
+    /** The text for an exception's message. Merges similar lines, but never a line of a successful part with a line of a failed part. */
     String shortened() {
         Set<String> ofSuccesses = linesOfSuccesses(this).collect(Collectors.toSet());
         List<String> lines = Repeats.byKind(

@@ -230,7 +230,7 @@ public final class AccessOperations {
      * @throws IllegalArgumentException if the name, the mechanism or the password is invalid
      */
     public OperationResult setPassword(String user, ScramMechanism mechanism, String password, Risk... accepted) {
-        return passwords().set(user, mechanism, Optional.empty(), password, consents(accepted));
+        return passwords().set(user, mechanism, Optional.empty(), password, acceptsAvailabilityRisk(accepted));
     }
 
     /**
@@ -245,7 +245,7 @@ public final class AccessOperations {
      */
     public OperationResult setPassword(String user, ScramCredentialInfo credential, String password, Risk... accepted) {
         return passwords()
-                .set(user, credential.mechanism(), Optional.of(credential.iterations()), password, consents(accepted));
+                .set(user, credential.mechanism(), Optional.of(credential.iterations()), password, acceptsAvailabilityRisk(accepted));
     }
 
     /**
@@ -260,10 +260,10 @@ public final class AccessOperations {
      * @throws IllegalArgumentException if the name is blank or the mechanism unknown
      */
     public OperationResult deletePassword(String user, ScramMechanism mechanism, Risk... accepted) {
-        return passwords().delete(user, mechanism, consents(accepted));
+        return passwords().delete(user, mechanism, acceptsAvailabilityRisk(accepted));
     }
 
-    private static boolean consents(Risk... accepted) {
+    private static boolean acceptsAvailabilityRisk(Risk... accepted) {
         return Arrays.asList(accepted).contains(Risk.AVAILABILITY);
     }
 

@@ -131,10 +131,10 @@ public final class AccessReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessState observe() {
-        return state(cluster(EnumSet.of(Section.BROKER_CONFIGS)), SeenAccess.observe(admin, callTimeout));
+        return state(observeCluster(EnumSet.of(Section.BROKER_CONFIGS)), SeenAccess.observe(admin, callTimeout));
     }
 
-    private ClusterState cluster(Set<Section> sections) {
+    private ClusterState observeCluster(Set<Section> sections) {
         return ClusterObserver.builder(admin)
                 .callTimeout(callTimeout)
                 .sections(sections)
@@ -158,11 +158,11 @@ public final class AccessReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessReport observe(AccessPolicy policy) {
-        // Who declares nothing about access may not be one who may see it.
+        // A caller that declares no access may lack the permission to read it, so do not ask.
         if (policy.isEmpty()) {
-            return policy.validate(state(cluster(EnumSet.noneOf(Section.class)), AccessBackup.notAsked()));
+            return policy.validate(state(observeCluster(EnumSet.noneOf(Section.class)), AccessBackup.notAsked()));
         }
-        ClusterState cluster = cluster(EnumSet.of(Section.BROKER_CONFIGS, Section.FEATURES));
+        ClusterState cluster = observeCluster(EnumSet.of(Section.BROKER_CONFIGS, Section.FEATURES));
         return policy.validate(state(cluster, SeenAccess.observe(admin, callTimeout)), cluster.features());
     }
 
@@ -237,7 +237,7 @@ public final class AccessReconciler {
         requireCluster(changes, now.clusterId());
         List<AccessStepResult> results =
                 new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
-        awaitSeen(
+        awaitReportedByBrokers(
                 results.stream()
                         .filter(AccessStepResult::isDone)
                         .map(AccessStepResult::step)
@@ -267,7 +267,7 @@ public final class AccessReconciler {
     /** As {@link #applyPlan}, and no success unless brokers report every change. */
     OperationResult applyAndConfirm(AccessChanges changes) {
         if (changes.steps().isEmpty()) {
-            requireCluster(changes, cluster(EnumSet.noneOf(Section.class)).clusterId());
+            requireCluster(changes, observeCluster(EnumSet.noneOf(Section.class)).clusterId());
         }
         List<OperationResult> doubts = new ArrayList<>();
         List<OperationResult> results = new ArrayList<>(apply(
@@ -292,8 +292,11 @@ public final class AccessReconciler {
         return OperationResult.allOf(results);
     }
 
-    /** Brokers hear of a change from the controller a moment later: who looks again must not see what was before. */
-    private void awaitSeen(List<AccessStep> done, Consumer<List<String>> ifUnseen) {
+    /**
+     * Waits until brokers report the completed steps, so that the next read does not return the old state: brokers learn of a change
+     * shortly after the controller. After a timeout, passes the unconfirmed steps to the callback.
+     */
+    private void awaitReportedByBrokers(List<AccessStep> done, Consumer<List<String>> ifUnseen) {
         Poller.Result<List<String>> unseen = Poller.every(Duration.ofMillis(200), time)
                 .timeout(SEEN_WITHIN)
                 .until(

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Applies one plan: refuses what is stale, then creates ACLs, changes quotas, and removes ACLs last. */
+/** Applies one plan for {@link AccessReconciler}: refuses stale steps, then creates ACLs, changes quotas, and removes ACLs last. */
 final class AccessRun {
     private final Function<List<AccessStep>, List<AccessStepResult>> writer;
     private final AccessState now;
@@ -42,25 +42,25 @@ final class AccessRun {
     List<AccessStepResult> apply(Caller caller) {
         LockOut lockOut = changes.lockOut(now, caller);
         StepStates states = new StepStates(now.access());
-        changes.steps().forEach(step -> check(step, states, lockOut).ifPresent(this::end));
+        changes.steps().forEach(step -> resultWithoutWrite(step, states, lockOut).ifPresent(this::recordResult));
         // The second round creates the ALLOW ACLs that have waited for a DENY ACL of the first.
-        write(CreateAcl.class::isInstance);
+        writeSafeSteps(CreateAcl.class::isInstance);
         writeOrRefuse(CreateAcl.class::isInstance);
         writeOrRefuse(ChangeLimit.class::isInstance);
-        // Somebody may need the right that was to be given in place of this one.
+        // Remove ACLs only if every creation succeeded: a new ACL may be the replacement for one that is removed.
         if (results.values().stream().allMatch(result -> result.isDone() || !(result.step() instanceof CreateAcl))) {
             writeOrRefuse(step -> step instanceof RemoveAcl removed
                     && removed.acl().entry().permissionType() == AclPermissionType.ALLOW);
             writeOrRefuse(RemoveAcl.class::isInstance);
         }
-        open(step -> true)
-                .forEach(step -> end(stale(
+        pendingSteps(step -> true)
+                .forEach(step -> recordResult(stale(
                         step, "no ACL was removed, because some could not be created; fix that, and plan again")));
         return changes.steps().stream().map(results::get).toList();
     }
 
-    /** The result of a step that needs no write, or must have none. */
-    private static Optional<AccessStepResult> check(AccessStep step, StepStates states, LockOut lockOut) {
+    /** The result of a step that is already applied or must be refused. Empty if the step is still to be written. */
+    private static Optional<AccessStepResult> resultWithoutWrite(AccessStep step, StepStates states, LockOut lockOut) {
         Optional<Gap> unseen = states.gap(step);
         if (unseen.isPresent()) {
             return unseen.map(gap -> new AccessStepResult(
@@ -82,17 +82,17 @@ final class AccessRun {
     }
 
     private void writeOrRefuse(Predicate<AccessStep> kind) {
-        Map<AccessStep, String> waiting = write(kind);
+        Map<AccessStep, String> waiting = writeSafeSteps(kind);
         // A step may wait for one that has failed.
         Stream<String> failure = results.values().stream().map(AccessStepResult::detail);
         String advice = Reasons.typed(Reasons.from("; plan again", failure), OutdatedPlanException::new);
-        open(kind).forEach(step -> end(stale(step, Reasons.from(waiting.get(step) + advice, advice))));
+        pendingSteps(kind).forEach(step -> recordResult(stale(step, Reasons.from(waiting.get(step) + advice, advice))));
     }
 
-    /** Writes the open steps of a kind that are safe by now, and returns why the others are not. */
+    /** Writes the pending steps of a kind that are safe now, and returns why the others must wait. */
     @CanIgnoreReturnValue
-    private Map<AccessStep, String> write(Predicate<AccessStep> kind) {
-        List<AccessStep> open = open(kind);
+    private Map<AccessStep, String> writeSafeSteps(Predicate<AccessStep> kind) {
+        List<AccessStep> open = pendingSteps(kind);
         if (open.isEmpty()) {
             return Map.of();
         }
@@ -101,19 +101,20 @@ final class AccessRun {
                 .map(AccessStepResult::step)
                 .toList();
         Map<AccessStep, String> waiting = changes.waiting(now, done);
-        // A long list takes several requests. The caller's own rights must come with the first ACL of the cluster.
+        // A long list takes several requests. ACLs on the cluster resource go first, so that the caller's own
+        // permissions arrive together with that resource's first ACL.
         List<AccessStep> safe = open.stream()
                 .filter(step -> !waiting.containsKey(step))
                 .sorted(Comparator.comparing(step -> !(step instanceof CreateAcl created
                         && created.acl().pattern().resourceType() == ResourceType.CLUSTER)))
                 .toList();
         if (!safe.isEmpty()) {
-            writer.apply(safe).forEach(this::end);
+            writer.apply(safe).forEach(this::recordResult);
         }
         return waiting;
     }
 
-    private List<AccessStep> open(Predicate<AccessStep> kind) {
+    private List<AccessStep> pendingSteps(Predicate<AccessStep> kind) {
         return changes.steps().stream()
                 .filter(step -> kind.test(step) && !results.containsKey(step))
                 .distinct()
@@ -124,7 +125,7 @@ final class AccessRun {
         return new AccessStepResult(step, Outcome.REFUSED_STALE, reason);
     }
 
-    private void end(AccessStepResult result) {
+    private void recordResult(AccessStepResult result) {
         results.put(result.step(), result);
     }
 }

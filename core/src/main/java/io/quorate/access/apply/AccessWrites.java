@@ -99,7 +99,7 @@ final class AccessWrites {
         return steps.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** The brokers take all limits of an entity or none, so they travel together. */
+    /** Brokers apply all of an entity's changes or none, so the steps are grouped by entity and share its error. */
     private Map<ChangeLimit, KafkaException> alter(List<ChangeLimit> steps, WriteMode mode) {
         Function<ChangeLimit, ClientQuotaEntity> entity =
                 step -> new QuotaBackup(step.entity(), Map.of()).kafkaEntity();

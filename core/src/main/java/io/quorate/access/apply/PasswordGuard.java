@@ -52,7 +52,10 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
                                 + meant);
     }
 
-    /** A misspelt name protects nobody, so it counts as none. */
+    /**
+     * Objects if brokers may use the mechanism and their users are not known. The named broker users count as known only if each has a
+     * password of the mechanism, because a misspelled name would protect nobody.
+     */
     Optional<String> mayBeOfBrokers(Set<String> holders, BooleanSupplier brokersMayUse) {
         if ((!brokerUsers.isEmpty() && holders.containsAll(brokerUsers)) || !brokersMayUse.getAsBoolean()) {
             return Optional.empty();

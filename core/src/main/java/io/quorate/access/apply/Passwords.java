@@ -34,7 +34,7 @@ import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sets and deletes SCRAM credentials. */
+/** Lists, sets and deletes SCRAM credentials for {@link AccessOperations}. {@link PasswordGuard} decides which changes are refused. */
 final class Passwords {
     /** The limits of Kafka's {@code ScramMechanism}; the lower one is the default of its tools. */
     private static final int MIN_ITERATIONS = 4096;
@@ -60,7 +60,7 @@ final class Passwords {
     }
 
     /** The iterations by user. */
-    private static Map<String, Integer> holders(
+    private static Map<String, Integer> iterationsByUser(
             Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
         Map<String, Integer> holders = new TreeMap<>();
         users.forEach((name, credentials) -> credentials.stream()
@@ -71,7 +71,7 @@ final class Passwords {
 
     OperationResult set(
             String user, ScramMechanism mechanism, Optional<Integer> wanted, String password, boolean consent) {
-        String subject = subject(user, mechanism);
+        String subject = validateAndDescribe(user, mechanism);
         require(
                 !user.startsWith("User:") && user.equals(user.strip()),
                 "a user name without 'User:' or surrounding spaces, found '" + user + "'");
@@ -84,7 +84,7 @@ final class Passwords {
                 "from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations, found " + number));
         Map<String, Integer> holders;
         try {
-            holders = holders(users(), mechanism);
+            holders = iterationsByUser(users(), mechanism);
         } catch (KafkaException e) {
             return WriteOutcome.refused("set " + subject, unreadable(e));
         }
@@ -100,21 +100,22 @@ final class Passwords {
         var upsertion =
                 new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, iterations), password);
         try {
-            // No read tells whose password is stored, and the same write twice does no harm.
+            // No read shows which password is stored, and repeating the write is harmless.
             AdminCalls.writeAndRecheck(() -> calls.access().alterScram(upsertion), () -> Recheck.NOT_APPLIED);
         } catch (KafkaException e) {
             return WriteOutcome.failed("set " + subject, e);
         }
         String done = (before.isEmpty() ? "Created " : "Replaced ") + subject;
         LOG.info("{}", done);
-        // There is nothing new to read, and a caller that has replaced its own password may be unable to.
+        // With the same iteration count, a read cannot show the change. A caller that has replaced its own password may
+        // also be unable to read.
         return before.equals(Optional.of(iterations))
                 ? WriteOutcome.done(done + ".")
-                : confirm(done, user, mechanism, Optional.of(iterations));
+                : awaitConfirmation(done, user, mechanism, Optional.of(iterations));
     }
 
     OperationResult delete(String user, ScramMechanism mechanism, boolean consent) {
-        String subject = subject(user, mechanism);
+        String subject = validateAndDescribe(user, mechanism);
         String what = "delete " + subject;
         Map<String, List<ScramCredentialInfo>> users;
         try {
@@ -122,7 +123,7 @@ final class Passwords {
         } catch (KafkaException e) {
             return WriteOutcome.refused(what, unreadable(e));
         }
-        Set<String> holders = holders(users, mechanism).keySet();
+        Set<String> holders = iterationsByUser(users, mechanism).keySet();
         if (!holders.contains(user)) {
             return WriteOutcome.refused(
                     what,
@@ -141,7 +142,7 @@ final class Passwords {
         try {
             AdminCalls.writeAndRecheck(
                     () -> calls.access().alterScram(new UserScramCredentialDeletion(user, mechanism)),
-                    () -> Recheck.appliedIf(!holders(users(), mechanism).containsKey(user)));
+                    () -> Recheck.appliedIf(!iterationsByUser(users(), mechanism).containsKey(user)));
         } catch (KafkaException e) {
             return WriteOutcome.failed(what, e);
         }
@@ -150,7 +151,7 @@ final class Passwords {
                 .filter(other -> other.mechanism() != mechanism)
                 .map(other -> " (it can still log in with " + other.mechanism().mechanismName() + ")")
                 .collect(Collectors.joining());
-        return confirm("Deleted " + subject + others, user, mechanism, Optional.empty());
+        return awaitConfirmation("Deleted " + subject + others, user, mechanism, Optional.empty());
     }
 
     private static String unreadable(KafkaException error) {
@@ -160,11 +161,11 @@ final class Passwords {
                 AdminErrors.reason(error));
     }
 
-    private OperationResult confirm(String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
+    private OperationResult awaitConfirmation(String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {
             try {
                 return iterations.equals(
-                                Optional.ofNullable(holders(users(), mechanism).get(user)))
+                                Optional.ofNullable(iterationsByUser(users(), mechanism).get(user)))
                         ? ""
                         : "they still report the previous state";
             } catch (KafkaException e) {
@@ -183,7 +184,9 @@ final class Passwords {
                         done + ", but brokers did not confirm it within " + SEEN_WITHIN.toSeconds() + " s: " + last);
     }
 
-    /** True unless a broker says otherwise, and none that answers uses it. */
+    /**
+     * Whether nodes may log in to each other with the mechanism. False only if brokers report their mechanisms, and none reports this one.
+     */
     private boolean brokersMayUse(ScramMechanism mechanism) {
         List<String> used = new ArrayList<>();
         try {
@@ -202,7 +205,7 @@ final class Passwords {
         return used.isEmpty() || used.stream().anyMatch(mechanism.mechanismName()::equalsIgnoreCase);
     }
 
-    private static String subject(String user, ScramMechanism mechanism) {
+    private static String validateAndDescribe(String user, ScramMechanism mechanism) {
         require(!user.isBlank(), "a user name, found a blank one");
         require(mechanism != ScramMechanism.UNKNOWN, "SCRAM_SHA_256 or SCRAM_SHA_512, found UNKNOWN");
         return "the " + mechanism.mechanismName() + " password of user " + user;

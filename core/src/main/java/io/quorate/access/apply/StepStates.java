@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** What one observation says about steps. */
+/** Determines from one read of the ACLs and quotas whether each step is applied, still to do, or overtaken by another change. */
 final class StepStates {
     private final AccessBackup access;
     private final Set<AclBinding> acls;
@@ -28,7 +28,7 @@ final class StepStates {
         access.quotas().orElse(List.of()).forEach(quota -> limits.put(quota.entity(), quota.limits()));
     }
 
-    /** Why the step's state could not be read. What may not be seen is not gone. */
+    /** Why the step's state could not be read. Check this before {@link #isApplied}, to which an unreadable ACL or quota looks removed. */
     Optional<Gap> gap(AccessStep step) {
         Observed<?> section = step instanceof ChangeLimit ? access.quotas() : access.acls();
         return section.gaps().stream().findFirst();
