@@ -32,7 +32,7 @@ public final class BrokerKeys {
      */
     private static final Pattern PROVIDER_REFERENCE = Pattern.compile("\\$\\{([\\w-]+):(?![-=?+])[^}]*}");
 
-    /** The release lines of the table, oldest first. {@link #readLinesAndDefinitions} fills this list, so it must be declared before {@link #DEFINITIONS}. */
+    /** The release lines of the table, oldest first. Reading {@link #DEFINITIONS} fills this list, so it must be declared first. */
     private static final List<String> RELEASE_LINES = new ArrayList<>();
     private static final Map<String, Key> DEFINITIONS = readLinesAndDefinitions();
 
@@ -132,8 +132,8 @@ public final class BrokerKeys {
      * trim the names in the list, so a name after a comma and a space is not loaded.
      *
      * @param fileKeys the keys in the node's file
-     * @param providerList the value of {@code config.providers}; empty if it is not set or unknown (brokers hide it before Kafka 4.2). If the key
-     *     is set and its value is unknown, every provider with a class counts as listed.
+     * @param providerList the value of {@code config.providers}; empty if it is not set or unknown (brokers hide it before Kafka 4.2). If
+     *     the key is set and its value is unknown, every provider with a class counts as listed.
      */
     public static List<String> loadedProviders(Set<String> fileKeys, Optional<String> providerList) {
         return fileKeys.stream()
@@ -215,8 +215,8 @@ public final class BrokerKeys {
     }
 
     /**
-     * Returns the definitions by key, and fills {@link #RELEASE_LINES}. The file has one row {@code lines 2.1 2.2 ...}, and then a row {@code KEY
-     * TYPE FIRST_LINE LAST_LINE} for each property.
+     * Returns the definitions by key, and fills {@link #RELEASE_LINES}. The file has one row {@code lines 2.1 2.2 ...}, and then a row
+     * {@code KEY TYPE FIRST_LINE LAST_LINE} for each property.
      */
     private static Map<String, Key> readLinesAndDefinitions() {
         Map<String, Key> keys = new TreeMap<>();

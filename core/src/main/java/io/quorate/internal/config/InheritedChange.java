@@ -137,8 +137,8 @@ public record InheritedChange(
      * value is known.
      *
      * @param oldestRecordTime the time of the log's first record
-     * @param localSizeExceeds whether the local part of the log is larger than a number of bytes. No request reports the size of the remote part, so
-     *     a tiered log may exceed any limit.
+     * @param localSizeExceeds whether the local part of the log is larger than a number of bytes. No request reports the size of the remote
+     *     part, so a tiered log may exceed any limit.
      */
     public boolean losesRecords(Instant oldestRecordTime, Instant now, LongPredicate localSizeExceeds) {
         // A negative limit means unlimited retention.
