@@ -17,80 +17,100 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Writes the ticket of a plan, and decides whether a ticket covers a plan. Released fingerprints fix the facts, so what else an approval
- * rests on is stored beside them: pending facts, terms and checksums. The words of terms are a stored format. Not thread-safe.
+ * Writes the ticket of a plan, and decides whether an approved ticket covers a plan that was made later. A ticket is the JSON of a plan,
+ * which somebody reviews and stores. Plans call this class from {@code toJson()} and {@code requireSameAs()}. Without the comparison, a
+ * plan that has changed since its review would be applied as if it were approved.
+ *
+ * <p>The core of a ticket is its facts, pairs of subject and value ({@link PlanFacts}). A new kind of fact would change the fingerprints of
+ * released tickets, so everything else that an approval depends on is stored beside the facts:
+ *
+ * <ul>
+ * <li><em>Pending facts</em> are the additional facts that the plan would have with every consent given and the consumers stopped. The
+ *     later plan may have any of them.
+ * <li><em>Terms</em> are the risks and options of the run. The later plan may have fewer terms, but no new one. Their words are a
+ *     stored format.
+ * <li>{@link Checksums} reveal edits of the other fields.
+ * </ul>
+ *
+ * <p>An instance describes one plan: the plan to be written, or the later plan to be compared. ADR 18 has the reasons. Not thread-safe.
  */
 @CanIgnoreReturnValue
 public final class Approval {
-    /** The start of a pending change whose current value moves until consumers stop. */
+    /** Stands for the current value in a pending change, as in {@code any -> 42}, if that value keeps moving until the consumers stop. */
     public static final String ANY = "any";
 
-    private static final String PENDING = "pending";
-    private static final String TERMS = "terms";
-    private static final String INHERITED = "inherited ";
+    private static final String PENDING_FIELD = "pending";
+    private static final String TERMS_FIELD = "terms";
+    private static final String INHERITED_PREFIX = "inherited ";
 
     private final Set<String> terms = new TreeSet<>();
     private final Set<String> pendingTerms = new TreeSet<>();
-    private final Map<String, String> pending = new TreeMap<>();
-    private final List<BiPredicate<String, Optional<String>>> harmless = new ArrayList<>();
+    private final Map<String, String> pendingFacts = new TreeMap<>();
+    private final List<BiPredicate<String, Optional<String>>> toleranceRules = new ArrayList<>();
 
     /** Adds risks and options of the run. A ticket covers a plan that has fewer of them, but none that has a new one. */
-    public Approval terms(Collection<String> more) {
-        terms.addAll(more);
+    public Approval terms(Collection<String> newTerms) {
+        terms.addAll(newTerms);
         return this;
     }
 
-    /** Adds the facts and terms that the plan has once every consent is given, and the consumers have stopped. */
-    public Approval onceAllowed(Map<String, String> facts, Collection<String> itsTerms) {
-        pending.putAll(facts);
-        pendingTerms.addAll(itsTerms);
+    /** Adds the facts and terms that the plan would have once every consent is given and the consumers have stopped. */
+    public Approval onceAllowed(Map<String, String> facts, Collection<String> termsOnceAllowed) {
+        pendingFacts.putAll(facts);
+        pendingTerms.addAll(termsOnceAllowed);
         return this;
     }
 
     /** Adds the terms and the pending facts of another part of the same plan. */
     public Approval and(Approval part) {
-        return terms(part.terms).onceAllowed(part.pending, part.pendingTerms);
+        return terms(part.terms).onceAllowed(part.pendingFacts, part.pendingTerms);
     }
 
     /**
-     * Notes that a change starts from defaults that differ between brokers, so that its fact shows any one of them. A ticket covers the
-     * change if it lists the same defaults and the same new value.
+     * Records that a change starts from a default that differs between brokers. The change's fact shows just one of these defaults, so two
+     * plans may disagree on it. A ticket still covers the change if it lists the same set of defaults and the same new value.
      */
-    public Approval fromDefaults(String subject, Collection<String> defaults, String to) {
-        pending.put(INHERITED + subject, String.join(" or ", new TreeSet<>(defaults)) + " -> " + to);
+    public Approval fromDefaults(String subject, Collection<String> defaults, String newValue) {
+        pendingFacts.put(INHERITED_PREFIX + subject, String.join(" or ", new TreeSet<>(defaults)) + " -> " + newValue);
         return this;
     }
 
-    /** Accepts the differences that the run copes with. The test gets the subject, and its approved value. */
-    public Approval tolerating(BiPredicate<String, Optional<String>> difference) {
-        harmless.add(difference);
+    /**
+     * Adds a rule that accepts differences which the run copes with. The rule gets the subject of a differing fact and its approved value,
+     * which is empty if the ticket lacks the fact, and returns true to accept the difference.
+     */
+    public Approval tolerating(BiPredicate<String, Optional<String>> rule) {
+        toleranceRules.add(rule);
         return this;
     }
 
-    /** Accepts each fact in the words that an earlier release had for the same plan. */
+    /** Accepts a differing fact if its approved value is the one in the map, which holds the facts as an earlier release worded them. */
     public Approval toleratingEarlier(Map<String, String> facts) {
         return tolerating(
                 (subject, approved) -> approved.isPresent() && approved.get().equals(facts.get(subject)));
     }
 
-    /** Accepts that a fact which lists victims now lists only some of them. */
+    /**
+     * Accepts a change of a fact whose value is a list, such as the active groups {@code [a, b]}, if the approved list contains every
+     * current victim.
+     */
     public Approval toleratingFewer(String subject, Collection<String> victims) {
-        return tolerating((differing, approved) -> differing.equals(subject)
+        return tolerating((differingSubject, approved) -> differingSubject.equals(subject)
                 && Set.copyOf(List.of(
                                 approved.orElse("").replaceAll("^\\[|]$", "").split(", ", -1)))
                         .containsAll(victims)
                 && approved.isPresent());
     }
 
-    /** Completes the JSON that {@link PlanFacts#json} began. */
+    /** Adds the pending facts, the terms and the checksums to the JSON that {@link PlanFacts#json} began, and returns the ticket. */
     public String write(JsonObject json) {
         Map<?, ?> facts = (Map<?, ?>) json.fields().getOrDefault("facts", Map.of());
-        Map<String, String> further = new TreeMap<>(pending);
-        further.keySet().removeIf(facts::containsKey);
-        Set<String> all = new TreeSet<>(terms);
-        all.addAll(pendingTerms);
+        Map<String, String> onlyPending = new TreeMap<>(pendingFacts);
+        onlyPending.keySet().removeIf(facts::containsKey);
+        Set<String> allTerms = new TreeSet<>(terms);
+        allTerms.addAll(pendingTerms);
         return JsonWriter.lines(
-                withChecksums(json.put(PENDING, further).put(TERMS, all).fields()));
+                withChecksums(json.put(PENDING_FIELD, onlyPending).put(TERMS_FIELD, allTerms).fields()));
     }
 
     /** Returns the fields of a stored plan, and their checksums. */
@@ -100,7 +120,7 @@ public final class Approval {
         return all;
     }
 
-    /** Returns a clause for each field that was edited; none for a plan of a release that wrote no checksums. */
+    /** Returns a clause for each field that differs from its checksum; none for a plan of a release that wrote no checksums. */
     public static List<String> edits(String json) {
         return StoredJson.read(json, Checksums::edits);
     }
@@ -110,44 +130,57 @@ public final class Approval {
         return differences(facts, facts, ticket);
     }
 
-    /** The same for a plan that hides values, which an earlier release may have written as they are in {@code plain}. */
-    public List<String> differences(SortedMap<String, String> facts, Map<String, String> plain, String ticket) {
+    /**
+     * Returns why the ticket does not cover a plan whose facts hide secret values; empty if it does. First replaces each approved value
+     * that is equivalent to the current one by the current one, then compares the facts. Checksums and terms are checked only if the facts
+     * agree.
+     *
+     * @param facts the facts of the current plan
+     * @param unhiddenFacts the same facts with nothing hidden, as an earlier release may have written them
+     */
+    public List<String> differences(SortedMap<String, String> facts, Map<String, String> unhiddenFacts, String ticket) {
         return StoredJson.read(ticket, stored -> {
             SortedMap<String, String> approved = stored.facts();
+            // A value that the ticket shows in plain text counts as equal to its hidden form.
             approved.replaceAll(
-                    (subject, value) -> value.equals(plain.get(subject)) ? facts.getOrDefault(subject, value) : value);
-            Map<String, String> filed = stored.texts(PENDING);
-            filed.forEach((subject, value) -> {
-                String now = facts.get(subject);
-                if (now != null) {
-                    boolean fromAny = value.startsWith(ANY + " -> ") && now.endsWith(value.substring(ANY.length()));
-                    approved.putIfAbsent(subject, fromAny ? now : value);
+                    (subject, value) -> value.equals(unhiddenFacts.get(subject)) ? facts.getOrDefault(subject, value) : value);
+            Map<String, String> approvedPending = stored.texts(PENDING_FIELD);
+            // A pending fact of the ticket counts as approved if the current plan has its subject. A pending "any ->
+            // X" approves a change to X from whatever the current value is.
+            approvedPending.forEach((subject, value) -> {
+                String currentValue = facts.get(subject);
+                if (currentValue != null) {
+                    boolean matchesChangeFromAny = value.startsWith(ANY + " -> ") && currentValue.endsWith(value.substring(ANY.length()));
+                    approved.putIfAbsent(subject, matchesChangeFromAny ? currentValue : value);
                 }
             });
+            // A change from defaults that differ between brokers counts as equal if the ticket and the current plan
+            // list the same defaults and the same new value.
             approved.replaceAll((subject, value) -> {
-                String change = pending.get(INHERITED + subject);
-                return change != null && change.equals(filed.get(INHERITED + subject))
+                String mixedDefaultsChange = pendingFacts.get(INHERITED_PREFIX + subject);
+                return mixedDefaultsChange != null && mixedDefaultsChange.equals(approvedPending.get(INHERITED_PREFIX + subject))
                         ? facts.getOrDefault(subject, value)
                         : value;
             });
-            List<String> differences = PlanFacts.differences(approved, facts, subject -> harmless.stream()
+            List<String> differences = PlanFacts.differences(approved, facts, subject -> toleranceRules.stream()
                     .anyMatch(rule -> rule.test(subject, Optional.ofNullable(approved.get(subject)))));
-            return differences.isEmpty() ? besideFacts(stored) : differences;
+            return differences.isEmpty() ? differencesBesideFacts(stored) : differences;
         });
     }
 
-    private List<String> besideFacts(StoredJson stored) {
+    /** Describes the edited fields of the ticket or, if there are none, the terms of the current plan that the ticket lacks. */
+    private List<String> differencesBesideFacts(StoredJson stored) {
         if (!stored.get(Checksums.KEY).isThere()) {
-            // Earlier releases wrote neither.
-            return stored.get(TERMS).isThere() ? List.of("checksums: removed after the plan was made") : List.of();
+            // Earlier releases wrote neither checksums nor terms. Terms without checksums therefore show an edit.
+            return stored.get(TERMS_FIELD).isThere() ? List.of("checksums: removed after the plan was made") : List.of();
         }
         List<String> edits = Checksums.edits(stored);
         if (!edits.isEmpty()) {
             return edits;
         }
-        Set<String> approved = new HashSet<>(stored.list(TERMS, String.class, JsonTree::text));
+        Set<String> approvedTerms = new HashSet<>(stored.list(TERMS_FIELD, String.class, JsonTree::text));
         return terms.stream()
-                .filter(term -> !approved.contains(term))
+                .filter(term -> !approvedTerms.contains(term))
                 .map(term -> term + ": not in the approved plan")
                 .toList();
     }

@@ -9,14 +9,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Blocking reads on a thread of their own, so that their round trips overlap with the caller's. Closing interrupts them. */
+/**
+ * Runs a blocking read on a daemon thread of its own, so that its round trips overlap with the caller's work. The constructor starts the
+ * thread, and {@link #close} interrupts it. The health monitor, the export of a backup and scans of records use it.
+ */
 public final class Background<T> implements AutoCloseable {
     private final String subject;
     private final FutureTask<T> task;
 
-    public Background(String subject, Supplier<T> reads) {
+    /** Starts the read. {@code subject} names what is read, for the exception that an interrupted caller gets. */
+    public Background(String subject, Supplier<T> read) {
         this.subject = subject;
-        this.task = new FutureTask<>(reads::get);
+        this.task = new FutureTask<>(read::get);
         Thread thread = new Thread(task, "quorate-read");
         thread.setDaemon(true);
         thread.start();
@@ -26,10 +30,10 @@ public final class Background<T> implements AutoCloseable {
         return task.isDone();
     }
 
-    /** Waits, and returns whether the reads have ended, with or without an error. */
-    public boolean endsWithin(Duration limit) {
+    /** Waits up to the timeout, and returns whether the read has ended, with or without an error. */
+    public boolean endsWithin(Duration timeout) {
         try {
-            task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException e) {
             return task.isDone();
@@ -39,7 +43,7 @@ public final class Background<T> implements AutoCloseable {
         }
     }
 
-    /** Waits for the result, and throws what the reads threw. */
+    /** Waits for the result, and throws what the read threw. */
     public T get() {
         try {
             return task.get();

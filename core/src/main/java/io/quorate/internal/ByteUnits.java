@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Units of bytes as people write them: {@code k} is a thousand, {@code Ki} is 1024. */
+/** The unit prefixes of sizes in policy files and of data rates: {@code k} is 1000 bytes, {@code Ki} is 1024, and so on up to tera. */
 public final class ByteUnits {
-    private static final Map<String, Long> BYTES = Map.of(
+    private static final Map<String, Long> BYTES_BY_PREFIX = Map.of(
             "",
             1L,
             "k",
@@ -29,8 +29,8 @@ public final class ByteUnits {
 
     private ByteUnits() {}
 
-    /** How many bytes one of it is, in upper or lower case; without the {@code B} at its end. */
+    /** Returns the bytes in one unit, or empty for an unknown prefix. The prefix may be in any case, and excludes the final {@code B}. */
     public static Optional<Long> bytes(String prefix) {
-        return Optional.ofNullable(BYTES.get(prefix.toLowerCase(Locale.ROOT)));
+        return Optional.ofNullable(BYTES_BY_PREFIX.get(prefix.toLowerCase(Locale.ROOT)));
     }
 }

@@ -14,32 +14,41 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Digests of the fields of a stored plan. They ignore white space, escapes and the order of keys, and are a stored format. */
+/**
+ * Computes a checksum for each top-level field of a ticket (the JSON of a plan), and finds the fields that no longer match theirs.
+ * {@link Approval} calls it when it writes a ticket and when it checks one. The fingerprint covers only the facts, so an edit of another
+ * field that is read back would otherwise go unnoticed.
+ *
+ * <p>The checksums ignore white space, escapes and the order of keys, so a ticket may be reformatted. They are a stored format. They are
+ * not a signature: anybody can compute them again.
+ */
 final class Checksums {
     static final String KEY = "checksums";
 
-    /** The facts have the fingerprint. The others are only shown, and never read back. */
-    private static final Set<String> UNCHECKED = Set.of(
+    /** The fields without a checksum. The fingerprint already covers the facts. The others are only shown, and never read back. */
+    private static final Set<String> UNCHECKED_FIELDS = Set.of(
             "facts", "fingerprint", "text", "steps", "leftOut", "kept", "warnings", "advice", "topics", "access");
 
+    /** The checksum of a field that is missing or null. */
     private static final String ABSENT = "none";
 
     private final MessageDigest sha = PlanFacts.sha256();
 
     private Checksums() {}
 
+    /** Returns the checksums of the fields that are about to be written, by field name. They are computed from the serialized form. */
     static Map<String, String> of(Map<String, ?> fields) {
         Map<String, ?> checked = new TreeMap<>(fields);
-        checked.keySet().removeAll(UNCHECKED);
+        checked.keySet().removeAll(UNCHECKED_FIELDS);
         return StoredJson.read(JsonWriter.line(checked), json -> of(json, checked.keySet()));
     }
 
-    /** A clause for each field that differs from its checksum. Fields that a service has added have none. */
+    /** Returns a clause for each field that differs from its checksum. A field that a service has added has no checksum, and is ignored. */
     static List<String> edits(StoredJson json) {
-        Map<String, String> stored =
+        Map<String, String> storedChecksums =
                 json.get(KEY).ifThere(all -> all.fields(JsonTree::text)).orElse(Map.of());
-        return of(json, stored.keySet()).entrySet().stream()
-                .filter(field -> !field.getValue().equals(stored.get(field.getKey())))
+        return of(json, storedChecksums.keySet()).entrySet().stream()
+                .filter(field -> !field.getValue().equals(storedChecksums.get(field.getKey())))
                 .map(field -> field.getKey() + ": edited after the plan was made")
                 .toList();
     }
@@ -52,7 +61,7 @@ final class Checksums {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 if (parser.nextToken() != JsonToken.VALUE_NULL && names.contains(name)) {
-                    sums.put(name, HexFormat.of().toHexDigits(new Checksums().value(parser)));
+                    sums.put(name, HexFormat.of().toHexDigits(new Checksums().checksumOfValue(parser)));
                 } else {
                     parser.skipChildren();
                 }
@@ -63,16 +72,21 @@ final class Checksums {
         return sums;
     }
 
-    private long value(JsonParser parser) throws IOException {
+    /**
+     * Consumes the value at the parser's current token, and returns its checksum. An object or array adds up one digest for each member,
+     * made of the member's key or index and its checksum. Addition ignores the order of keys, while the index makes the order of elements
+     * count. A string gets a leading quote, so that {@code "1"} differs from {@code 1}.
+     */
+    private long checksumOfValue(JsonParser parser) throws IOException {
         JsonToken token = parser.currentToken();
         long sum = digest((token == JsonToken.VALUE_STRING ? "'" : "") + parser.getText());
         for (int index = 0; token.isStructStart() && !parser.nextToken().isStructEnd(); index++) {
-            String place = String.valueOf(index);
+            String keyOrIndex = String.valueOf(index);
             if (token == JsonToken.START_OBJECT) {
-                place = parser.currentName();
+                keyOrIndex = parser.currentName();
                 parser.nextToken();
             }
-            sum += digest(place + ":" + value(parser));
+            sum += digest(keyOrIndex + ":" + checksumOfValue(parser));
         }
         return sum;
     }

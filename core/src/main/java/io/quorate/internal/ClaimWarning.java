@@ -9,19 +9,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Tells the reader of a plan which claims are in the way of its run. */
+/**
+ * Words the warning that a plan's run will be held up by claims, with which tools reserve the nodes that they work on. The planners of
+ * reassignments, durability changes and upgrades call it, so that the operator learns of the obstacle before starting the run.
+ */
 public final class ClaimWarning {
     private ClaimWarning() {}
 
-    /** Empty if none is. {@code consequence} is what the run does about another tool's claim. */
-    public static Optional<String> of(ClusterState state, Predicate<Claim> inTheWay, String consequence) {
-        List<Claim> rivals = state.claims().orElse(List.of()).stream()
-                .filter(claim -> claim.role().isEmpty() && inTheWay.test(claim))
+    /**
+     * Returns a warning that names the blocking claims or, if none was found, says that the claims could not be read. Empty if neither is
+     * so.
+     *
+     * @param blocksRun whether a claim on nodes or on the cluster blocks the run; claims on a role are never counted
+     * @param consequence what the run does about a blocking claim, as the start of a sentence, such as "The run is refused"
+     */
+    public static Optional<String> of(ClusterState state, Predicate<Claim> blocksRun, String consequence) {
+        List<Claim> blockingClaims = state.claims().orElse(List.of()).stream()
+                .filter(claim -> claim.role().isEmpty() && blocksRun.test(claim))
                 .toList();
-        if (!rivals.isEmpty()) {
-            return Optional.of(consequence + " while " + Text.clauses(rivals, 3)
+        if (!blockingClaims.isEmpty()) {
+            return Optional.of(consequence + " while " + Text.clauses(blockingClaims, 3)
                     + ". Wait for that work, or break the claim with Claims.breakClaim.");
         }
+        // Warn of unreadable claims only if the claims were asked for and the topics could be read.
         return state.claims().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED
                         && state.topics().value().isPresent())

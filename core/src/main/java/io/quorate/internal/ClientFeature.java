@@ -23,49 +23,50 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * What not every supported kafka-clients can do, and since when. A call of such a feature stands behind
- * {@link #isAvailable()}: the JVM links a call when it is first made, so it needs nothing else.
+ * The features that not every supported version of kafka-clients has, each with the version that introduced it. The application chooses the
+ * version, so code calls {@link #isAvailable()} or {@link #require()} before it uses such a feature, and would otherwise fail with a
+ * {@code LinkageError}. That check suffices, because the JVM links a call only when the call is first made.
  *
- * <p>Each constant refers to one member that came with its feature. Whether the client has it is found out by linking that
- * reference, since the version of a vendor's build says little.
+ * <p>Each constant refers to one class or member that came with its feature. The feature is available if that reference can be linked. The
+ * jar's version number is used only in messages, because vendors number their builds in their own ways.
  */
 public enum ClientFeature {
-    /** Tells where controllers listen. Nothing here works without it: 3.9 is the oldest line that is supported. */
-    OLDEST("3.9", () -> member(QuorumInfo::nodes)),
-    /** Asks for brokers that are registered and fenced. */
-    FENCED_BROKERS("4.0", () -> member(Node::isFenced)),
-    /** Lists groups of every type, and describes classic ones of any protocol and share groups. */
+    /** The endpoints of controllers in the quorum's description. It marks 3.9, the oldest version that Quorate supports. */
+    OLDEST("3.9", () -> methodReference(QuorumInfo::nodes)),
+    /** Listing brokers that are registered but fenced. */
+    FENCED_BROKERS("4.0", () -> methodReference(Node::isFenced)),
+    /** Listing groups of every type, and describing share groups and classic groups of any protocol. */
     GROUPS_OF_EVERY_TYPE("4.0", () -> GroupListing.class),
-    /** Knows that groups have configs. */
+    /** The configs of groups. */
     GROUP_CONFIGS("4.0", () -> ConfigResource.Type.GROUP),
-    /** Describes streams groups. */
+    /** Describing streams groups. */
     STREAMS_GROUPS("4.1", () -> StreamsGroupDescription.class),
-    /** Names the things that have configs, whatever they are. */
+    /** Listing the resources of any type that have configs. */
     CONFIG_RESOURCES("4.1", () -> ListConfigResourcesOptions.class),
-    /** Names the listener of a controller; before, the same is called {@code name()}. */
-    VOTER_LISTENERS("4.1", () -> member(RaftVoterEndpoint::listener)),
-    /** Closes a consumer with options; before, there is only the time it may take. */
+    /** The listener name of a controller's endpoint as {@code listener()}; earlier versions call it {@code name()}. */
+    VOTER_LISTENERS("4.1", () -> methodReference(RaftVoterEndpoint::listener)),
+    /** Closing a consumer with {@code CloseOptions}; earlier versions take only a timeout. */
     CLOSE_OPTIONS("4.1", () -> CloseOptions.class),
-    /** Refuses a reassignment that would change how many replicas there are. */
+    /** The option to refuse a reassignment that would change the replication factor. */
     KEPT_REPLICATION_FACTOR("4.1", () -> new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false)),
-    /** Tells where share groups are, and how far behind; 4.1 can only say where. */
+    /** The offsets of share groups with their lag; 4.1 reports only the offsets. */
     SHARE_OFFSETS("4.2", () -> SharePartitionOffsetInfo.class),
-    /** Tells the racks of members of groups. */
-    MEMBER_RACKS("4.2", () -> member(MemberDescription::rackId)),
-    /** Asks one node for its features, and not any. */
+    /** The racks of group members. */
+    MEMBER_RACKS("4.2", () -> methodReference(MemberDescription::rackId)),
+    /** Asking a chosen node for its features, instead of any node. */
     NODE_FEATURES("4.2", () -> new DescribeFeaturesOptions().nodeId(0)),
-    /** Tells which log dirs are cordoned. */
-    CORDONED_LOG_DIRS("4.3", () -> member(LogDirDescription::isCordoned));
+    /** Whether a log dir is cordoned. */
+    CORDONED_LOG_DIRS("4.3", () -> methodReference(LogDirDescription::isCordoned));
 
-    private final String since;
+    private final String sinceVersion;
     private final boolean available;
 
-    ClientFeature(String since, Supplier<?> reference) {
-        this.since = since;
-        this.available = links(reference);
+    ClientFeature(String sinceVersion, Supplier<?> reference) {
+        this.sinceVersion = sinceVersion;
+        this.available = canLink(reference);
     }
 
-    private static boolean links(Supplier<?> reference) {
+    private static boolean canLink(Supplier<?> reference) {
         try {
             return reference.get() != null;
         } catch (LinkageError e) {
@@ -73,30 +74,31 @@ public enum ClientFeature {
         }
     }
 
-    private static <T, R> Function<T, R> member(Function<T, R> reference) {
+    /** Gives a method reference a target type, so that a constant can make the JVM link the method without calling it. */
+    private static <T, R> Function<T, R> methodReference(Function<T, R> reference) {
         return reference;
     }
 
-    /** Tells whether the kafka-clients on the class path has it. */
+    /** Returns whether the kafka-clients on the class path has this feature. */
     public boolean isAvailable() {
         return available;
     }
 
     /**
-     * Refuses to work with a client that is older than all of this.
+     * Checks that the kafka-clients on the class path is supported at all.
      *
-     * @throws IllegalStateException if it is
+     * @throws IllegalStateException if it is older than the version of {@link #OLDEST}
      */
     public static void demandOldest() {
         if (!OLDEST.available) {
             throw new IllegalStateException(
-                    "Unsupported kafka-clients: found " + version() + " on the class path, but " + OLDEST.since
+                    "Unsupported kafka-clients: found " + clientVersion() + " on the class path, but " + OLDEST.sinceVersion
                             + " or later is required. Set its version in the build, for example kafka.version with Spring Boot.");
         }
     }
 
-    /** What a jar says of itself; vendors have numbers of their own. */
-    private static String version() {
+    /** Returns the version that the kafka-clients jar states, for messages. */
+    private static String clientVersion() {
         try (InputStream in = Node.class.getResourceAsStream("/kafka/kafka-version.properties")) {
             Properties properties = new Properties();
             if (in != null) {
@@ -108,15 +110,15 @@ public enum ClientFeature {
         }
     }
 
-    /** Throws unless the kafka-clients on the class path has it. */
+    /** Throws an {@code UnsupportedVersionException} unless the kafka-clients on the class path has this feature. */
     public void require() {
         if (!available) {
             throw new UnsupportedVersionException(gap(name()).cause());
         }
     }
 
-    /** Returns the gap that is left without it. */
+    /** Returns the gap which reports that the subject could not be read or done, because the client lacks this feature. */
     public Gap gap(String subject) {
-        return Gap.ofOldClient(subject, since, version());
+        return Gap.ofOldClient(subject, sinceVersion, clientVersion());
     }
 }

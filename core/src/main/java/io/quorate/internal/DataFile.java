@@ -11,27 +11,30 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** Properties as Java reads them; also those in a file beside a class, for facts that are data and not code. */
+/**
+ * Reads the resources in which Quorate keeps tables of facts, such as the known keys of topics, and parses any text in the format of
+ * {@link Properties} into a sorted map.
+ */
 public final class DataFile {
     private DataFile() {}
 
     /**
-     * Reads a file of properties in UTF-8.
+     * Reads a resource of properties in UTF-8.
      *
-     * @param beside a class of the same package
-     * @param name the file's name
+     * @param classInPackage a class in the resource's package
+     * @param name the resource's file name
      * @return all properties, by name
-     * @throws IllegalStateException if it is not there
+     * @throws IllegalStateException if the resource is missing
      */
-    public static Map<String, String> read(Class<?> beside, String name) {
-        return parse(text(beside, name));
+    public static Map<String, String> read(Class<?> classInPackage, String name) {
+        return parse(text(classInPackage, name));
     }
 
-    static String text(Class<?> beside, String name) {
-        try (InputStream resource = beside.getResourceAsStream(name)) {
+    static String text(Class<?> classInPackage, String name) {
+        try (InputStream resource = classInPackage.getResourceAsStream(name)) {
             if (resource == null) {
                 throw new IllegalStateException(
-                        "Resource " + name + " is missing from the package of " + beside.getName());
+                        "Resource " + name + " is missing from the package of " + classInPackage.getName());
             }
             return new String(resource.readAllBytes(), UTF_8);
         } catch (IOException e) {
@@ -40,21 +43,21 @@ public final class DataFile {
     }
 
     /**
-     * Reads properties as Java does.
+     * Parses properties as {@code Properties.load} does.
      *
-     * @param text one line of a file, or more
+     * @param text one or more lines of a properties file
      * @return all properties, by name
-     * @throws IllegalArgumentException if there is a backslash with a u, and no four digits follow
+     * @throws IllegalArgumentException if a Unicode escape lacks its four hexadecimal digits
      */
     public static Map<String, String> parse(String text) {
-        Properties file = new Properties();
+        Properties properties = new Properties();
         try {
-            file.load(new StringReader(text));
+            properties.load(new StringReader(text));
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read the text", e);
         }
         Map<String, String> all = new TreeMap<>();
-        file.stringPropertyNames().forEach(key -> all.put(key, file.getProperty(key)));
+        properties.stringPropertyNames().forEach(key -> all.put(key, properties.getProperty(key)));
         return all;
     }
 }

@@ -5,9 +5,12 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
-/** The wording that the reports on topics and on access share. */
+/**
+ * The wording that the reports and plans for topics and for access share. A drift is a difference between a policy and the cluster, and is
+ * either a violation or a mere remark.
+ */
 public final class DriftText {
-    /** What adding partitions does to consumers. */
+    /** The warning of what adding partitions does to consumers. */
     public static final String SKIPPED = "consumers with auto.offset.reset=latest (the default) skip the records"
             + " that reach a new partition before they do";
 
@@ -21,7 +24,10 @@ public final class DriftText {
         return (violations == 0 ? "" : Text.count(violations, "violation") + " and ") + Text.count(remarks, "remark");
     }
 
-    /** The lines of a violation. The risks are those of the fix, under the names that a consent needs. */
+    /**
+     * Returns the two lines of a violation in a report, each after a line break. The risks are those of the fix, under the names that a
+     * consent needs; there must be at least one.
+     */
     public static String violation(String text, List<? extends Enum<?>> risks, String remedy) {
         String label = risks.get(0).name().equals("IMPOSSIBLE")
                 ? "no automatic fix"
@@ -29,17 +35,17 @@ public final class DriftText {
         return "\n  " + text + " (" + label + ")\n    -> " + remedy;
     }
 
-    /** The lines of a remark. */
+    /** Returns the two lines of a remark in a report, each after a line break. */
     public static String remark(String text, String remedy) {
         return "\n  remark: " + text + "\n    -> " + remedy;
     }
 
-    /** Why a difference stays in a mode that allows too little. */
+    /** Returns the reason for leaving a drift unfixed because the mode allows too little. */
     public static String needsMode(String needed, String actual) {
         return Reasons.notAllowed("mode " + needed + " is required, but the mode is " + actual);
     }
 
-    /** Whether the reason is one of {@link #needsMode}. */
+    /** Returns whether the reason has the wording of {@link #needsMode}. */
     public static boolean isAboutMode(String reason) {
         return reason.matches(needsMode(".+", ".+"));
     }

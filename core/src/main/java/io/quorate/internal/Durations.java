@@ -3,7 +3,7 @@ package io.quorate.internal;
 
 import java.time.Duration;
 
-/** What settings that are durations must be. */
+/** Validates the durations that callers pass to builders and operations, such as timeouts. */
 public final class Durations {
     private Durations() {}
 

@@ -16,16 +16,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The lock on a directory. Its file says who holds it; the operating system lets go of it when they die. */
+/**
+ * An exclusive lock on a directory, among processes and within this one. {@link JournalFile} holds it while a journal is open, so that two
+ * runs cannot write to the same directory.
+ *
+ * <p>It is an operating system lock on the file {@code lock} in the directory, so it needs no renewal and is released when its process
+ * dies. The file's text names the owner, for the message to whoever is refused.
+ */
 public final class FileLease implements AutoCloseable {
-    /** Beyond what the file says, so that others can read who the owner is where locks are mandatory. */
-    private static final long POSITION = Long.MAX_VALUE - 1;
+    /** The one byte that is locked. It lies beyond the text, so that others can read the owner on systems whose locks are mandatory. */
+    private static final long LOCK_POSITION = Long.MAX_VALUE - 1;
 
     /**
-     * What this process holds, by file. On POSIX systems a process loses its lock when it closes <em>any</em> handle of the
-     * file, so a file that is held here must not even be opened.
+     * The owner of each lock file that this process holds. On POSIX systems a process loses its lock when it closes <em>any</em> handle of
+     * the file, so a second taker in this process must be refused before it opens the file.
      */
-    private static final Map<Path, String> HELD = new ConcurrentHashMap<>();
+    private static final Map<Path, String> OWNERS_IN_THIS_PROCESS = new ConcurrentHashMap<>();
 
     private final Path file;
     private final FileChannel channel;
@@ -36,29 +42,29 @@ public final class FileLease implements AutoCloseable {
     }
 
     /**
-     * Takes the lock, or tells who has it. Never waits.
+     * Takes the lock without waiting.
      *
-     * @param directory what is locked; it exists
-     * @param purpose what for, for those who are refused
+     * @param directory the directory to lock, which must exist
+     * @param purpose what the owner does, for the message to whoever is refused
      * @return the lock, until it is closed or the process ends
-     * @throws HeldException if somebody else has it
+     * @throws HeldException if somebody else has the lock; the message names the owner
      * @throws IOException if the file cannot be written
      */
     public static FileLease take(Path directory, String purpose) throws IOException {
         Path file = directory.toRealPath().resolve("lock");
-        String self = thisProcess() + ", " + purpose;
-        String here = HELD.putIfAbsent(file, self);
-        if (here != null) {
-            throw new HeldException(file, here);
+        String newOwner = thisProcess() + ", " + purpose;
+        String ownerInThisProcess = OWNERS_IN_THIS_PROCESS.putIfAbsent(file, newOwner);
+        if (ownerInThisProcess != null) {
+            throw new HeldException(file, ownerInThisProcess);
         }
         try {
             FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             try {
-                if (!isLocked(channel)) {
-                    throw new HeldException(file, owner(file));
+                if (!tryLock(channel)) {
+                    throw new HeldException(file, readOwner(file));
                 }
                 channel.truncate(0);
-                ByteBuffer text = ByteBuffer.wrap((self + "\n").getBytes(StandardCharsets.UTF_8));
+                ByteBuffer text = ByteBuffer.wrap((newOwner + "\n").getBytes(StandardCharsets.UTF_8));
                 while (text.hasRemaining()) {
                     channel.write(text);
                 }
@@ -68,22 +74,22 @@ public final class FileLease implements AutoCloseable {
                 throw e;
             }
         } catch (IOException | RuntimeException e) {
-            HELD.remove(file);
+            OWNERS_IN_THIS_PROCESS.remove(file);
             throw e;
         }
     }
 
-    private static boolean isLocked(FileChannel channel) throws IOException {
+    private static boolean tryLock(FileChannel channel) throws IOException {
         try {
-            @Nullable FileLock lock = channel.tryLock(POSITION, 1, false);
+            @Nullable FileLock lock = channel.tryLock(LOCK_POSITION, 1, false);
             return lock != null;
         } catch (OverlappingFileLockException e) {
-            // Somebody in this very process has it, loaded by another class loader.
+            // This process holds the lock through a copy of this class in another class loader.
             return false;
         }
     }
 
-    private static String owner(Path file) {
+    private static String readOwner(Path file) {
         try {
             String owner = Files.readString(file).strip();
             return owner.isEmpty() ? "owner unknown" : owner;
@@ -94,10 +100,10 @@ public final class FileLease implements AutoCloseable {
 
     /** Names this process to others that find its lock or claim. */
     public static String thisProcess() {
-        return "process " + ProcessHandle.current().pid() + " on " + host();
+        return "process " + ProcessHandle.current().pid() + " on " + hostName();
     }
 
-    private static String host() {
+    private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
@@ -109,7 +115,7 @@ public final class FileLease implements AutoCloseable {
     public void close() throws IOException {
         if (channel.isOpen()) {
             channel.close();
-            HELD.remove(file);
+            OWNERS_IN_THIS_PROCESS.remove(file);
         }
     }
 

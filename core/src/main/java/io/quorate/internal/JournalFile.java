@@ -16,42 +16,47 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of lines that outlives a crash of the machine: a checksum of eight hexadecimal digits, a space, an object of JSON. What
- * was appended is on the disk. A last line without its end was never promised to anybody, and goes when the file is opened.
+ * A file of lines that survives a crash of the machine. The file journals of reassignments and upgrades append a record to it before a
+ * step, and read it to resume a run.
  *
- * <p>For one owner at a time: the directory is locked until it is closed. For one thread at a time.
+ * <p>A line is a checksum of eight hexadecimal digits, a space and a JSON object ({@link JournalLines}). {@link #append} returns only when
+ * its lines are on the disk. So a last line without a line break belongs to an append that never returned: readers ignore it, and
+ * {@link #open} cuts it off.
+ *
+ * <p>The directory is locked until the file is closed, so there is one owner at a time. Not thread-safe.
  */
 public final class JournalFile implements AutoCloseable {
-    private static final int BLOCK = 1 << 16;
+    private static final int BLOCK_BYTES = 1 << 16;
 
     private final Path file;
     private FileChannel channel;
     private final FileLease lease;
-    private final Failure failure;
-    private boolean broken;
+    private final Failure exceptions;
+    /** Set after a failed write and by {@link #delete}; every later append is refused. */
+    private boolean refusesWrites;
 
-    /** Makes the exception that the users of a journal know. */
+    /** Creates the journal exception of the calling module, which this module does not know. */
     @FunctionalInterface
     public interface Failure {
-        /** Returns what is to be thrown. */
+        /** Returns the exception to throw. */
         RuntimeException because(String message, @Nullable Exception cause);
     }
 
-    /** Gets the lines of a file. */
+    /** Receives the lines of a file, in order. */
     @FunctionalInterface
     public interface Reader {
-        /** Takes the text of a line; {@code where} names it in messages. */
+        /** Receives the text of a line without its checksum. {@code where} names the line and the file, for messages. */
         void read(String text, String where);
     }
 
-    private JournalFile(Path file, FileChannel channel, FileLease lease, Failure failure) {
+    private JournalFile(Path file, FileChannel channel, FileLease lease, Failure exceptions) {
         this.file = file;
         this.channel = channel;
         this.lease = lease;
-        this.failure = failure;
+        this.exceptions = exceptions;
     }
 
-    /** Returns the name of the file or directory of an id: whatever is in it, it does not lead elsewhere. */
+    /** Encodes an id as the name of a file or directory. Separators and dots are escaped, so no id can lead to another directory. */
     public static String name(String id) {
         if (id.isEmpty()) {
             throw new IllegalArgumentException("A journal id must not be empty");
@@ -60,12 +65,13 @@ public final class JournalFile implements AutoCloseable {
     }
 
     /**
-     * Opens a file to write behind its last whole line; makes it, and its directory, if there is none.
+     * Locks the file's directory, and opens the file for appending after its last complete line. Creates the file and the directory if
+     * needed.
      *
-     * @param purpose what for, for those who are refused
-     * @throws FileLease.HeldException if somebody else has the directory
+     * @param purpose what the owner does, for the message to whoever is refused the lock
+     * @throws FileLease.HeldException if somebody else has locked the directory
      */
-    public static JournalFile open(Path file, String purpose, Failure failure) throws IOException {
+    public static JournalFile open(Path file, String purpose, Failure exceptions) throws IOException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         Files.createDirectories(directory);
         FileLease lease = FileLease.take(directory, purpose);
@@ -76,8 +82,8 @@ public final class JournalFile implements AutoCloseable {
                 channel.truncate(endOfLastLine(channel));
                 channel.position(channel.size());
                 channel.force(true);
-                forceNames(directory);
-                return new JournalFile(file, channel, lease, failure);
+                forceDirectory(directory);
+                return new JournalFile(file, channel, lease, exceptions);
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
@@ -88,8 +94,8 @@ public final class JournalFile implements AutoCloseable {
         }
     }
 
-    /** The name of a new file is lost with the power unless its directory is forced too. */
-    private static void forceNames(Path directory) {
+    /** Forces the directory's entries to the disk. Otherwise a power failure can lose the name of a new or renamed file. */
+    private static void forceDirectory(Path directory) {
         try (FileChannel opened = FileChannel.open(directory, StandardOpenOption.READ)) {
             opened.force(true);
         } catch (IOException e) {
@@ -98,10 +104,11 @@ public final class JournalFile implements AutoCloseable {
         }
     }
 
+    /** Returns the position after the last line break, or 0 if there is none. Searches backwards, a block at a time. */
     private static long endOfLastLine(FileChannel channel) throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(BLOCK);
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         for (long end = channel.size(); end > 0; ) {
-            long from = Math.max(0, end - BLOCK);
+            long from = Math.max(0, end - BLOCK_BYTES);
             block.clear().limit((int) (end - from));
             int read = 0;
             while (block.hasRemaining() && read >= 0) {
@@ -117,26 +124,26 @@ public final class JournalFile implements AutoCloseable {
         return 0;
     }
 
-    /** Reads all whole lines of a file; where there is no file there are none. */
-    public static void read(Path file, Failure failure, Reader reader) {
+    /** Reads all complete lines of a file, without taking the lock. A missing file has no lines. */
+    public static void read(Path file, Failure exceptions, Reader handler) {
         try (InputStream in = Files.newInputStream(file)) {
-            new JournalLines(file, failure, reader).read(in);
+            new JournalLines(file, exceptions, handler).read(in);
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException e) {
-            throw failure.because("Could not read the journal " + file + ": " + e + ".", e);
+            throw exceptions.because("Could not read the journal " + file + ": " + e + ".", e);
         }
     }
 
     /** Reads all lines, also those of earlier owners. */
-    public void read(Reader reader) {
-        read(file, failure, reader);
+    public void read(Reader handler) {
+        read(file, exceptions, handler);
     }
 
-    /** Appends lines. When it returns they are on the disk; if it throws, perhaps the first few of them. */
+    /** Appends lines, and forces them to the disk. If it throws, some may have been written, and the file must be opened again. */
     public void append(List<String> texts) {
-        if (broken) {
-            throw failure.because(
+        if (refusesWrites) {
+            throw exceptions.because(
                     "Cannot write to the journal " + file
                             + ": an earlier write failed, so its content is unknown. Open it again.",
                     null);
@@ -151,8 +158,8 @@ public final class JournalFile implements AutoCloseable {
             channel.force(false);
         } catch (IOException e) {
             // After a failed fsync the next one may succeed without having written what the first one did not.
-            broken = true;
-            throw failure.because(
+            refusesWrites = true;
+            throw exceptions.because(
                     "Could not write to the journal " + file + ": " + e + ". The step to be recorded was not executed.",
                     e);
         }
@@ -160,26 +167,26 @@ public final class JournalFile implements AutoCloseable {
 
     /** Replaces all lines, atomically: after a crash the file has the old ones or the new ones. */
     public void replace(List<String> texts) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
-        FileChannel old = channel;
+        Path replacement = file.resolveSibling(file.getFileName() + ".next");
+        FileChannel oldChannel = channel;
         channel = FileChannel.open(
-                next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
-        old.close();
+                replacement, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        oldChannel.close();
         append(texts);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        forceNames(file.toAbsolutePath().resolveSibling(""));
+        Files.move(replacement, file, StandardCopyOption.ATOMIC_MOVE);
+        forceDirectory(file.toAbsolutePath().resolveSibling(""));
     }
 
     /** Deletes the file. Nothing can be written after it. */
     public void delete() {
-        broken = true;
+        refusesWrites = true;
         try {
             // Where an open file cannot be deleted, an empty one stays.
             channel.truncate(0);
             channel.force(true);
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            throw failure.because(
+            throw exceptions.because(
                     "Could not delete the journal " + file + " of a finished run: " + e
                             + ". It is no longer needed; delete it manually.",
                     e);
@@ -191,7 +198,7 @@ public final class JournalFile implements AutoCloseable {
         try (lease) {
             channel.close();
         } catch (IOException e) {
-            throw failure.because("Could not close the journal " + file + ": " + e, e);
+            throw exceptions.because("Could not close the journal " + file + ": " + e, e);
         }
     }
 }

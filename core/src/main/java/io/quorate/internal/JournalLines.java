@@ -9,26 +9,31 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.zip.CRC32;
 
-/** Splits a {@link JournalFile} into lines and checks them. Whatever follows the last line end is ignored, however long. */
+/**
+ * The line format of a {@link JournalFile}: adds a CRC-32 to a line that is written, and splits and verifies a file that is read. A damaged
+ * line fails the read, so that no run resumes from a wrong record. Whatever follows the last line break is an unfinished append, and is
+ * ignored however long it is. An instance reads one file once.
+ */
 final class JournalLines {
-    private static final int CHECKSUM = 8;
-    private static final int LONGEST = 16 << 20;
+    private static final int CHECKSUM_DIGITS = 8;
+    private static final int MAX_LINE_BYTES = 16 << 20;
 
     private final Path file;
-    private final JournalFile.Failure failure;
-    private final JournalFile.Reader reader;
-    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
-    private long length;
-    private int number;
-    private boolean checked;
+    private final JournalFile.Failure exceptions;
+    private final JournalFile.Reader handler;
+    private final ByteArrayOutputStream currentLine = new ByteArrayOutputStream();
+    /** The bytes of the current line so far, including those beyond the limit, which are not buffered. */
+    private long currentLineBytes;
+    private int lineNumber;
+    private boolean requiresChecksum;
 
-    JournalLines(Path file, JournalFile.Failure failure, JournalFile.Reader reader) {
+    JournalLines(Path file, JournalFile.Failure exceptions, JournalFile.Reader handler) {
         this.file = file;
-        this.failure = failure;
-        this.reader = reader;
+        this.exceptions = exceptions;
+        this.handler = handler;
     }
 
-    /** A text with its checksum. */
+    /** Returns the line to store for a text: its checksum, a space and the text. */
     static String line(String text) {
         CRC32 crc = new CRC32();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
@@ -41,55 +46,58 @@ final class JournalLines {
             int from = 0;
             for (int i = 0; i < count; i++) {
                 if (block[i] == '\n') {
-                    append(block, from, i);
+                    appendToCurrentLine(block, from, i);
                     endLine();
                     from = i + 1;
                 }
             }
-            append(block, from, count);
+            appendToCurrentLine(block, from, count);
         }
     }
 
-    private void append(byte[] block, int from, int to) {
-        length += to - from;
-        if (length <= LONGEST) {
-            pending.write(block, from, to - from);
+    private void appendToCurrentLine(byte[] block, int from, int to) {
+        currentLineBytes += to - from;
+        if (currentLineBytes <= MAX_LINE_BYTES) {
+            currentLine.write(block, from, to - from);
         }
     }
 
     private void endLine() throws IOException {
-        number++;
-        String where = "line " + number + " of " + file;
-        if (length > LONGEST) {
-            throw failure.because(
-                    "Could not read the journal: " + where + " is damaged (longer than " + LONGEST
+        lineNumber++;
+        String where = "line " + lineNumber + " of " + file;
+        if (currentLineBytes > MAX_LINE_BYTES) {
+            throw exceptions.because(
+                    "Could not read the journal: " + where + " is damaged (longer than " + MAX_LINE_BYTES
                             + " bytes). Restore the file from a copy.",
                     null);
         }
         String line = StandardCharsets.UTF_8
                 .newDecoder()
-                .decode(ByteBuffer.wrap(pending.toByteArray()))
+                .decode(ByteBuffer.wrap(currentLine.toByteArray()))
                 .toString();
-        pending.reset();
-        length = 0;
-        next(line, where);
+        currentLine.reset();
+        currentLineBytes = 0;
+        verifyAndHandle(line, where);
     }
 
-    /** The first release wrote reassignments without checksums; what it began, a later one continues with. */
-    private void next(String line, String where) {
-        if (!checked && line.startsWith("{")) {
-            reader.read(line, where);
+    /**
+     * Verifies a line, and passes its text to the handler. The first release wrote the journals of reassignments without checksums, and a
+     * later release may have continued such a file. So plain JSON is accepted, but only before the first line with a checksum.
+     */
+    private void verifyAndHandle(String line, String where) {
+        if (!requiresChecksum && line.startsWith("{")) {
+            handler.read(line, where);
             return;
         }
-        checked = true;
-        String text = line.substring(Math.min(line.length(), CHECKSUM + 1));
+        requiresChecksum = true;
+        String text = line.substring(Math.min(line.length(), CHECKSUM_DIGITS + 1));
         if (!line.equals(line(text))) {
-            throw failure.because(
+            throw exceptions.because(
                     "Could not read the journal: " + where
                             + " is damaged (checksum mismatch). Restore the file from a copy, or move it away and start again"
                             + " from the cluster's current state.",
                     null);
         }
-        reader.read(text, where);
+        handler.read(text, where);
     }
 }

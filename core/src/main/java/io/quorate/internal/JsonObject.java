@@ -6,19 +6,18 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A JSON object that is going to be written, its fields in the order in which they came. */
+/** Builds a JSON object for {@link JsonWriter}, as {@code toJson()} methods and journals do. The fields keep the order of insertion. */
 public final class JsonObject implements JsonWriter.Fields {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    /** Nothing in it yet. */
     public JsonObject() {}
 
-    /** An object with a first field. */
+    /** Creates an object with its first field. */
     public static JsonObject of(String name, Object value) {
         return new JsonObject().put(name, value);
     }
 
-    /** One more field; {@link JsonWriter} says what may be a value. */
+    /** Adds or replaces a field, and returns this object. {@link JsonWriter} lists the types that a value may have. */
     public JsonObject put(String name, Object value) {
         fields.put(name, value);
         return this;

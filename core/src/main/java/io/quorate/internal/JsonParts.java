@@ -24,7 +24,7 @@ public final class JsonParts {
         return JsonObject.of("topic", partition.topic()).put("partition", partition.partition());
     }
 
-    /** Partitions, sorted. */
+    /** Returns an array with an object for each partition, sorted. */
     public static List<JsonObject> partitions(Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .sorted(ByPartition.ORDER)
@@ -32,29 +32,29 @@ public final class JsonParts {
                 .toList();
     }
 
-    /** What could not be read or done. */
+    /** Returns an array with an object for each gap, that is, for each thing that could not be read or done. */
     public static List<JsonObject> gaps(List<Gap> gaps) {
         return each(gaps, gap -> JsonObject.of("subject", gap.subject())
                 .put("kind", gap.kind())
                 .put("cause", gap.cause()));
     }
 
-    /** A section: {@code value} is left out if nothing could be read. */
-    public static <T> JsonObject observed(Observed<T> section, Function<T, ?> value) {
+    /** Returns the object for an observed section, with its gaps. The field {@code value} is left out if nothing could be read. */
+    public static <T> JsonObject observed(Observed<T> section, Function<T, ?> toJson) {
         return JsonObject.of("complete", section.isComplete())
                 .put("gaps", gaps(section.gaps()))
-                .put("value", section.value().map(value));
+                .put("value", section.value().map(toJson));
     }
 
-    /** An array. */
-    public static <T, J> List<J> each(Collection<T> elements, Function<T, J> json) {
-        return elements.stream().map(json).toList();
+    /** Returns an array of the converted elements, in their order. */
+    public static <T, J> List<J> each(Collection<T> elements, Function<T, J> toJson) {
+        return elements.stream().map(toJson).toList();
     }
 
-    /** An object whose keys are sorted. */
-    public static <T> Map<String, Object> byName(Map<String, T> values, Function<T, ?> json) {
+    /** Returns an object of the converted values, sorted by key. */
+    public static <T> Map<String, Object> byName(Map<String, T> values, Function<T, ?> toJson) {
         Map<String, Object> sorted = new TreeMap<>();
-        values.forEach((name, value) -> sorted.put(name, json.apply(value)));
+        values.forEach((name, value) -> sorted.put(name, toJson.apply(value)));
         return sorted;
     }
 }

@@ -12,18 +12,30 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns tokens into the values of a {@link JsonTree}, within the limits that {@code docs/limits.md} states. */
+/**
+ * Builds the maps, lists and scalars of a {@link JsonTree} from a parser's tokens, for {@link JsonTree#parse(JsonParser, Map)}. It refuses
+ * a document beyond the limits of {@code docs/limits.md}, which could otherwise exhaust the heap or the stack. An instance reads one
+ * document.
+ *
+ * <p>A <em>translator</em> is a function that is registered for a path. As soon as a value at that path has been read, the translator's
+ * result replaces it in the tree, and the value no longer counts against the limits. So a backup may have any number of topics, while the
+ * limits hold for each one.
+ */
 final class JsonReader {
     static final int DEPTH = 100;
     static final int CHARACTERS = 20_000_000;
     static final int VALUES = 500_000;
 
-    /** In place of a translator: the value is passed over, so it takes no memory. */
+    /** A marker to register in place of a translator: the value is skipped without taking memory, and reads as null. */
     static final Function<JsonTree, ?> SKIP = any -> any;
 
-    private static final int SHARED_TEXTS = 16_384;
+    /** The size at which the cache of strings is emptied. */
+    private static final int MAX_CACHED_STRINGS = 16_384;
 
-    /** A step of the paths at which values are translated while reading. */
+    /**
+     * A node in the tree of the paths that have translators. Its children are fields by name, with {@code *} for every field that has no
+     * node of its own, and {@code []} for the elements of an array. The read methods get a null node where no such path continues.
+     */
     private static final class Step {
         final Map<String, Step> fields = new HashMap<>();
 
@@ -33,7 +45,7 @@ final class JsonReader {
         @Nullable
         Function<JsonTree, ?> translator;
 
-        Step next(String name) {
+        Step getOrAddChild(String name) {
             if (!name.equals("[]")) {
                 return fields.computeIfAbsent(name, any -> new Step());
             }
@@ -42,125 +54,138 @@ final class JsonReader {
         }
     }
 
-    private final JsonParser json;
+    private final JsonParser parser;
     private final Step root = new Step();
-    private final Map<String, String> texts = new HashMap<>();
+    private final Map<String, String> stringCache = new HashMap<>();
     private @Nullable IllegalArgumentException firstFailure;
-    private int values;
-    private long characters;
+    private int valueCount;
+    private long characterCount;
 
-    JsonReader(JsonParser json, Map<String, Function<JsonTree, ?>> translators) {
-        this.json = json;
+    JsonReader(JsonParser parser, Map<String, Function<JsonTree, ?>> translators) {
+        this.parser = parser;
         translators.forEach((path, translator) -> {
-            Step step = root;
+            Step node = root;
             for (String name : path.split("\\.", -1)) {
-                step = step.next(name);
+                node = node.getOrAddChild(name);
             }
-            step.translator = translator;
+            node.translator = translator;
         });
     }
 
     @Nullable
     Object document() throws IOException {
-        Object document = json.nextToken() == null ? null : value(root, "", 0);
-        if (json.nextToken() != null) {
+        Object document = parser.nextToken() == null ? null : readValue(root, "", 0);
+        if (parser.nextToken() != null) {
             throw new IllegalArgumentException("unexpected content after the end of the document");
         }
         return document;
     }
 
-    private @Nullable Object part(@Nullable Step step, String parent, String name, int depth) throws IOException {
-        int valuesBefore = values;
-        long charactersBefore = characters;
-        count(1, name.length());
-        if (step == null) {
-            return value(null, "", depth);
+    /**
+     * Reads one field of an object or one element of an array, and returns what the tree holds for it: the plain value, null if it is
+     * skipped, the result of its translator, or an exception if the translator has refused it.
+     *
+     * @param depth 1 for a member of the document's root
+     */
+    private @Nullable Object readMember(@Nullable Step node, String parentPath, String name, int depth) throws IOException {
+        int valuesBefore = valueCount;
+        long charactersBefore = characterCount;
+        countAgainstLimits(1, name.length());
+        if (node == null) {
+            // No translator applies here or below, so the path is not needed.
+            return readValue(null, "", depth);
         }
-        if (SKIP.equals(step.translator)) {
-            json.skipChildren();
+        if (SKIP.equals(node.translator)) {
+            parser.skipChildren();
             return null;
         }
-        String path = parent.isEmpty() ? name : parent + "." + name;
-        Object value = value(step, path, depth);
-        if (step.translator == null) {
+        String path = parentPath.isEmpty() ? name : parentPath + "." + name;
+        Object value = readValue(node, path, depth);
+        if (node.translator == null) {
             return value;
         }
         try {
-            Object translated = step.translator.apply(new JsonTree(path, value));
-            // The limits are for what is held as a tree.
-            values = valuesBefore;
-            characters = charactersBefore;
+            Object translated = node.translator.apply(new JsonTree(path, value));
+            // The limits apply to what is held as a tree, and the translation has replaced this subtree.
+            valueCount = valuesBefore;
+            characterCount = charactersBefore;
             return translated;
         } catch (IllegalArgumentException e) {
-            // Thrown when the part is asked for, so that the caller can check a version or a header first.
+            // Store the failure in place of the value. JsonTree throws it when the value is asked for, so that the
+            // caller can check a version or a header first. A member of the root keeps its own failure; all deeper
+            // values share the document's first one.
             firstFailure = firstFailure == null ? e : firstFailure;
             return depth == 1 ? e : firstFailure;
         }
     }
 
-    private @Nullable Object value(@Nullable Step step, String path, int depth) throws IOException {
-        if (json.currentToken().isStructStart() && depth == DEPTH) {
-            throw beyondLimit("values are nested more than " + DEPTH + " levels deep");
+    private @Nullable Object readValue(@Nullable Step node, String path, int depth) throws IOException {
+        if (parser.currentToken().isStructStart() && depth == DEPTH) {
+            throw limitExceeded("values are nested more than " + DEPTH + " levels deep");
         }
-        return switch (json.currentToken()) {
-            case START_OBJECT -> fields(step, path, depth + 1);
-            case START_ARRAY -> elements(step == null ? null : step.elements, path, depth + 1);
-            case VALUE_NUMBER_INT -> json.getLongValue();
-            case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
-            case VALUE_STRING -> text();
-            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> readObject(node, path, depth + 1);
+            case START_ARRAY -> readArray(node == null ? null : node.elements, path, depth + 1);
+            case VALUE_NUMBER_INT -> parser.getLongValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            case VALUE_STRING -> readString();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             default -> null;
         };
     }
 
-    private Map<String, @Nullable Object> fields(@Nullable Step step, String path, int depth) throws IOException {
+    private Map<String, @Nullable Object> readObject(@Nullable Step node, String path, int depth) throws IOException {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
             if (fields.containsKey(name)) {
                 throw new IllegalArgumentException("duplicate field " + name);
             }
-            json.nextToken();
-            Step next = step == null ? null : step.fields.getOrDefault(name, step.fields.get("*"));
-            fields.put(name, part(next, path, name, depth));
+            parser.nextToken();
+            Step fieldNode = node == null ? null : node.fields.getOrDefault(name, node.fields.get("*"));
+            fields.put(name, readMember(fieldNode, path, name, depth));
         }
         return fields;
     }
 
-    private List<@Nullable Object> elements(@Nullable Step each, String path, int depth) throws IOException {
+    private List<@Nullable Object> readArray(@Nullable Step elementNode, String path, int depth) throws IOException {
         List<@Nullable Object> elements = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            elements.add(part(each, path, each == null ? "" : "[" + elements.size() + "]", depth));
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            elements.add(readMember(elementNode, path, elementNode == null ? "" : "[" + elements.size() + "]", depth));
         }
         return elements;
     }
 
-    /** A backup repeats a topic's name in every offset. */
-    private String text() throws IOException {
-        String text = json.getText();
-        count(0, text.length());
-        if (texts.size() == SHARED_TEXTS) {
-            texts.clear();
+    /** Reads a string, and reuses an equal one that was read recently. That saves memory: a backup repeats a topic's name in every offset. */
+    private String readString() throws IOException {
+        String text = parser.getText();
+        countAgainstLimits(0, text.length());
+        if (stringCache.size() == MAX_CACHED_STRINGS) {
+            stringCache.clear();
         }
-        return texts.computeIfAbsent(text, same -> same);
+        return stringCache.computeIfAbsent(text, same -> same);
     }
 
-    private void count(int moreValues, int moreCharacters) {
-        values += moreValues;
-        characters += moreCharacters;
-        if (values > VALUES) {
-            throw beyondLimit("there are more than " + VALUES + " values");
+    private void countAgainstLimits(int moreValues, int moreCharacters) {
+        valueCount += moreValues;
+        characterCount += moreCharacters;
+        if (valueCount > VALUES) {
+            throw limitExceeded("there are more than " + VALUES + " values");
         }
-        if (characters > CHARACTERS) {
-            throw beyondLimit("names and strings have more than " + CHARACTERS + " characters in total");
+        if (characterCount > CHARACTERS) {
+            throw limitExceeded("names and strings have more than " + CHARACTERS + " characters in total");
         }
     }
 
-    private IllegalArgumentException beyondLimit(String what) {
+    /**
+     * Returns the exception for an exceeded limit. A translator's earlier failure takes precedence: values that could not be translated
+     * keep counting against the limits, so that failure may be the real cause.
+     */
+    private IllegalArgumentException limitExceeded(String problem) {
         if (firstFailure != null) {
             return firstFailure;
         }
         return new IllegalArgumentException(
-                "line " + json.currentTokenLocation().getLineNr() + ": " + what);
+                "line " + parser.currentTokenLocation().getLineNr() + ": " + problem);
     }
 }

@@ -19,10 +19,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value in a document and where it stands there, so that a wrong one can be named. Fields that nobody asks for do no harm.
+ * A value of a JSON document together with its path, so that an error can say where a wrong value is. The readers of backups, stored plans,
+ * journals, claims and users' files parse a document into it, and then ask for each field with the type that they expect. An accessor
+ * throws an {@code IllegalArgumentException} if the value is missing or has another type. Fields that nobody asks for are ignored.
  *
  * @param path for example {@code topics.content.orders}; empty for the whole document
- * @param value a map, a list, a text, a long, a double or a truth value; {@code null} if there is none
+ * @param value a map, list, string, long, double or boolean; {@code null} if the value is missing or null. At a path with a translator,
+ *     it is the translator's result or a deferred failure
  */
 public record JsonTree(String path, @Nullable Object value) {
     /**
@@ -36,8 +39,9 @@ public record JsonTree(String path, @Nullable Object value) {
     }
 
     /**
-     * Reads a document of any size, by translating its parts as soon as they end. {@link #translated} returns the results, or
-     * throws what the first translator that failed has thrown.
+     * Reads a document of any size, by replacing each value that has a translator with the translator's result as soon as the value has
+     * been read. {@link #translated} returns such a result. If a translator throws an {@code IllegalArgumentException}, reading goes on,
+     * and asking for that value throws the exception or, below the top level, the first one of the document.
      *
      * @param translators by path, such as {@code topics.content.*} for each field or {@code acls.content.[]} for each element
      */
@@ -45,7 +49,7 @@ public record JsonTree(String path, @Nullable Object value) {
         return new JsonTree("", new JsonReader(json, translators).document());
     }
 
-    /** Begins a factory of parsers whose limits do not depend on the version of Jackson or on an application's defaults. */
+    /** Returns a builder for a parser factory whose limits depend neither on the version of Jackson nor on an application's defaults. */
     public static JsonFactoryBuilder parsers() {
         return RequiredJar.JACKSON.call(() -> new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
@@ -64,114 +68,115 @@ public record JsonTree(String path, @Nullable Object value) {
         }
     }
 
-    /** What a translator of {@link #parse(JsonParser, Map)} has made of this. */
+    /** Returns the value as this type: the result of a translator of {@link #parse(JsonParser, Map)}, or a plain value such as a boolean. */
     public <T> T translated(Class<T> type) {
-        return as(type, "a " + type.getSimpleName());
+        return requireType(type, "a " + type.getSimpleName());
     }
 
-    /** The field of an object, which may have no value. */
+    /** Returns a field of this object. For a missing field, the result has a path but no value. */
     public JsonTree get(String field) {
-        return child(field, as(Map.class, "an object").get(field));
+        return child(field, requireType(Map.class, "an object").get(field));
     }
 
-    /** The field of an object, if it has a value. */
-    public <T> Optional<T> optional(String field, Function<JsonTree, T> translate) {
-        return get(field).ifThere(translate);
+    /** Converts a field of this object; empty if the field is missing or null. */
+    public <T> Optional<T> optional(String field, Function<JsonTree, T> convert) {
+        return get(field).ifThere(convert);
     }
 
-    /** What this is, if there is a value. */
-    public <T> Optional<T> ifThere(Function<JsonTree, T> translate) {
-        return isThere() ? Optional.of(translate.apply(this)) : Optional.empty();
+    /** Converts this value; empty if it is missing or null. */
+    public <T> Optional<T> ifThere(Function<JsonTree, T> convert) {
+        return isThere() ? Optional.of(convert.apply(this)) : Optional.empty();
     }
 
-    /** Whether there is a value. */
+    /** Returns whether the value is neither missing nor null. */
     public boolean isThere() {
         return value != null;
     }
 
-    /** Whether it has fields. */
     public boolean isObject() {
         return value instanceof Map;
     }
 
-    /** A text. */
     public String text() {
-        return as(String.class, "a string");
+        return requireType(String.class, "a string");
     }
 
-    /** A whole number. */
+    /** Returns the value, which must be a whole number. */
     public long number() {
-        return as(Long.class, "an integer");
+        return requireType(Long.class, "an integer");
     }
 
-    /** A whole number of 32 bits. */
+    /** Returns the value, which must be a whole number that fits in 32 bits. */
     public int integer() {
         long number = number();
-        return parsed(() -> Math.toIntExact(number), "a 32-bit integer");
+        return convertOrThrow(() -> Math.toIntExact(number), "a 32-bit integer");
     }
 
-    /** A number that may have decimals. */
+    /** Returns the value, which must be a number, with or without decimals. */
     public double decimal() {
-        return value instanceof Long whole ? whole.doubleValue() : as(Double.class, "a number");
+        return value instanceof Long whole ? whole.doubleValue() : requireType(Double.class, "a number");
     }
 
-    /** Turns a text into what it stands for. */
-    public <T> T parse(Function<String, T> parser, String what) {
+    /** Parses this string. {@code expected} completes the error "PATH is not ...", as in "a topic id". */
+    public <T> T parse(Function<String, T> parser, String expected) {
         String text = text();
-        return parsed(() -> parser.apply(text), what);
+        return convertOrThrow(() -> parser.apply(text), expected);
     }
 
-    /** The constant that a text names. */
+    /** Returns the enum constant that this string names. */
     public <E extends Enum<E>> E constant(Class<E> type) {
         return parse(text -> Enum.valueOf(type, text), "one of " + Arrays.toString(type.getEnumConstants()));
     }
 
-    /** Makes something of this, which may find that its parts do not go together. */
-    public <T> T translate(String what, Function<JsonTree, T> translator) {
+    /**
+     * Converts this value with a function that may refuse it, such as a constructor that validates its arguments. Adds this path and what
+     * was expected to such an error, unless the error already names the path of a value.
+     */
+    public <T> T translate(String expected, Function<JsonTree, T> translator) {
         try {
             return translator.apply(this);
         } catch (Wrong e) {
             throw e;
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            throw new Wrong(place() + " is not " + what + ": " + e.getMessage(), e);
+            throw new Wrong(describePath() + " is not " + expected + ": " + e.getMessage(), e);
         }
     }
 
-    /** Each element of a list. */
-    public <T> List<T> list(Function<JsonTree, T> translate) {
+    /** Converts each element of this array. */
+    public <T> List<T> list(Function<JsonTree, T> convert) {
         List<T> elements = new ArrayList<>();
-        for (Object element : as(List.class, "a list")) {
-            elements.add(translate.apply(child("[" + elements.size() + "]", element)));
+        for (Object element : requireType(List.class, "a list")) {
+            elements.add(convert.apply(child("[" + elements.size() + "]", element)));
         }
         return elements;
     }
 
-    /** Each field of an object. */
-    public <T> Map<String, T> fields(Function<JsonTree, T> translate) {
-        return fields(name -> name, "a name", translate);
+    /** Converts each field of this object, and returns the results by field name. */
+    public <T> Map<String, T> fields(Function<JsonTree, T> convert) {
+        return fields(name -> name, "a name", convert);
     }
 
-    /** Each field of an object whose names stand for something; {@code what} says for what. */
-    public <K, T> Map<K, T> fields(Function<String, K> key, String what, Function<JsonTree, T> translate) {
+    /** Converts each field of this object, and parses its name into a key. {@code expected} describes a valid name, for the error. */
+    public <K, T> Map<K, T> fields(Function<String, K> parseKey, String expected, Function<JsonTree, T> convert) {
         Map<K, T> fields = new LinkedHashMap<>();
-        Map<?, ?> raw = as(Map.class, "an object");
+        Map<?, ?> raw = requireType(Map.class, "an object");
         raw.forEach((name, content) -> {
             JsonTree field = child(String.valueOf(name), content);
-            fields.put(new JsonTree(field.path(), String.valueOf(name)).parse(key, what), translate.apply(field));
+            fields.put(new JsonTree(field.path(), String.valueOf(name)).parse(parseKey, expected), convert.apply(field));
         });
         return fields;
     }
 
-    /** What is to be thrown if this is not what it ought to be. */
-    public IllegalArgumentException wrong(String what) {
-        return wrong(what, null);
+    /** Returns the exception "PATH is not EXPECTED but VALUE", for the caller to throw. */
+    public IllegalArgumentException wrong(String expected) {
+        return wrong(expected, null);
     }
 
-    private <T> T parsed(Supplier<T> parser, String what) {
+    private <T> T convertOrThrow(Supplier<T> parser, String expected) {
         try {
             return parser.get();
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            throw wrong(what, e);
+            throw wrong(expected, e);
         }
     }
 
@@ -179,29 +184,30 @@ public record JsonTree(String path, @Nullable Object value) {
         return new JsonTree(path.isEmpty() ? name : path + "." + name, child);
     }
 
-    private <T> T as(Class<T> type, String what) {
+    private <T> T requireType(Class<T> type, String expected) {
+        // JsonReader has stored the failure of a translator in place of the value.
         if (value instanceof IllegalArgumentException failure) {
             throw failure;
         }
         if (!type.isInstance(value)) {
-            throw wrong(what, null);
+            throw wrong(expected, null);
         }
         return type.cast(value);
     }
 
-    private Wrong wrong(String what, @Nullable Exception cause) {
+    private Wrong wrong(String expected, @Nullable Exception cause) {
         String found = String.valueOf(value);
         return new Wrong(
-                place() + " is not " + what + " but "
+                describePath() + " is not " + expected + " but "
                         + (found.length() > 200 ? found.substring(0, 200) + "..." : found),
                 cause);
     }
 
-    private String place() {
+    private String describePath() {
         return path.isEmpty() ? "the document" : path;
     }
 
-    /** It has said where already. */
+    /** An error whose message already names a path, so {@link JsonTree#translate} does not add another. */
     private static final class Wrong extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 

@@ -6,25 +6,30 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the name that was probably meant. */
+/** Finds the known name that a misspelled topic, user or config key probably means, for the suggestions in error messages. */
 public final class NearestName {
     private NearestName() {}
 
-    /** Case and separators do not count. Beyond those, one edit is allowed, and one more for every five characters, up to three. */
+    /**
+     * Returns the candidate nearest to the name, other than the name itself, or empty if none is near enough. Case and separators do not
+     * count. Beyond those, one edit is allowed, and one more for every five characters, up to three in all. A tie goes to the candidate
+     * that sorts first.
+     */
     public static Optional<String> of(String name, Collection<String> candidates) {
         String wanted = uniform(name);
-        int allowed = Math.min(3, 1 + wanted.length() / 5);
+        int maxEdits = Math.min(3, 1 + wanted.length() / 5);
         return candidates.stream()
-                .filter(other -> !other.equals(name) && Math.abs(uniform(other).length() - wanted.length()) <= allowed)
-                .map(other -> Map.entry(other, distance(wanted, uniform(other))))
-                .filter(entry -> entry.getValue() <= allowed)
+                .filter(candidate -> !candidate.equals(name) && Math.abs(uniform(candidate).length() - wanted.length()) <= maxEdits)
+                .map(candidate -> Map.entry(candidate, distance(wanted, uniform(candidate))))
+                .filter(entry -> entry.getValue() <= maxEdits)
                 .min(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);
     }
 
     /** How many characters must be inserted, deleted, replaced or swapped with their neighbour to turn one text into the other. */
     public static int distance(String from, String to) {
-        // Only the last three rows of the table are kept: a text may come from a file, and be long.
+        // Cell [i][j] of the table is the distance between the first i characters of "from" and the first j of "to".
+        // Only the last three rows are kept, because a text may come from a file and be long.
         int[][] rows = new int[3][to.length() + 1];
         Arrays.setAll(rows[0], j -> j);
         for (int i = 1; i <= from.length(); i++) {
@@ -34,6 +39,7 @@ public final class NearestName {
             for (int j = 1; j <= to.length(); j++) {
                 int replaced = above[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
                 row[j] = Math.min(replaced, 1 + Math.min(above[j], row[j - 1]));
+                // Two swapped neighbours count as one edit.
                 if (i > 1
                         && j > 1
                         && from.charAt(i - 1) == to.charAt(j - 2)
@@ -45,13 +51,13 @@ public final class NearestName {
         return rows[from.length() % 3][to.length()];
     }
 
-    /** The letters and digits, in lower case. */
+    /** Returns only the letters and digits of the name, in lower case. */
     public static String uniform(String name) {
-        StringBuilder plain = new StringBuilder(name.length());
+        StringBuilder normalized = new StringBuilder(name.length());
         name.codePoints()
                 .filter(Character::isLetterOrDigit)
                 .map(Character::toLowerCase)
-                .forEach(plain::appendCodePoint);
-        return plain.toString();
+                .forEach(normalized::appendCodePoint);
+        return normalized.toString();
     }
 }

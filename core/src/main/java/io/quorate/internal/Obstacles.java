@@ -6,20 +6,29 @@ import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Chooses the reasons that give a refusal its cause. */
+/**
+ * Chooses which of the reasons for a refusal may become the cause of its exception. A reason is a text to which {@link Reasons} may have
+ * attached an exception type. Results and exceptions that list several reasons call this class when they build their message.
+ *
+ * <p>A missing consent is the cause only if nothing else is in the way. Otherwise a caller would see a {@link ConsentRequiredException},
+ * give the consent, and be refused again.
+ */
 public final class Obstacles {
     private Obstacles() {}
 
-    /** The obstacles that decide the cause of a refusal. A missing consent counts only if there is no other obstacle. */
-    public static Stream<String> decisive(List<String> obstacles) {
-        List<String> others = obstacles.stream()
-                .filter(one -> !(Reasons.cause(one) instanceof ConsentRequiredException))
+    /** Returns the reasons other than missing consents, or all reasons if each is a missing consent. */
+    public static Stream<String> decisive(List<String> reasons) {
+        List<String> otherThanConsent = reasons.stream()
+                .filter(reason -> !(Reasons.cause(reason) instanceof ConsentRequiredException))
                 .toList();
-        return (others.isEmpty() ? obstacles : others).stream();
+        return (otherThanConsent.isEmpty() ? reasons : otherThanConsent).stream();
     }
 
-    /** Like {@link #decisive}, but ignores obstacles without a type, such as a step that waits for one which lacks consent. */
-    public static Stream<String> decisiveOfTyped(Stream<String> obstacles) {
-        return decisive(obstacles.filter(one -> Reasons.cause(one) != null).toList());
+    /**
+     * Like {@link #decisive}, but first drops the reasons that have no exception type. A step that merely waits for a step which lacks
+     * consent has such a reason, and must not hide the missing consent.
+     */
+    public static Stream<String> decisiveOfTyped(Stream<String> reasons) {
+        return decisive(reasons.filter(reason -> Reasons.cause(reason) != null).toList());
     }
 }

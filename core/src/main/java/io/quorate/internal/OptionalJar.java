@@ -1,31 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
-/** Jars that only some features need. They are asked for by name before a class of theirs is missed. */
+/**
+ * The jars that only some features need. Such a feature calls {@link #require} first, so that the user is told which dependency to add
+ * instead of getting a {@code NoClassDefFoundError}.
+ */
 public enum OptionalJar {
     /** Reads and writes YAML. */
     SNAKEYAML_ENGINE("org.snakeyaml:snakeyaml-engine", "org.snakeyaml.engine.v2.api.LoadSettings");
 
     private final String artifact;
-    private final String aClass;
+    private final String probeClassName;
 
-    OptionalJar(String artifact, String aClass) {
+    OptionalJar(String artifact, String probeClassName) {
         this.artifact = artifact;
-        this.aClass = aClass;
+        this.probeClassName = probeClassName;
     }
 
     /**
-     * Fails if the jar is not there. The caller's own class must not refer to the jar, or the JVM fails before this is asked.
+     * Checks that the jar is on the class path. The caller's own class must not refer to the jar, or the JVM may fail before this check.
      *
-     * @param what what is not done without it, as the beginning of a sentence
-     * @throws IllegalStateException names the jar
+     * @param messageStart the start of the error message, such as "Cannot write the policy file"
+     * @throws IllegalStateException if the jar is missing; the message names it
      */
-    public void require(String what) {
+    public void require(String messageStart) {
         try {
-            Class.forName(aClass, false, OptionalJar.class.getClassLoader());
+            Class.forName(probeClassName, false, OptionalJar.class.getClassLoader());
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(
-                    what + ": " + artifact + " is not on the class path. Add it to your dependencies.", e);
+                    messageStart + ": " + artifact + " is not on the class path. Add it to your dependencies.", e);
         }
     }
 }

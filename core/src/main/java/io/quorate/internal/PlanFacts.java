@@ -26,18 +26,26 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the facts of a plan. Subjects and values are a stored format: changing a word changes fingerprints, which refuses every approved
- * plan. So they never come from {@code describe()}.
+ * Collects the facts of a plan, computes their fingerprint, and describes how the facts of two plans differ. A fact is a subject with a
+ * value, and the value of a change has the form {@code old -> new}. Each kind of plan builds its facts with this class. They are stored in
+ * the plan's ticket (its JSON), and {@link Approval} later compares them with the facts of a new plan.
+ *
+ * <p>Subjects and values are a stored format: changing a word changes the fingerprints, and tickets that are already approved would be
+ * refused. So they never come from {@code describe()}.
  */
 public final class PlanFacts {
     private static final String NONE = "none";
     private static final String ARROW = " -> ";
 
-    /** Facts that a plan has only because of one of its changes. */
-    private static final Pattern CONTEXT =
+    /**
+     * The subjects of context facts. Such a fact changes nothing; a plan has it only because one of its changes involves that topic or
+     * broker.
+     */
+    private static final Pattern CONTEXT_SUBJECT =
             Pattern.compile("id of topic .*|broker \\d+|min\\.insync\\.replicas of topic .*");
 
-    private static final Pattern OF_TOPIC = Pattern.compile(
+    /** Matches a subject that is about a topic (named by group 1) or about a partition (whose topic is group 2). */
+    private static final Pattern TOPIC_SUBJECT = Pattern.compile(
             "\\S+ of topic (\\S+)|(?:replicas of|order of|log dir of|goal for) (\\S+)-\\d+(?: on broker \\d+)?");
 
     private final SortedMap<String, String> facts = new TreeMap<>();
@@ -53,13 +61,13 @@ public final class PlanFacts {
 
     @CanIgnoreReturnValue
     public PlanFacts put(String subject, Object value) {
-        facts.put(subject, text(value));
+        facts.put(subject, formatValue(value));
         return this;
     }
 
     @CanIgnoreReturnValue
     public PlanFacts change(String subject, @Nullable Object from, @Nullable Object to) {
-        return put(subject, text(from) + ARROW + text(to));
+        return put(subject, formatValue(from) + ARROW + formatValue(to));
     }
 
     @CanIgnoreReturnValue
@@ -70,24 +78,26 @@ public final class PlanFacts {
     @CanIgnoreReturnValue
     public PlanFacts acl(AclBinding acl, String action) {
         var entry = acl.entry();
-        var on = acl.pattern();
+        var resource = acl.pattern();
         return put(
                 "ACL " + entry.permissionType() + " " + entry.principal() + " from " + entry.host() + " to "
-                        + entry.operation() + " " + on.resourceType() + " " + on.patternType() + " " + on.name(),
+                        + entry.operation() + " " + resource.resourceType() + " " + resource.patternType() + " " + resource.name(),
                 action);
     }
 
+    /** Adds the change of a quota. The entity maps each type, such as user, to a name, or to empty for the default entity. */
     @CanIgnoreReturnValue
     public PlanFacts quota(Map<String, Optional<String>> entity, String key, @Nullable Object from, Object to) {
         Map<String, String> names = new TreeMap<>();
         entity.forEach(
-                (type, name) -> names.put(type, name.map(own -> '"' + own + '"').orElse("default")));
+                (type, name) -> names.put(type, name.map(entityName -> '"' + entityName + '"').orElse("default")));
         return change(key + " of " + names, from, to);
     }
 
-    private static String text(@Nullable Object value) {
-        if (value instanceof Optional<?> some) {
-            return text(some.orElse(null));
+    /** Formats a value so that equal values give equal text: sets and maps are sorted, and an absent value is "none". */
+    private static String formatValue(@Nullable Object value) {
+        if (value instanceof Optional<?> optional) {
+            return formatValue(optional.orElse(null));
         } else if (value instanceof OptionalLong number) {
             return number.isPresent() ? String.valueOf(number.getAsLong()) : NONE;
         } else if (value instanceof Double number) {
@@ -100,7 +110,7 @@ public final class PlanFacts {
         return value == null ? NONE : value.toString();
     }
 
-    /** The same text on every JDK; that of {@code Double.toString} changed with JDK 19. */
+    /** Formats a number with up to 15 significant digits, alike on every JDK. The text of {@code Double.toString} changed with JDK 19. */
     public static String decimal(double number) {
         return Double.isFinite(number)
                 ? new BigDecimal(number, new MathContext(15))
@@ -116,6 +126,7 @@ public final class PlanFacts {
                 .put("facts", facts);
     }
 
+    /** Returns the SHA-256 of the facts. Each subject and value is preceded by its length, so that their boundaries are unambiguous. */
     public static String fingerprint(SortedMap<String, String> facts) {
         MessageDigest digest = sha256();
         facts.forEach((subject, value) -> digest.update(
@@ -131,40 +142,43 @@ public final class PlanFacts {
         }
     }
 
-    /** The topic that a fact of a reassignment or a durability plan is about. */
+    /** Returns the topic that a fact of a reassignment or a durability plan is about; empty if the subject names none. */
     public static Optional<String> topicOf(String subject) {
-        Matcher found = OF_TOPIC.matcher(subject);
-        return found.matches() ? Optional.ofNullable(found.group(found.group(1) == null ? 2 : 1)) : Optional.empty();
+        Matcher matcher = TOPIC_SUBJECT.matcher(subject);
+        return matcher.matches() ? Optional.ofNullable(matcher.group(matcher.group(1) == null ? 2 : 1)) : Optional.empty();
     }
 
-    /** Leaves out the context of a change that only one of the plans has, unless nothing else differs. */
+    /**
+     * Returns a clause for each fact that was changed, removed or added since the approval, except for tolerated subjects. A context fact
+     * that only one of the plans has comes and goes with a change that is reported anyway, so it is reported only if nothing else differs.
+     */
     static List<String> differences(
-            SortedMap<String, String> approved, SortedMap<String, String> now, Predicate<String> harmless) {
+            SortedMap<String, String> approved, SortedMap<String, String> currentFacts, Predicate<String> isTolerated) {
         List<String> differences = new ArrayList<>();
-        List<String> context = new ArrayList<>();
+        List<String> contextDifferences = new ArrayList<>();
         approved.forEach((subject, value) -> {
-            String current = now.get(subject);
-            if (value.equals(current) || harmless.test(subject)) {
+            String current = currentFacts.get(subject);
+            if (value.equals(current) || isTolerated.test(subject)) {
                 return;
             }
             if (current == null) {
-                (isContext(subject, value) ? context : differences)
+                (isContext(subject, value) ? contextDifferences : differences)
                         .add(subject + ": approved " + value + ", now not in the plan"
                                 + (value.contains(ARROW) ? " (already applied, or no longer possible)" : ""));
             } else {
                 differences.add(subject + ": approved " + value + ", now " + current);
             }
         });
-        now.forEach((subject, value) -> {
-            if (!approved.containsKey(subject) && !harmless.test(subject)) {
-                (isContext(subject, value) ? context : differences)
+        currentFacts.forEach((subject, value) -> {
+            if (!approved.containsKey(subject) && !isTolerated.test(subject)) {
+                (isContext(subject, value) ? contextDifferences : differences)
                         .add(subject + ": not in the approved plan, now " + value);
             }
         });
-        return differences.isEmpty() ? context : differences;
+        return differences.isEmpty() ? contextDifferences : differences;
     }
 
     private static boolean isContext(String subject, String value) {
-        return !value.contains(ARROW) && CONTEXT.matcher(subject).matches();
+        return !value.contains(ARROW) && CONTEXT_SUBJECT.matcher(subject).matches();
     }
 }

@@ -10,8 +10,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The steps of a plan, and the assumptions that they are based on. The records of a plan are released and cannot get a component for
- * those. Immutable.
+ * An immutable list that carries hidden extra data. Plans and reports are released records, which cannot get a new component. So a planner
+ * passes this list as the record's list of steps, the record's constructor keeps it with {@link #copyOf}, and the code that applies or
+ * describes the plan reads the data back with the static methods here. Some lists of drifts and log dirs use it in the same way.
+ *
+ * <p>The list carries a <em>basis</em>, which is any object with what the planner assumed or found out, and a supplier of the plan's
+ * {@link Approval}. Neither takes part in {@code equals}. A list that a user has put together or copied has neither, so the accessors
+ * return an empty result for it.
  *
  * @param <S> the type of the steps
  */
@@ -31,17 +36,20 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
         return new PlannedSteps<>(steps, basis, Approval::new);
     }
 
-    /** A copy that also carries what a ticket needs. That takes a second planning, so it is made on demand. */
+    /**
+     * Returns a copy of steps that already have a basis, which also carries what their ticket needs. Making the approval can take a second
+     * planning, so the supplier is called only on demand.
+     */
     public static <S> List<S> withApproval(List<S> steps, Supplier<Approval> approval) {
         return new PlannedSteps<>(steps, basis(steps, Object.class).orElseThrow(), approval);
     }
 
-    /** A new approval; without terms if the caller has put the steps together. */
+    /** Makes the approval of these steps. It has no terms and no pending facts unless {@link #withApproval} has attached a supplier. */
     public static Approval approval(List<?> steps) {
         return steps instanceof PlannedSteps<?> planned ? planned.approval.get() : new Approval();
     }
 
-    /** An immutable copy that keeps the basis, if there is one. */
+    /** Replaces {@code List.copyOf} in the constructor of a record: returns an immutable list that keeps the basis and the approval. */
     public static <S> List<S> copyOf(List<S> steps) {
         return steps instanceof PlannedSteps<?> ? steps : List.copyOf(steps);
     }
@@ -54,15 +62,18 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
     }
 
     /**
-     * An immutable copy of the steps, which were planned on the premise that these topics are not compacted, and with consent to
-     * these risks to eligible leader replicas (the name of the risk by topic). The warnings are for topics that grow.
+     * Returns an immutable copy of the steps of a topic plan, with their basis.
+     *
+     * @param uncompacted the topics whose growth was planned on the premise that they are not compacted
+     * @param elrRisks by topic, the name of the accepted risk to its eligible leader replicas (ELR)
+     * @param warnings by topic, the warning about adding partitions to it
      */
     public static <S> List<S> of(
             List<S> steps, Set<String> uncompacted, Map<String, String> elrRisks, Map<String, GrowthWarning> warnings) {
         return withBasis(steps, new OfTopics(Set.copyOf(uncompacted), Map.copyOf(elrRisks), Map.copyOf(warnings)));
     }
 
-    /** An immutable copy of some steps of a plan, with the plan's basis. */
+    /** Returns an immutable copy of some steps of a topic plan, with the basis and the approval of the whole plan. */
     public static <S> List<S> partOf(List<S> plan, List<S> steps) {
         return withApproval(of(steps, uncompacted(plan), elrRisks(plan), warnings(plan)), () -> approval(plan));
     }
@@ -77,7 +88,7 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
         return basis(steps, OfTopics.class).map(OfTopics::warnings).orElse(Map.of());
     }
 
-    /** The topics that must not be compacted; none if the list was not made by {@link #of}. */
+    /** The topics whose growth was planned on the premise that they are not compacted; none if the list was not made by {@link #of}. */
     public static Set<String> uncompacted(List<?> steps) {
         return basis(steps, OfTopics.class).map(OfTopics::uncompacted).orElse(Set.of());
     }
@@ -95,10 +106,15 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
     private record OfTopics(
             Set<String> uncompacted, Map<String, String> elrRisks, Map<String, GrowthWarning> warnings) {}
 
-    /** The basis of a report's drifts: by topic that may grow, a clause about the groups that read it. */
+    /** The basis of the drifts in a topic report: for each topic that may grow, the warning about the groups that read it. */
     public record Readers(Map<String, GrowthWarning> byTopic) {}
 
-    /** A text that begins with a semicolon, and those of its clauses that name a Kafka Streams application. */
+    /**
+     * What adding partitions to a topic means for its consumers.
+     *
+     * @param text clauses to append to the description of the step, each preceded by a semicolon
+     * @param streams those of the clauses that name a Kafka Streams application
+     */
     public record GrowthWarning(String text, List<String> streams) {
         public static final GrowthWarning NONE = new GrowthWarning("", List.of());
     }

@@ -3,7 +3,10 @@ package io.quorate.internal;
 
 import java.util.Locale;
 
-/** Writes entries of properties files. The result is ASCII, because Kafka reads these files as ISO 8859-1. */
+/**
+ * Formats the entries of the properties files that Quorate renders or edits, such as {@code server.properties}. The result is ASCII,
+ * because Kafka reads these files as ISO 8859-1.
+ */
 public final class PropertiesText {
     private PropertiesText() {}
 
@@ -12,13 +15,13 @@ public final class PropertiesText {
         return escaped(key, " :=#!") + "=" + (value.startsWith(" ") ? "\\" : "") + escaped(value, "");
     }
 
-    private static String escaped(String text, String special) {
+    private static String escaped(String text, String alsoEscaped) {
         StringBuilder result = new StringBuilder();
         text.chars().forEach(c -> {
             if (c < ' ' || c > '~') {
                 result.append(String.format(Locale.ROOT, "\\u%04x", c));
             } else {
-                result.append(c == '\\' || special.indexOf(c) >= 0 ? "\\" : "").append((char) c);
+                result.append(c == '\\' || alsoEscaped.indexOf(c) >= 0 ? "\\" : "").append((char) c);
             }
         });
         return result.toString();

@@ -19,25 +19,42 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The JSON of a plan, read back. Each field is parsed when it is asked for, and a list element by element, so that size is no limit. */
+/**
+ * Reads the fields of a stored plan, the JSON that a plan's {@code toJson()} wrote (also called a ticket). It is used to rebuild a plan
+ * that is to be applied or resumed ({@link #restore}), and to get single fields, as {@link Approval} does to compare a ticket with a new
+ * plan ({@link #read}). Both methods pass an instance to the caller's function, and turn a malformed field into an
+ * {@code IllegalArgumentException} that says what to do.
+ *
+ * <p>A large plan would exceed the limits of a {@link JsonTree}, so the document is never held as a tree. An instance holds only the text.
+ * <em>Each access parses the whole text again</em>, and skips all top-level fields but the requested one. {@link #list} and {@link #texts}
+ * also convert each entry as soon as it has been read, so that those limits apply to one entry at a time. Not thread-safe.
+ */
 public final class StoredJson {
-    /** Rises when a reader of the older form would misread the newer one. */
+    /** The version in the field {@code format}. Raise it when an earlier release would misread what this one writes. */
     public static final int FORMAT = 1;
 
-    private static final JsonFactory JSON =
+    private static final JsonFactory PARSER_FACTORY =
             JsonTree.parsers().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
 
-    /** No plan has more facts or changes than one in so many characters. More would take many times the memory of their text. */
-    private static final int CHARACTERS_PER_ENTRY = 40;
+    /**
+     * Bounds the entries of a field by the length of the document. No real plan has more than one fact or change per 40 characters, and
+     * denser entries would take many times the memory of their text.
+     */
+    private static final int MIN_CHARACTERS_PER_ENTRY = 40;
 
     private final String json;
-    private int entries;
+    /** The entries read so far of the field that is being parsed. */
+    private int entryCount;
 
     private StoredJson(String json) {
         this.json = json;
     }
 
-    /** Reads any object; every fault in it becomes an {@code IllegalArgumentException}. */
+    /**
+     * Lets the function read fields of a JSON object, and returns its result. Checks neither the kind of plan nor the format.
+     *
+     * @throws IllegalArgumentException if the JSON is malformed, or the function refuses a field
+     */
     public static <T> T read(String json, Function<StoredJson, T> reader) {
         try {
             return reader.apply(new StoredJson(json));
@@ -49,14 +66,20 @@ public final class StoredJson {
         }
     }
 
-    /** The facts of any plan. */
+    /** Returns the facts of a stored plan of any kind, after checking them against its fingerprint. */
     public static SortedMap<String, String> facts(String json) {
         return read(json, StoredJson::facts);
     }
 
-    /** Reads a plan of one kind that is executable, or will be once its consumers have stopped. */
+    /**
+     * Lets the function rebuild a stored plan, after checking that the plan may be applied. Does not verify the checksums.
+     *
+     * @param kind the expected value of the fact "plan", which names the kind of plan
+     * @throws IllegalArgumentException if the plan is malformed, is of another kind or format, or had problems when it was made
+     */
     public static <T> T restore(String json, String kind, Function<StoredJson, T> reader) {
-        read(json, stored -> stored.requireKind(kind).problems()).ifPresent(problems -> {
+        // Thrown outside of read(), which would report a well-formed plan with problems as unreadable.
+        read(json, stored -> stored.requireKind(kind).describeBlockingProblems()).ifPresent(problems -> {
             throw new IllegalArgumentException(
                     "The stored plan had problems when it was made. Correct them, and plan again: " + problems);
         });
@@ -64,19 +87,22 @@ public final class StoredJson {
     }
 
     private StoredJson requireKind(String kind) {
-        String found = facts().get("plan");
-        if (!kind.equals(found)) {
-            throw new IllegalArgumentException("expected a plan of the kind '" + kind + "', found '" + found + "'");
+        String storedKind = facts().get("plan");
+        if (!kind.equals(storedKind)) {
+            throw new IllegalArgumentException("expected a plan of the kind '" + kind + "', found '" + storedKind + "'");
         }
         return this;
     }
 
-    /** The first few problems, if they keep the plan from being applied. */
-    private Optional<String> problems() {
+    /**
+     * Describes the first three problems of a plan that was stored as not executable. Empty if the plan is executable, or only waits for
+     * its consumers to stop.
+     */
+    private Optional<String> describeBlockingProblems() {
         if (flag("executable") || awaitsStop()) {
             return Optional.empty();
         }
-        List<String> problems = list("problems", String.class, StoredJson::problem);
+        List<String> problems = list("problems", String.class, StoredJson::describeProblem);
         if (problems.isEmpty()) {
             throw new IllegalArgumentException("it is not executable, but names no problem");
         }
@@ -84,7 +110,7 @@ public final class StoredJson {
     }
 
     /** Durability and reset plans store a problem as an object, and the others as a string. */
-    private static String problem(JsonTree stored) {
+    private static String describeProblem(JsonTree stored) {
         return stored.isObject()
                 ? stored.optional("text", JsonTree::text)
                         .orElseGet(() -> stored.get("subject").text() + ": "
@@ -92,6 +118,7 @@ public final class StoredJson {
                 : stored.text();
     }
 
+    /** Throws unless the field {@code format} equals {@link #FORMAT}, and returns this instance. */
     @CanIgnoreReturnValue
     public StoredJson requireFormat() {
         int format = get("format").integer();
@@ -101,6 +128,7 @@ public final class StoredJson {
         return this;
     }
 
+    /** Returns the values of the facts by subject ({@link PlanFacts}). Throws if they do not match the stored fingerprint. */
     public SortedMap<String, String> facts() {
         SortedMap<String, String> facts = texts("facts");
         if (!PlanFacts.fingerprint(facts).equals(get("fingerprint").text())) {
@@ -109,55 +137,66 @@ public final class StoredJson {
         return facts;
     }
 
-    /** An object of texts; empty if there is none. */
-    SortedMap<String, String> texts(String name) {
-        SortedMap<String, String> texts = new TreeMap<>();
-        JsonTree all = parse(name, Map.of(name + ".*", counted(JsonTree::text)));
-        if (all.isThere()) {
-            Map<?, ?> fields = all.translated(Map.class);
+    /** Returns a top-level field that is an object of strings; empty if the field is missing. */
+    SortedMap<String, String> texts(String fieldName) {
+        SortedMap<String, String> strings = new TreeMap<>();
+        JsonTree field = parseField(fieldName, Map.of(fieldName + ".*", withEntryLimit(JsonTree::text)));
+        if (field.isThere()) {
+            Map<?, ?> fields = field.translated(Map.class);
             fields.keySet()
                     .forEach(key ->
-                            texts.put(key.toString(), all.get(key.toString()).text()));
+                            strings.put(key.toString(), field.get(key.toString()).text()));
         }
-        return texts;
+        return strings;
     }
 
+    /** Returns whether the plan is an offset reset that was stored while its group was running, to be applied once the group has stopped. */
     public boolean awaitsStop() {
         return Boolean.TRUE.equals(get("awaitsStop").value());
     }
 
-    public JsonTree get(String name) {
-        return parse(name, Map.of());
+    /** Returns a top-level field as a tree, which has no value if the field is missing. Use {@link #list} for an array that can be long. */
+    public JsonTree get(String fieldName) {
+        return parseField(fieldName, Map.of());
     }
 
-    public boolean flag(String name) {
-        return get(name).translated(Boolean.class);
+    /** Returns a top-level field that must be a boolean. */
+    public boolean flag(String fieldName) {
+        return get(fieldName).translated(Boolean.class);
     }
 
-    public <T> List<T> list(String name, Class<T> type, Function<JsonTree, T> element) {
-        return parse(name, Map.of(name + ".[]", counted(element))).list(found -> found.translated(type));
+    /** Returns a top-level field that must be an array. Each element is converted as soon as it has been read. */
+    public <T> List<T> list(String fieldName, Class<T> type, Function<JsonTree, T> convertElement) {
+        return parseField(fieldName, Map.of(fieldName + ".[]", withEntryLimit(convertElement))).list(converted -> converted.translated(type));
     }
 
+    /** Returns the ids that the topics had when the plan was made, by topic name. */
     public Map<String, Uuid> topicIds() {
         return get("topicIds").fields(id -> id.parse(Uuid::fromString, "a topic id"));
     }
 
+    /** Converts an object with the fields {@code topic} and {@code partition}. */
     public static TopicPartition partition(JsonTree json) {
         return new TopicPartition(
                 json.get("topic").text(), json.get("partition").integer());
     }
 
+    /** Converts an offset that may be missing. */
     public static OptionalLong offset(JsonTree json) {
         return json.isThere() ? OptionalLong.of(json.number()) : OptionalLong.empty();
     }
 
-    private Function<JsonTree, ?> counted(Function<JsonTree, ?> translator) {
-        int most = Math.max(JsonReader.VALUES, json.length() / CHARACTERS_PER_ENTRY);
-        entries = 0;
+    /**
+     * Resets the count of entries, and wraps the translator of a field's entries so that too many of them abort the parse. Translated
+     * entries do not count against the limits of {@link JsonReader}, so nothing else bounds their number.
+     */
+    private Function<JsonTree, ?> withEntryLimit(Function<JsonTree, ?> translator) {
+        int maxEntries = Math.max(JsonReader.VALUES, json.length() / MIN_CHARACTERS_PER_ENTRY);
+        entryCount = 0;
         return entry -> {
-            if (++entries > most) {
-                // The reader would go on after an IllegalArgumentException.
-                throw unreadable(new IOException("a field has more than " + most + " entries"));
+            if (++entryCount > maxEntries) {
+                // Not an IllegalArgumentException, which JsonReader would store for later while it reads on.
+                throw unreadable(new IOException("a field has more than " + maxEntries + " entries"));
             }
             return translator.apply(entry);
         };
@@ -167,18 +206,26 @@ public final class StoredJson {
         return new UncheckedIOException(cause.getMessage(), cause);
     }
 
+    /** Opens a new parser at the start of the text, after the byte order mark if there is one. */
     JsonParser parser() throws IOException {
         StringReader text = new StringReader(json);
         var unused = text.skip(json.startsWith("\uFEFF") ? 1 : 0);
-        return JSON.createParser(text);
+        return PARSER_FACTORY.createParser(text);
     }
 
-    private JsonTree parse(String name, Map<String, Function<JsonTree, ?>> translators) {
-        Map<String, Function<JsonTree, ?>> only = new HashMap<>(translators);
-        only.put("*", JsonReader.SKIP);
-        only.put(name, field -> field);
+    /**
+     * Parses the whole text, and returns one top-level field, which has no value if it is missing.
+     *
+     * @param entryTranslators the functions that convert the field's entries while they are read, by path; empty to get a plain tree
+     */
+    private JsonTree parseField(String fieldName, Map<String, Function<JsonTree, ?>> entryTranslators) {
+        Map<String, Function<JsonTree, ?>> allTranslators = new HashMap<>(entryTranslators);
+        // Skip every top-level field ("*") except the requested one, whose own entry takes precedence.
+        allTranslators.put("*", JsonReader.SKIP);
+        allTranslators.put(fieldName, field -> field);
         try (JsonParser parser = parser()) {
-            JsonTree field = JsonTree.parse(parser, only).get(name);
+            JsonTree field = JsonTree.parse(parser, allTranslators).get(fieldName);
+            // The identity translator has stored the field's JsonTree as the field's value, so unwrap it.
             return field.isThere() ? field.translated(JsonTree.class) : field;
         } catch (IOException e) {
             throw unreadable(e);

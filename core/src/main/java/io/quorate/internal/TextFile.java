@@ -20,72 +20,76 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The text of a file in the encodings in which people save one: UTF-8, and UTF-16 as Windows writes it, with or without a mark. */
+/**
+ * Reads the files that users supply, such as policies, settings, backups and CSV, in the encodings in which editors and shells save them:
+ * UTF-8, and UTF-16 as Windows writes it, each with or without a byte order mark. {@code Files.readString} detects neither UTF-16 nor a mark. The
+ * methods differ in how they treat bytes that are not valid in the detected encoding.
+ */
 public final class TextFile {
-    private static final char MARK = '\uFEFF';
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-    /** No text that is read whole is larger: see {@code docs/limits.md}. */
-    private static final int MOST_BYTES = 32 << 20;
+    /** The limit for a file that is read whole: see {@code docs/limits.md}. */
+    private static final int MAX_BYTES = 32 << 20;
 
-    private static final int MOST_CHARACTERS = YamlLimits.CONFIGURATION.characters();
-    private static final int MOST_LINES = 400_000;
+    private static final int MAX_CHARACTERS = YamlLimits.CONFIGURATION.characters();
+    private static final int MAX_LINES = 400_000;
     private static final Pattern LINE_END = Pattern.compile("\\R");
 
     private TextFile() {}
 
-    /** What is wrong with the size of a file of settings or a manifest, if anything. */
+    /** Returns which limit on characters or lines the text of a settings file or a manifest exceeds; empty if none. */
     public static Optional<String> tooLarge(String text) {
-        if (text.length() > MOST_CHARACTERS) {
-            return Optional.of("it has more than " + MOST_CHARACTERS + " characters");
+        if (text.length() > MAX_CHARACTERS) {
+            return Optional.of("it has more than " + MAX_CHARACTERS + " characters");
         }
         return LINE_END.matcher(text)
                 .results()
-                .skip(MOST_LINES)
+                .skip(MAX_LINES)
                 .findAny()
-                .map(any -> "it has more than " + MOST_LINES + " lines");
+                .map(any -> "it has more than " + MAX_LINES + " lines");
     }
 
-    /** The size is not asked for, because a pipe or a device has none. */
-    private static byte[] bytes(Path file) throws IOException {
+    /** Reads a whole file. The limit is enforced while reading, because a pipe or a device has no size that could be checked first. */
+    private static byte[] readBytes(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MOST_BYTES);
+            byte[] bytes = in.readNBytes(MAX_BYTES);
             if (in.read() >= 0) {
-                throw new CharConversionException("the file has more than " + MOST_BYTES + " bytes");
+                throw new CharConversionException("the file has more than " + MAX_BYTES + " bytes");
             }
             return bytes;
         }
     }
 
     /**
-     * Reads a file.
+     * Reads a file that must be valid UTF-8 or UTF-16.
      *
      * @throws CharConversionException if it is in another encoding or larger than 32 MiB; its message says where, and what to do
      */
     public static String read(Path file) throws IOException {
-        return text(bytes(file));
+        return decodeStrictly(readBytes(file));
     }
 
-    /** Reads a file for {@link java.util.Properties}: what is not in UTF-8 is in ISO-8859-1. */
+    /** Reads a file for {@link java.util.Properties}. A file that is not valid UTF-8 or UTF-16 is decoded as ISO-8859-1, all of it. */
     public static String readProperties(Path file) throws IOException {
-        byte[] bytes = bytes(file);
+        byte[] bytes = readBytes(file);
         try {
-            return text(bytes);
+            return decodeStrictly(bytes);
         } catch (CharConversionException e) {
             return new String(bytes, StandardCharsets.ISO_8859_1);
         }
     }
 
-    /** Reads a file of another program: what is not in UTF-8 or UTF-16 becomes U+FFFD, so that the rest can be looked at. */
+    /** Reads another program's file. Bytes that are not valid UTF-8 or UTF-16 become U+FFFD, so that the rest can still be checked. */
     public static String readAllOfIt(Path file) throws IOException {
-        byte[] bytes = bytes(file);
+        byte[] bytes = readBytes(file);
         try {
-            return text(bytes);
+            return decodeStrictly(bytes);
         } catch (CharConversionException e) {
-            return new String(bytes, charset(bytes));
+            return new String(bytes, detectCharset(bytes));
         }
     }
 
-    /** Opens a file of any size, whose text comes in UTF-8 without a mark, however it was saved. */
+    /** Opens a file of any size as UTF-8 without a byte order mark. UTF-16 is converted; any other bytes are passed on unchecked. */
     public static InputStream open(Path file) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
         try {
@@ -93,10 +97,10 @@ public final class TextFile {
             byte[] start = in.readNBytes(4);
             in.reset();
             if (isUtf16(start)) {
-                in.skipNBytes(new String(start, charset(start)).charAt(0) == MARK ? 2 : 0);
-                return new Utf8Stream(new InputStreamReader(in, charset(start).newDecoder()));
+                in.skipNBytes(new String(start, detectCharset(start)).charAt(0) == BYTE_ORDER_MARK ? 2 : 0);
+                return new Utf8Stream(new InputStreamReader(in, detectCharset(start).newDecoder()));
             }
-            in.skipNBytes(utf8Mark(start));
+            in.skipNBytes(utf8MarkLength(start));
             return in;
         } catch (IOException e) {
             in.close();
@@ -104,15 +108,15 @@ public final class TextFile {
         }
     }
 
-    /** Whether Java's own reader of properties, which knows no marks and no UTF-16, would read something else. */
+    /** Returns whether the file starts with a byte order mark or is in UTF-16. Java's own reader of properties would misread such a file. */
     public static boolean isMarked(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] start = in.readNBytes(4);
-            return isUtf16(start) || utf8Mark(start) > 0;
+            return isUtf16(start) || utf8MarkLength(start) > 0;
         }
     }
 
-    /** Why a file was not read, in words. */
+    /** Returns the clause that tells a user why a file could not be read. */
     public static String why(IOException problem) {
         if (problem instanceof NoSuchFileException) {
             return "there is no such file";
@@ -123,49 +127,56 @@ public final class TextFile {
         return problem instanceof CharConversionException ? String.valueOf(problem.getMessage()) : problem.toString();
     }
 
-    private static String text(byte[] bytes) throws CharConversionException {
-        Charset charset = charset(bytes);
+    /** Decodes the bytes, and drops a byte order mark. Throws if they are not valid in the detected encoding. */
+    private static String decodeStrictly(byte[] bytes) throws CharConversionException {
+        Charset charset = detectCharset(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharsetDecoder decoder = charset.newDecoder();
+        // The first pass only validates, and discards its output: new String() would replace invalid bytes silently.
         CharBuffer block = CharBuffer.allocate(8_192);
         CoderResult result;
         do {
             result = decoder.decode(in, block.clear(), true);
         } while (result.isOverflow());
         if (result.isError()) {
-            throw new CharConversionException("line " + line(bytes, in.position()) + " is not valid " + charset
+            throw new CharConversionException("line " + lineNumberAt(bytes, in.position()) + " is not valid " + charset
                     + "; the file may be in Windows-1252 or ISO-8859-1. Save the file as UTF-8");
         }
-        int mark = utf8Mark(bytes);
-        String text = new String(bytes, mark, bytes.length - mark, charset);
-        return mark == 0 && !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
+        int markLength = utf8MarkLength(bytes);
+        String text = new String(bytes, markLength, bytes.length - markLength, charset);
+        // The mark of UTF-8 was skipped as bytes. That of UTF-16 was decoded, and is the first character.
+        return markLength == 0 && !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     }
 
-    private static int line(byte[] bytes, int end) {
+    private static int lineNumberAt(byte[] bytes, int offset) {
         int line = 1;
-        for (int i = 0; i < end; i++) {
+        for (int i = 0; i < offset; i++) {
             line += bytes[i] == '\n' ? 1 : 0;
         }
         return line;
     }
 
-    private static Charset charset(byte[] start) {
+    private static Charset detectCharset(byte[] start) {
         if (!isUtf16(start)) {
             return StandardCharsets.UTF_8;
         }
         return start[0] == (byte) 0xFE || start[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
     }
 
-    /** Without a mark it is told by the zeros beside the first letter, which no text in UTF-8 has. */
+    /**
+     * Detects UTF-16 by its byte order mark or, without one, by exactly one zero among the first two bytes. An ASCII character has such a
+     * zero in UTF-16, and a text in UTF-8 has none.
+     */
     private static boolean isUtf16(byte[] start) {
         if (start.length < 2) {
             return false;
         }
-        int first = (start[0] & 0xFF) << 8 | (start[1] & 0xFF);
-        return first == 0xFEFF || first == 0xFFFE || (first != 0 && (start[0] == 0 || start[1] == 0));
+        int firstTwoBytes = (start[0] & 0xFF) << 8 | (start[1] & 0xFF);
+        return firstTwoBytes == 0xFEFF || firstTwoBytes == 0xFFFE || (firstTwoBytes != 0 && (start[0] == 0 || start[1] == 0));
     }
 
-    private static int utf8Mark(byte[] start) {
+    /** Returns the length of the UTF-8 byte order mark at the start: 3, or 0 if there is none. */
+    private static int utf8MarkLength(byte[] start) {
         boolean isMarked =
                 start.length >= 3 && start[0] == (byte) 0xEF && start[1] == (byte) 0xBB && start[2] == (byte) 0xBF;
         return isMarked ? 3 : 0;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Text in left-aligned columns, two spaces apart. Control characters in cells are escaped. */
+/** Formats the tables in descriptions for people: left-aligned columns, two spaces apart. Control characters in cells are escaped. */
 public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 

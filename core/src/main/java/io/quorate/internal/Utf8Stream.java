@@ -10,11 +10,11 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** A text that was saved in UTF-16, as bytes of UTF-8, a block at a time. */
+/** Encodes the characters of a reader as UTF-8, a block at a time. {@link TextFile#open} uses it to stream a file saved in UTF-16. */
 final class Utf8Stream extends InputStream {
     private final Reader text;
     private final char[] block = new char[8_192];
-    private ByteBuffer bytes = ByteBuffer.allocate(0);
+    private ByteBuffer encoded = ByteBuffer.allocate(0);
 
     Utf8Stream(Reader text) {
         this.text = text;
@@ -22,29 +22,32 @@ final class Utf8Stream extends InputStream {
 
     @Override
     public int read() throws IOException {
-        return fill() ? bytes.get() & 0xFF : -1;
+        return fillIfEmpty() ? encoded.get() & 0xFF : -1;
     }
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-        if (length > 0 && !fill()) {
+        if (length > 0 && !fillIfEmpty()) {
             return -1;
         }
-        int count = Math.min(length, bytes.remaining());
-        bytes.get(target, offset, count);
+        int count = Math.min(length, encoded.remaining());
+        encoded.get(target, offset, count);
         return count;
     }
 
-    private boolean fill() throws IOException {
-        if (bytes.hasRemaining()) {
+    /** Encodes the next block if the current one is used up. Returns false at the end of the text. */
+    private boolean fillIfEmpty() throws IOException {
+        if (encoded.hasRemaining()) {
             return true;
         }
         try {
+            // One slot is kept free, so that a surrogate pair at the end of the block can be completed. Half of a pair
+            // cannot be encoded.
             int length = text.read(block, 0, block.length - 1);
             if (length > 0 && Character.isHighSurrogate(block[length - 1])) {
                 block[length++] = (char) text.read();
             }
-            bytes = StandardCharsets.UTF_8.encode(CharBuffer.wrap(block, 0, Math.max(0, length)));
+            encoded = StandardCharsets.UTF_8.encode(CharBuffer.wrap(block, 0, Math.max(0, length)));
             return length > 0;
         } catch (CharacterCodingException e) {
             IOException problem = new CharConversionException(

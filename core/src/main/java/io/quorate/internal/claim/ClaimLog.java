@@ -44,117 +44,148 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims of one scope in partition 0 of a topic. It keeps its consumer, and reads only what is new. Failures are {@code
- * KafkaException}s. Thread-safe.
+ * Reads and writes the claims of one scope in partition 0 of a compacted topic. A claim tells other tools that its holder works on some
+ * nodes, has a role, or owns a journal. {@code Claims} uses this class for the cluster's claims topic, and a topic journal for the claims
+ * of its owners. {@link Lease} writes and reads back through it at each grant and renewal.
+ *
+ * <p>It keeps the latest record of each key in memory, and keeps its consumer, so that a read fetches only what is new. An outdated view
+ * could give a claim two holders. So each read checks that the log still has the last record read, and the consumer is replaced when the
+ * leader changes. ADR 18 lists the hazards.
+ *
+ * <p>Failures are {@code KafkaException}s. Thread-safe.
  */
 public final class ClaimLog implements AutoCloseable {
-    private static final String CLAIM = "/0";
-    private static final String BROKEN = "/1";
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final String CLAIM_SUFFIX = "/0";
+    /** Ends the key of a break mark, the record with which an operator revokes somebody else's claim. */
+    private static final String BREAK_MARK_SUFFIX = "/1";
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
-    /** For each key: more than a holder writes, with all retries, between two renewals that count. */
-    private static final int MOST_POSITIONS = 1000;
+    /** How many positions are kept for each key: more than a holder writes, with all retries, between two confirmed renewals. */
+    private static final int MAX_POSITIONS_PER_KEY = 1000;
 
     private final Map<String, ?> settings;
     private final TopicPartition partition;
-    private final String prefix;
+    private final String keyPrefix;
     private final Duration callTimeout;
 
     // Guarded by this.
-    private final Map<String, ClaimRecord> records = new HashMap<>();
+    private final Map<String, ClaimRecord> recordsByKey = new HashMap<>();
     private @Nullable Consumer<String, String> consumer;
     private Uuid topicId = Uuid.ZERO_UUID;
-    private final Map<String, Deque<Position>> positions = new HashMap<>();
+    /** Where the records of each key were read, oldest first. A holder looks for its own writes here. */
+    private final Map<String, Deque<Position>> positionsByKey = new HashMap<>();
     private @Nullable Position lastRead;
     private Node leader = Node.noNode();
+    /** The bootstrap servers of the next consumer, used once. If empty, that consumer uses the configured ones. */
     private List<Node> nextBootstrap = List.of();
 
+    /** The reads that have failed in a row. The count varies which bootstrap servers a new consumer tries. */
     private int failedReads;
 
-    private volatile List<Node> online = List.of();
+    /** The brokers last known to be online, which are the bootstrap servers of new producers. */
+    private volatile List<Node> onlineBrokers = List.of();
     private volatile boolean closed;
 
     /** Identifies a record. After a truncation, or in a new topic, the same offset has another timestamp. */
     record Position(long offset, long timestamp) {}
 
-    /** What a holder finds when it has read its own record: the live claims, and where the records of its own claim are. */
+    /**
+     * What a holder finds when it reads its own record back.
+     *
+     * @param live all claims that are live at the record's timestamp, by rising token
+     * @param own where the records of the holder's claim were read
+     * @param broken whether the holder's claim has a break mark
+     */
     record View(List<ClaimRecord> live, List<Position> own, boolean broken) {}
 
+    /** Does not connect yet. The scope is part of each key: empty in the claims topic, and the cluster id in a journal's topic. */
     public ClaimLog(Map<String, ?> settings, String topic, String scope, Duration callTimeout) {
         this.settings = new HashMap<>(settings);
-        // A stated timeout could use up the whole expiry on one frozen broker.
+        // The application's own timeouts could use up a claim's whole expiry on one frozen broker.
         this.settings.keySet().removeAll(Set.of("request.timeout.ms", "delivery.timeout.ms", "max.block.ms"));
         this.settings.remove("client.rack"); // a follower may lag, or be cut off
         this.partition = new TopicPartition(topic, 0);
-        this.prefix = "claim:" + scope + "/";
+        this.keyPrefix = "claim:" + scope + "/";
         this.callTimeout = callTimeout;
     }
 
-    /** Forgets what was read if the topic was recreated, and turns to its leader, which it must have. */
+    /**
+     * Adapts to a fresh description of the topic, whose partition 0 must have a leader. Forgets what was read if the topic was recreated,
+     * and directs the next read to the leader.
+     */
     public synchronized void follow(TopicDescription topic) {
         if (!topicId.equals(topic.topicId())) {
             topicId = topic.topicId();
-            forget();
-            disconnect();
+            forgetRecords();
+            closeConsumer();
         }
         TopicPartitionInfo info = topic.partitions().get(0);
         prefer(info.isr());
-        turnTo(info.leader());
+        switchToLeader(info.leader());
     }
 
-    /** New clients first try these brokers, which are known to be online. */
+    /** Makes these brokers, which are known to be online, the bootstrap servers of new producers and of the next consumer. */
     public synchronized void prefer(Collection<Node> brokers) {
-        online = List.copyOf(brokers);
-        nextBootstrap = online;
+        onlineBrokers = List.copyOf(brokers);
+        nextBootstrap = onlineBrokers;
     }
 
-    /** Finds brokers that respond. The reader leaves a frozen one sooner than a producer does. */
+    /**
+     * Reads the log to find a broker that responds, and prefers the in-sync replicas that the consumer then knows. A lease calls this after
+     * a failed renewal, because the consumer leaves a frozen broker sooner than a producer does.
+     */
     synchronized void findBrokers() {
         catchUp(0);
-        prefer(consumer().partitionsFor(partition.topic(), callTimeout).stream()
+        prefer(getOrCreateConsumer().partitionsFor(partition.topic(), callTimeout).stream()
                 .flatMap(info -> Arrays.stream(info.inSyncReplicas()))
                 .toList());
     }
 
-    /** A former leader that is cut off from the controllers still answers, so the consumer would never leave it. */
-    private void turnTo(Node current) {
-        if (!leader.isEmpty() && leader.id() != current.id()) {
-            disconnect();
+    /**
+     * Makes the leader the bootstrap server of the next consumer, and closes the current consumer if the leader has changed. A former
+     * leader that is cut off from the controllers still answers, so the consumer would never leave it by itself.
+     */
+    private void switchToLeader(Node currentLeader) {
+        if (!leader.isEmpty() && leader.id() != currentLeader.id()) {
+            closeConsumer();
         }
-        leader = current;
-        nextBootstrap = List.of(current);
+        leader = currentLeader;
+        nextBootstrap = List.of(currentLeader);
     }
 
-    /** The claims that are neither broken nor expired by this machine's clock, oldest first. */
+    /** Reads the log to its end, and returns the claims that are neither broken nor expired by this machine's clock, oldest first. */
     public synchronized List<Claim> claims() {
         catchUp(0);
-        return live(Time.system().now()).stream().map(ClaimRecord::claim).toList();
+        return liveRecordsAt(Time.system().now()).stream().map(ClaimRecord::claim).toList();
     }
 
-    private List<ClaimRecord> live(Instant at) {
-        return records.entrySet().stream()
-                .filter(entry -> entry.getKey().endsWith(CLAIM))
+    private List<ClaimRecord> liveRecordsAt(Instant at) {
+        return recordsByKey.entrySet().stream()
+                .filter(entry -> entry.getKey().endsWith(CLAIM_SUFFIX))
                 .map(Map.Entry::getValue)
                 .filter(found -> found.claim().expires().isAfter(at)
-                        && !records.containsKey(mark(found.claim().id())))
+                        && !recordsByKey.containsKey(breakMarkKey(found.claim().id())))
                 .sorted(Comparator.comparingLong(ClaimRecord::token))
                 .toList();
     }
 
-    /** Reads at least up to a record that the producer has written, and judges expiry by its timestamp. */
+    /**
+     * Reads the log at least up to the record that the producer has just written, turning first to the leader that the producer knows.
+     * Expiry is judged by that record's timestamp, not by this machine's clock.
+     */
     View readBack(Producer<String, String> producer, String id, Position written) {
-        Optional<Node> writtenTo = leaderKnownTo(producer);
+        Optional<Node> producersLeader = leaderKnownTo(producer);
         synchronized (this) {
-            writtenTo.ifPresent(this::turnTo);
+            producersLeader.ifPresent(this::switchToLeader);
             catchUp(written.offset() + 1);
             return new View(
-                    live(Instant.ofEpochMilli(written.timestamp())),
-                    List.copyOf(positions.getOrDefault(key(id), new ArrayDeque<>())),
-                    records.containsKey(mark(id)));
+                    liveRecordsAt(Instant.ofEpochMilli(written.timestamp())),
+                    List.copyOf(positionsByKey.getOrDefault(key(id), new ArrayDeque<>())),
+                    recordsByKey.containsKey(breakMarkKey(id)));
         }
     }
 
-    /** Waits until the producer has metadata. */
+    /** Returns the partition's leader according to the producer's metadata. Blocks until the producer has that metadata. */
     Optional<Node> leaderKnownTo(Producer<String, String> producer) {
         try {
             return producer.partitionsFor(partition.topic()).stream()
@@ -166,17 +197,20 @@ public final class ClaimLog implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<ClaimRecord> find(String id) {
-        return claims().stream().filter(one -> one.id().equals(id)).findFirst().map(one -> records.get(key(id)));
+    private synchronized Optional<ClaimRecord> readLiveRecord(String id) {
+        return claims().stream().filter(claim -> claim.id().equals(id)).findFirst().map(claim -> recordsByKey.get(key(id)));
     }
 
-    /** Returns false if there is no such live claim. */
+    /**
+     * Revokes a claim by writing its break mark. The holder finds the mark at its next renewal. Returns false if there is no such live
+     * claim.
+     */
     public boolean breakClaim(String id) {
-        Optional<ClaimRecord> found = find(id);
+        Optional<ClaimRecord> found = readLiveRecord(id);
         if (found.isPresent()) {
             Producer<String, String> producer = producer(callTimeout);
             try {
-                var unused = send(producer, mark(id), found.get().write());
+                var unused = send(producer, breakMarkKey(id), found.get().write());
             } finally {
                 producer.close(Duration.ZERO);
             }
@@ -184,32 +218,36 @@ public final class ClaimLog implements AutoCloseable {
         return found.isPresent();
     }
 
-    /** The keys that dead holders and broken claims have left. */
+    /** Returns the keys of the expired records among those read so far, which dead holders and broken claims have left behind. */
     synchronized List<String> expired(Instant at) {
-        return records.entrySet().stream()
+        return recordsByKey.entrySet().stream()
                 .filter(entry -> !entry.getValue().claim().expires().isAfter(at))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     String key(String id) {
-        return prefix + id + CLAIM;
+        return keyPrefix + id + CLAIM_SUFFIX;
     }
 
-    private String mark(String id) {
-        return prefix + id + BROKEN;
+    private String breakMarkKey(String id) {
+        return keyPrefix + id + BREAK_MARK_SUFFIX;
     }
 
-    /** A request to a frozen leader is given up early enough to try the new one before the claim expires. */
+    /**
+     * Creates a producer, which the caller must close. Its request timeout is at most a sixth of the expiry, so that it gives up on a
+     * frozen leader early enough to try the new one before the claim expires.
+     */
     Producer<String, String> producer(Duration expiry) {
-        Duration request = Collections.min(List.of(callTimeout, expiry.dividedBy(6)));
+        Duration requestTimeout = Collections.min(List.of(callTimeout, expiry.dividedBy(6)));
         Map<String, Object> config =
-                ClientSettings.of(CompactedTopic.via(online, settings)).forProducerWithin(callTimeout, request);
+                ClientSettings.of(CompactedTopic.via(onlineBrokers, settings)).forProducerWithin(callTimeout, requestTimeout);
         // Readers cope with duplicates, and idempotence needs an ACL of its own before Kafka 2.8.
         config.put("enable.idempotence", false);
         return KafkaClients.producer("claims", config, new StringSerializer());
     }
 
+    /** Appends a record, and waits for its acknowledgement. A null value is a tombstone, which removes the key. */
     RecordMetadata send(Producer<String, String> producer, String key, @Nullable String value) {
         try {
             return producer.send(new ProducerRecord<>(partition.topic(), 0, key, value))
@@ -222,12 +260,16 @@ public final class ClaimLog implements AutoCloseable {
         }
     }
 
-    private void catchUp(long atLeast) {
-        var unused = CompactedTopic.withGrowingPatience(callTimeout, patience -> {
+    /**
+     * Reads the log to its end, which must be at {@code minEndOffset} or later; 0 accepts any end. After a transient failure, tries again
+     * with a new consumer until the call timeout.
+     */
+    private void catchUp(long minEndOffset) {
+        var unused = CompactedTopic.withGrowingPatience(callTimeout, timeout -> {
             try {
                 boolean complete = false;
                 while (!complete) {
-                    complete = readToEnd(consumer(), atLeast, patience);
+                    complete = readToEnd(getOrCreateConsumer(), minEndOffset, timeout);
                 }
                 failedReads = 0;
                 return complete;
@@ -235,87 +277,103 @@ public final class ClaimLog implements AutoCloseable {
                 throw new OperationInterruptedException("claims");
             } catch (KafkaException e) {
                 failedReads++;
-                disconnect();
+                closeConsumer();
                 throw e;
             }
         });
     }
 
-    /** False if another pass is needed: the log has changed, or compaction may have replaced a record by one beyond the end. */
-    private boolean readToEnd(Consumer<String, String> reader, long atLeast, Duration patience) {
-        long end = Objects.requireNonNull(
-                reader.endOffsets(List.of(partition), patience).get(partition));
-        if (end < atLeast) {
-            throw new TimeoutException("the broker that answers for " + partition + " lacks offset " + (atLeast - 1));
+    /**
+     * Makes one pass from the last record read to the current end offset, and applies the new records. Returns false if another pass is
+     * needed: the log was truncated or recreated, so that it must be read from the start, or the pass met a gap in the offsets.
+     *
+     * @param timeout the timeout of each call, and the longest wait for the next record
+     */
+    private boolean readToEnd(Consumer<String, String> reader, long minEndOffset, Duration timeout) {
+        long endOffset = Objects.requireNonNull(
+                reader.endOffsets(List.of(partition), timeout).get(partition));
+        if (endOffset < minEndOffset) {
+            // The broker lacks an acknowledged record, as a former leader does. The caller retries a timeout with a
+            // new consumer.
+            throw new TimeoutException("the broker that answers for " + partition + " lacks offset " + (minEndOffset - 1));
         }
-        // What is remembered holds only if the last record is still in its place.
-        Position expected = lastRead;
-        if (expected == null) {
+        // The state in memory is valid only if the log still has the last record read, so the pass starts by reading
+        // that record again. The variable is null once that check has passed, or if nothing was read yet.
+        Position recordToVerify = lastRead;
+        if (recordToVerify == null) {
             reader.seekToBeginning(List.of(partition));
         } else {
-            reader.seek(partition, expected.offset());
+            reader.seek(partition, recordToVerify.offset());
         }
-        boolean complete = true;
-        long deadline = Time.system().nanos() + patience.toNanos();
+        boolean hasNoGap = true;
+        long deadline = Time.system().nanos() + timeout.toNanos();
         try {
-            long next = reader.position(partition, patience);
-            while (reader.position(partition, patience) < end) {
+            long nextOffset = reader.position(partition, timeout);
+            while (reader.position(partition, timeout) < endOffset) {
                 if (Time.system().nanos() - deadline > 0) {
-                    throw new TimeoutException(partition + " delivered no records for " + Text.duration(patience));
+                    throw new TimeoutException(partition + " delivered no records for " + Text.duration(timeout));
                 }
-                for (ConsumerRecord<String, String> record : reader.poll(POLL)) {
+                for (ConsumerRecord<String, String> record : reader.poll(POLL_TIMEOUT)) {
                     Position position = new Position(record.offset(), record.timestamp());
-                    if (expected == null) {
-                        take(record, position);
-                    } else if (!expected.equals(position)) {
-                        forget();
+                    if (recordToVerify == null) {
+                        applyRecord(record, position);
+                    } else if (!recordToVerify.equals(position)) {
+                        // Another record came in place of the last one read, so the log has changed.
+                        forgetRecords();
                         return false;
                     }
-                    expected = null;
+                    recordToVerify = null;
                     lastRead = position;
-                    complete &= record.offset() == next;
-                    next = record.offset() + 1;
-                    deadline = Time.system().nanos() + patience.toNanos();
+                    // At a gap, compaction may have removed a record in favour of a newer one beyond the end offset of
+                    // this pass.
+                    hasNoGap &= record.offset() == nextOffset;
+                    nextOffset = record.offset() + 1;
+                    deadline = Time.system().nanos() + timeout.toNanos();
                 }
             }
         } catch (InvalidOffsetException e) {
-            forget();
+            forgetRecords();
             throw new TimeoutException(partition + " was truncated while it was read", e);
         }
-        if (expected != null) {
-            forget();
+        // The pass never met the last record read, so the log has lost that record.
+        if (recordToVerify != null) {
+            forgetRecords();
         }
-        return complete && expected == null;
+        return hasNoGap && recordToVerify == null;
     }
 
-    private void take(ConsumerRecord<String, String> record, Position position) {
+    /** Applies a record to the state in memory. A tombstone removes its key. Keys of other scopes, and those of a journal, are ignored. */
+    private void applyRecord(ConsumerRecord<String, String> record, Position position) {
         String key = record.key();
-        if (key == null || !key.startsWith(prefix) || key.length() <= prefix.length() + CLAIM.length()) {
+        if (key == null || !key.startsWith(keyPrefix) || key.length() <= keyPrefix.length() + CLAIM_SUFFIX.length()) {
             return;
         }
         if (record.value() == null) {
-            records.remove(key);
-            positions.remove(key);
+            recordsByKey.remove(key);
+            positionsByKey.remove(key);
             return;
         }
-        // A late duplicate of a first record must not move its claim behind a rival.
-        ClaimRecord known = records.get(key);
-        String id = key.substring(prefix.length(), key.length() - CLAIM.length());
-        records.put(key, ClaimRecord.read(id, record, known == null ? record.offset() : known.token()));
-        Deque<Position> all = positions.computeIfAbsent(key, any -> new ArrayDeque<>());
-        all.addLast(position);
-        if (all.size() > MOST_POSITIONS) {
-            all.removeFirst();
+        // A claim's first record has no token, and gets its offset as the token. A late duplicate of that record keeps
+        // the known token instead, or it would move its claim behind a rival.
+        ClaimRecord known = recordsByKey.get(key);
+        String id = key.substring(keyPrefix.length(), key.length() - CLAIM_SUFFIX.length());
+        recordsByKey.put(key, ClaimRecord.read(id, record, known == null ? record.offset() : known.token()));
+        Deque<Position> keyPositions = positionsByKey.computeIfAbsent(key, any -> new ArrayDeque<>());
+        keyPositions.addLast(position);
+        if (keyPositions.size() > MAX_POSITIONS_PER_KEY) {
+            keyPositions.removeFirst();
         }
     }
 
-    private Consumer<String, String> consumer() {
+    /** Returns the consumer, and creates one if there is none. */
+    private Consumer<String, String> getOrCreateConsumer() {
         if (closed) {
             throw new KafkaException("the connection is closed");
         }
         Consumer<String, String> reader = consumer;
         if (reader == null) {
-            // Claims are never part of a transaction, so one that is open in a journal must not hold them back.
+            // Claims are never part of a transaction. They are read uncommitted, so that a journal's open transaction
+            // in the same partition does not hold them back.
             Map<String, Object> config = ClientSettings.of(CompactedTopic.via(nextBootstrap, settings))
                     .afterFailures(failedReads)
                     .forConsumer(callTimeout.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, Duration.ofMillis(20));
@@ -327,13 +385,13 @@ public final class ClaimLog implements AutoCloseable {
         return reader;
     }
 
-    private void forget() {
-        records.clear();
-        positions.clear();
+    private void forgetRecords() {
+        recordsByKey.clear();
+        positionsByKey.clear();
         lastRead = null;
     }
 
-    private void disconnect() {
+    private void closeConsumer() {
         Consumer<String, String> reader = consumer;
         consumer = null;
         try {
@@ -349,10 +407,10 @@ public final class ClaimLog implements AutoCloseable {
         return closed;
     }
 
-    /** Leases are no longer renewed, and expire. */
+    /** Closes the consumer. Leases on this log stop renewing their claims, which then expire. */
     @Override
     public synchronized void close() {
         closed = true;
-        disconnect();
+        closeConsumer();
     }
 }

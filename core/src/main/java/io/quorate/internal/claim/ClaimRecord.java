@@ -14,14 +14,17 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * A claim as it is stored. The key is {@code claim:SCOPE/ID/0}, or ends with 1 for the mark that breaks the claim. Earlier releases take such
- * keys in a journal for those of another cluster.
+ * A claim as it is stored in a topic, with the conversion to and from the record's JSON value. {@link Lease} writes one for each grant and
+ * renewal, and {@link ClaimLog} parses them.
  *
- * @param claim expires {@code expiry} after the timestamp of the record
- * @param token the offset of the claim's first record; of two that overlap, the lower one wins
+ * <p>The key is {@code claim:SCOPE/ID/0}, or {@code claim:SCOPE/ID/1} for the mark that breaks the claim. Earlier releases that find such a
+ * key in a journal's topic take it for the record of another cluster.
+ *
+ * @param claim the claim; when read from the log, it expires {@code expiry} after the timestamp of its record
+ * @param token the offset of the claim's first record; of two rival claims, the one with the lower token wins
  */
 public record ClaimRecord(Claim claim, Duration expiry, long token) {
-    /** The token of a first record, whose offset is not known when it is written. */
+    /** Stands for the token in a claim's first record, whose offset is not known until it has been written. */
     static final long FIRST = -1;
 
     private static final JsonFactory JSON = JsonTree.parsers().build();
@@ -35,8 +38,12 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
                 .put("token", token));
     }
 
-    /** A first record gets {@code firstToken}. */
-    static ClaimRecord read(String id, ConsumerRecord<String, String> record, long firstToken) {
+    /**
+     * Parses a record. A value that cannot be parsed becomes a claim on the whole cluster.
+     *
+     * @param tokenIfFirst the token to use if the record is the first of its claim, and so states none
+     */
+    static ClaimRecord read(String id, ConsumerRecord<String, String> record, long tokenIfFirst) {
         try (JsonParser parser = JSON.createParser(record.value())) {
             JsonTree json = JsonTree.parse(parser);
             Duration expiry = Duration.ofMillis(json.get("expiryMs").number());
@@ -50,10 +57,10 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
             return new ClaimRecord(
                     json.optional("role", role -> claim.forRole(role.text())).orElse(claim),
                     expiry,
-                    token == FIRST ? firstToken : token);
+                    token == FIRST ? tokenIfFirst : token);
         } catch (IOException | IllegalArgumentException e) {
-            // It may be a claim in a form that only a later release knows, so it counts until it is broken or a day
-            // old.
+            // The value may be a claim in a form that only a later release knows. So it counts as a claim until it is
+            // broken or a day old.
             Duration day = Duration.ofDays(1);
             Instant expires = Instant.ofEpochMilli(record.timestamp()).plus(day);
             return new ClaimRecord(

@@ -29,36 +29,49 @@ import org.apache.kafka.common.Node;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A compacted topic with one partition, as journals and claims use it. Failures are {@code KafkaException}s. */
+/**
+ * Creates and configures the compacted topic with one partition that holds claims or a journal. It is called when claims are enabled and
+ * when a topic journal is opened. Left to the brokers' defaults, such a topic could lose records or have the clients' timestamps, and a
+ * claim could get two holders. The static methods help the clients of such a topic to get past a frozen broker.
+ *
+ * <p>Failures are {@code KafkaException}s.
+ */
 public record CompactedTopic(AdminCalls calls, String name, Time time) {
     public static final String COMPACT = "compact";
 
     private static final String CLEANUP_POLICY = "cleanup.policy";
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     private static final Logger LOGGER = LoggerFactory.getLogger(CompactedTopic.class);
-    private static final String UNCLEAN = "unclean.leader.election.enable";
+    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
 
-    /** The safety argument of ADR 18 rests on these, so they must not follow the brokers' defaults. */
-    private static final Map<String, String> PINNED =
-            Map.of(UNCLEAN, "false", "message.timestamp.type", "LogAppendTime", "min.compaction.lag.ms", "600000");
+    /**
+     * The configs that are set on the topic itself, so that they do not follow the brokers' defaults. The safety argument of ADR 18 assumes
+     * them: acknowledged records survive, expiry is measured by the leader's clock, and compaction spares recent records.
+     */
+    private static final Map<String, String> PINNED_CONFIGS =
+            Map.of(UNCLEAN_ELECTION, "false", "message.timestamp.type", "LogAppendTime", "min.compaction.lag.ms", "600000");
 
-    /** The settings with these brokers, if there are any, as bootstrap servers. The stated ones may include a frozen broker. */
+    /**
+     * Returns a copy of the settings with these brokers, if there are any, as bootstrap servers. The configured servers may include a
+     * frozen broker.
+     */
     public static Map<String, Object> via(Collection<Node> brokers, Map<String, ?> settings) {
-        Map<String, Object> own = new HashMap<>(settings);
+        Map<String, Object> copy = new HashMap<>(settings);
         List<String> addresses = brokers.stream()
                 .filter(node -> !node.isEmpty())
                 .map(node -> (node.host().contains(":") ? "[" + node.host() + "]" : node.host()) + ":" + node.port())
                 .toList();
         if (!addresses.isEmpty()) {
-            own.put(ClientSettings.BOOTSTRAP, String.join(",", addresses));
-            own.remove("client.dns.lookup"); // advertised names are no aliases
+            copy.put(ClientSettings.BOOTSTRAP, String.join(",", addresses));
+            copy.remove("client.dns.lookup"); // advertised names are not DNS aliases that need resolving
         }
-        return own;
+        return copy;
     }
 
     /**
-     * Repeats an attempt that times out, with a new client each time. The time that it is given starts at 1 s, so that a frozen broker costs
-     * little, and grows with the time spent, so that a slow one is not starved.
+     * Repeats an attempt after a transient failure, until the time limit. Each attempt should use a new client, and is passed its timeout:
+     * 1 s plus half of the time spent so far, but no more than the time left. So a frozen broker costs little, and a slow one eventually
+     * gets enough time.
      */
     public static <T> T withGrowingPatience(Duration limit, Function<Duration, T> attempt) {
         long start = Time.system().nanos();
@@ -67,35 +80,38 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
             try {
                 return attempt.apply(Collections.min(List.of(spent.dividedBy(2).plusSeconds(1), limit.minus(spent))));
             } catch (KafkaException e) {
-                spent = PAUSE.plusNanos(Time.system().nanos() - start);
-                if (!AdminErrors.isTransient(e) || spent.plus(PAUSE).compareTo(limit) >= 0) {
+                spent = RETRY_PAUSE.plusNanos(Time.system().nanos() - start);
+                if (!AdminErrors.isTransient(e) || spent.plus(RETRY_PAUSE).compareTo(limit) >= 0) {
                     throw e;
                 }
-                Poller.pause(Time.system(), PAUSE, "a broker");
+                Poller.pause(Time.system(), RETRY_PAUSE, "a broker");
             }
         }
     }
 
-    /** Empty if the topic does not exist. */
+    /** Reads the topic's cleanup policy; empty if the topic does not exist. */
     public Optional<String> cleanupPolicy() {
-        return config().map(config -> config.get(CLEANUP_POLICY).value());
+        return readConfig().map(config -> config.get(CLEANUP_POLICY).value());
     }
 
-    private Optional<Config> config() {
+    private Optional<Config> readConfig() {
         Reply<Config> reply = calls.configs().describe(ConfigCalls.topic(name));
         return reply.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND))
                 ? Optional.empty()
                 : Optional.of(reply.get());
     }
 
-    /** Adds the settings that the topic of an earlier release lacks. That release needed no ACL for it, so a failure is a warning. */
+    /**
+     * Sets those of {@link #PINNED_CONFIGS} that the topic does not set itself, as on a topic that an earlier release created. A value that
+     * somebody set on the topic stays. The earlier release needed no ACL to alter configs, so a failure to set them is only logged.
+     */
     public void pin() {
-        List<AlterConfigOp> missing = config().stream()
+        List<AlterConfigOp> missing = readConfig().stream()
                 .flatMap(config -> config.entries().stream())
-                .filter(entry -> PINNED.containsKey(entry.name())
+                .filter(entry -> PINNED_CONFIGS.containsKey(entry.name())
                         && entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .map(entry -> new AlterConfigOp(
-                        new ConfigEntry(entry.name(), PINNED.get(entry.name())), AlterConfigOp.OpType.SET))
+                        new ConfigEntry(entry.name(), PINNED_CONFIGS.get(entry.name())), AlterConfigOp.OpType.SET))
                 .toList();
         if (!missing.isEmpty()) {
             calls.configs()
@@ -103,52 +119,56 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
                     .values()
                     .forEach(e -> LOGGER.warn(
                             "Could not set {} on topic {}, so it follows the brokers' defaults: {}",
-                            PINNED,
+                            PINNED_CONFIGS,
                             name,
                             AdminErrors.reason(e)));
         }
     }
 
-    /** Creates the topic unless it exists, and returns its cleanup policy. */
+    /**
+     * Creates the topic unless it exists, and returns its cleanup policy, which the caller must check. Logs a warning if an existing topic
+     * allows unclean leader election.
+     */
     public String ensure() {
-        Optional<Config> found = config();
-        if (found.map(config -> config.get(UNCLEAN)).map(ConfigEntry::value).equals(Optional.of("true"))) {
+        Optional<Config> existingConfig = readConfig();
+        if (existingConfig.map(config -> config.get(UNCLEAN_ELECTION)).map(ConfigEntry::value).equals(Optional.of("true"))) {
             LOGGER.warn(
                     "Topic {} has {}=true, so an outage can lose its records and admit two holders. Set it to false.",
                     name,
-                    UNCLEAN);
+                    UNCLEAN_ELECTION);
         }
-        return found.map(config -> config.get(CLEANUP_POLICY).value()).orElseGet(this::create);
+        return existingConfig.map(config -> config.get(CLEANUP_POLICY).value()).orElseGet(this::createAndAwait);
     }
 
-    private String create() {
+    /** Creates the topic with up to three replicas, waits until its configs can be read, and returns its cleanup policy. */
+    private String createAndAwait() {
         int replicas =
                 Math.max(1, Math.min(3, calls.cluster().describe().get().nodes().size()));
-        Map<String, String> configs = new HashMap<>(PINNED);
+        Map<String, String> configs = new HashMap<>(PINNED_CONFIGS);
         configs.put(CLEANUP_POLICY, COMPACT);
         configs.put("min.insync.replicas", String.valueOf(Math.max(1, replicas - 1)));
-        // What has ended is gone soon, so that a new reader reads little.
+        // Small segments and early cleaning remove obsolete records soon, so that a new reader has little to read.
         configs.put("segment.bytes", "16777216");
         configs.put("min.cleanable.dirty.ratio", "0.1");
         NewTopic topic = new NewTopic(name, 1, (short) replicas).configs(configs);
-        boolean wasSaidToExist = !createUnlessItExists(topic);
-        // The broker that is asked may not have heard of the topic yet. With ZooKeeper, a topic is also said to exist
-        // until its deletion
-        // has ended, so the creation is repeated.
+        boolean wasReportedToExist = !createUnlessItExists(topic);
+        // Poll, because the broker that is asked may not know the topic yet. With ZooKeeper, a topic that is still
+        // being deleted is also reported to exist, so after that answer the creation is repeated while the topic is
+        // not found.
         Supplier<Optional<String>> poll = () -> {
             Optional<String> policy = cleanupPolicy();
-            return policy.isEmpty() && wasSaidToExist && createUnlessItExists(topic) ? cleanupPolicy() : policy;
+            return policy.isEmpty() && wasReportedToExist && createUnlessItExists(topic) ? cleanupPolicy() : policy;
         };
-        return Poller.every(PAUSE, time)
+        return Poller.every(RETRY_PAUSE, time)
                 .timeout(calls.callTimeout())
                 .until("topic " + name, poll, Optional::isPresent)
                 .last()
                 .orElseThrow(() -> new KafkaException("topic " + name
-                        + (wasSaidToExist ? " exists or is still being deleted" : " was created")
+                        + (wasReportedToExist ? " exists or is still being deleted" : " was created")
                         + ", but did not become visible within " + Text.duration(calls.callTimeout())));
     }
 
-    /** Returns false if the controller says that the topic exists. One that another process created first is checked like any other. */
+    /** Sends the creation. Returns false if the controller answers that the topic exists, as when another process has just created it. */
     private boolean createUnlessItExists(NewTopic topic) {
         var failures = AdminCalls.writeAndRecheck(
                 List.of(name),

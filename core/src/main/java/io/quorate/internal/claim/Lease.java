@@ -26,37 +26,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A claim that this process holds, and renews on a thread of its own. It uses the system's clock, because brokers do. Thread-safe.
+ * A claim that this process holds, and renews on a thread of its own. {@code Claims} takes one for a run or a user, so that two tools do
+ * not work on the same nodes at once, and a topic journal takes one to show that its owner is alive. The holder asks {@link #loss} or
+ * {@link #lapses()} whether it may go on. If the process dies, the renewals stop and the claim expires.
  *
- * <p>The order of the log decides. A grant or a renewal counts only when its record has been read back in time, from a log that still has the
- * previous one, and no rival with a lower token was live at its timestamp. ADR 18 has the safety argument.
+ * <p>A grant and a renewal are the same step: note the time, append the claim to the {@link ClaimLog}, and read the log back. The step
+ * starts a new <em>term</em>, the time for which the holder trusts its claim. It counts only if:
+ *
+ * <ol>
+ * <li>the log has the new record and the holder's previous one, and no operator has broken the claim;
+ * <li>no rival with a lower token (the offset of a claim's first record) is live at the new record's timestamp;
+ * <li>the current term has not ended.
+ * </ol>
+ *
+ * <p>Otherwise the claim is refused, or lost for good. ADR 18 has the safety argument. The lease always uses the system's clock, because
+ * the brokers' timestamps decide on expiry. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
     public static final Duration DEFAULT_EXPIRY = Duration.ofSeconds(30);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Lease.class);
     private static final Time CLOCK = Time.system();
-    private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(250);
+    private static final Duration MAX_RENEWAL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(250);
 
     private final ClaimLog log;
     private final Claim claim;
     private final Duration expiry;
     private final Duration term;
     private final Predicate<Claim> isRival;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final AtomicLong lapses = new AtomicLong();
-    private final Thread keeper = new Thread(this::keep, "quorate-claim");
+    private final CountDownLatch closeRequested = new CountDownLatch(1);
+    /** How many renewals came after the end of the term, or found a record of this claim missing. */
+    private final AtomicLong countedLapses = new AtomicLong();
+    private final Thread renewalThread = new Thread(this::renewUntilEnded, "quorate-claim");
     private volatile Producer<String, String> producer;
-    private volatile ClaimLog.@Nullable Position confirmed;
+    private volatile ClaimLog.@Nullable Position lastConfirmedPosition;
     private volatile long token = ClaimRecord.FIRST;
-    private volatile Moment renewed = Moment.now();
-    private volatile boolean persistent;
+    private volatile Moment termStart = Moment.now();
+    private volatile boolean renewsAfterLoss;
     private volatile boolean broken;
-    private volatile @Nullable String lapse;
-    private volatile @Nullable KafkaException failure;
+    /** Why the claim was lost, other than by being broken or closed. Once set, it is never cleared. */
+    private volatile @Nullable String lossReason;
+    private volatile @Nullable KafkaException renewalFailure;
 
-    /** Both clocks: the monotonic one may stand still while a virtual machine is suspended, and the other may be set back. */
+    /**
+     * A reading of both clocks, which is old as soon as either says so. The monotonic clock may stand still while a virtual machine is
+     * suspended, and the wall clock may be set back.
+     */
     private record Moment(long nanos, Instant time) {
         static Moment now() {
             return new Moment(CLOCK.nanos(), CLOCK.now());
@@ -67,23 +83,23 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /** The lease, or else the claims that are in its way. */
+    /** The outcome of {@link #take}: the lease if the claim was granted, or else the rival claims that are in its way. */
     public record Attempt(Optional<Lease> lease, List<Claim> rivals) {}
 
     private Lease(ClaimLog log, Claim claim, Duration expiry, Predicate<Claim> isRival) {
         this.log = log;
         this.claim = claim.withId(Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), 36));
         this.expiry = expiry;
-        // The holder gives up a little early, because the clock of the next leader may be ahead.
+        // The term is a little shorter than the expiry, because the clock of the partition's next leader may be ahead.
         this.term = expiry.minus(expiry.dividedBy(30));
         this.isRival = isRival;
         this.producer = log.producer(expiry);
-        keeper.setDaemon(true);
+        renewalThread.setDaemon(true);
     }
 
     /** Takes a claim unless a rival is live. Throws a {@code KafkaException} if the log cannot be read or written. */
     public static Attempt take(ClaimLog log, Claim claim, Duration expiry, Predicate<Claim> isRival) {
-        // Reading first keeps a standby that asks again and again from writing.
+        // Read before writing, so that a standby that keeps trying writes nothing while a rival is live.
         List<Claim> rivals = log.claims().stream().filter(isRival).toList();
         if (!rivals.isEmpty()) {
             return new Attempt(Optional.empty(), rivals);
@@ -91,32 +107,39 @@ public final class Lease implements AutoCloseable {
         Lease lease = new Lease(log, claim, expiry, isRival);
         try {
             var unused = log.leaderKnownTo(lease.producer); // connecting does not count against the expiry
-            lease.renewed = Moment.now();
-            ClaimLog.Position written = lease.write();
-            rivals = lease.confirm(written, lease.renewed);
-            log.expired(Instant.ofEpochMilli(written.timestamp())).forEach(lease::remove);
+            lease.termStart = Moment.now();
+            ClaimLog.Position written = lease.appendClaim();
+            rivals = lease.readBackAndStartTerm(written, lease.termStart);
+            // Clean up the records that dead holders and broken claims have left.
+            log.expired(Instant.ofEpochMilli(written.timestamp())).forEach(lease::tryWriteTombstone);
+            // No rival is ahead, but the claim is already lost, as when the read took longer than the term.
             if (rivals.isEmpty() && lease.loss().isPresent()) {
                 throw new TimeoutException("the claim ended before it could be granted");
             }
         } catch (RuntimeException e) {
-            // The record may have been written, so the keeper removes it.
-            lease.closing.countDown();
-            lease.keeper.start();
+            // The record may have been written. With the close already requested, the renewal thread only removes it
+            // and closes the producer.
+            lease.closeRequested.countDown();
+            lease.renewalThread.start();
             throw e;
         }
-        lease.keeper.start();
+        lease.renewalThread.start();
         if (rivals.isEmpty()) {
             return new Attempt(Optional.of(lease), rivals);
         }
+        // A rival wrote its claim between the first read and this write, so withdraw.
         lease.close();
         return new Attempt(Optional.empty(), rivals);
     }
 
-    /** Writes a claim in the background, as soon as that is possible and whoever else has one. */
+    /**
+     * Returns a lease that only informs other tools, for work that goes ahead in any case, such as starting a node that is down. It has no
+     * rivals, and the renewal thread writes its first record as soon as the log is reachable.
+     */
     public static Lease announce(ClaimLog log, Claim claim, Duration expiry) {
         Lease lease = new Lease(log, claim, expiry, other -> false);
         lease.persist();
-        lease.keeper.start();
+        lease.renewalThread.start();
         return lease;
     }
 
@@ -127,15 +150,19 @@ public final class Lease implements AutoCloseable {
         return expiry;
     }
 
-    /** Keeps writing the claim after a lapse, for work that cannot stop half-way. The lapse is still reported. */
+    /**
+     * Keeps renewing the claim after its loss, for work that cannot stop half-way, unless it is broken. {@link #loss} still reports the
+     * loss.
+     */
     public void persist() {
-        persistent = true;
+        renewsAfterLoss = true;
     }
 
     public String id() {
         return claim.id();
     }
 
+    /** Returns the offset of the first record of this claim, or -1 until that has been written. */
     public long token() {
         return token;
     }
@@ -144,83 +171,108 @@ public final class Lease implements AutoCloseable {
         return broken;
     }
 
-    /** Changes whenever somebody else may have taken the claim, but not during an outage of the log, in which nobody can. */
+    /**
+     * Returns a number that changes when somebody else may have taken the claim. A topic journal compares it with an earlier value to
+     * decide whether to verify its ownership.
+     *
+     * <p>A broken claim or an ended term adds one at once, before a renewal has counted it, but not while renewals are failing: that is
+     * taken for an outage of the log, in which nobody can take the claim.
+     */
     public synchronized long lapses() {
-        return lapses.get() + (failure == null && (broken || renewed.isOlderThan(term)) ? 1 : 0);
+        return countedLapses.get() + (renewalFailure == null && (broken || termStart.isOlderThan(term)) ? 1 : 0);
     }
 
-    /** Why the claim is not held any more. A claim that was lost once stays lost. */
+    /**
+     * Returns why the claim is no longer held; empty while it is. If the term has ended, this call also records the loss, so that a later
+     * renewal cannot undo it.
+     */
     public synchronized Optional<String> loss() {
         if (broken) {
             return Optional.of("an operator has broken it");
         }
-        if (lapse == null && renewed.isOlderThan(term)) {
-            KafkaException cause = failure;
-            lapse = Reasons.concat(
+        if (lossReason == null && termStart.isOlderThan(term)) {
+            KafkaException cause = renewalFailure;
+            lossReason = Reasons.concat(
                     "it was not renewed for " + Text.duration(term),
                     cause == null
                             ? "; this process may have been paused"
                             : Reasons.concat(": ", AdminErrors.reason(cause)));
         }
-        return closing.getCount() == 0 || log.isClosed() ? Optional.of("it was closed") : Optional.ofNullable(lapse);
+        return closeRequested.getCount() == 0 || log.isClosed() ? Optional.of("it was closed") : Optional.ofNullable(lossReason);
     }
 
-    /** Appends a record without meaning, and returns its offset. Whoever reads past it has seen all that was written before this call. */
+    /**
+     * Appends a tombstone for an unused key, and returns its offset. Whoever reads past it has read all that was written before this call.
+     */
     public long barrier() {
         return log.send(producer, log.key("barrier"), null).offset();
     }
 
-    private ClaimLog.Position write() {
+    /** Appends the claim, and returns where it was written. The offset of the first record becomes the token. */
+    private ClaimLog.Position appendClaim() {
         RecordMetadata written = log.send(producer, log.key(id()), new ClaimRecord(claim, expiry, token).write());
         token = token == ClaimRecord.FIRST ? written.offset() : token;
         return new ClaimLog.Position(written.offset(), written.timestamp());
     }
 
-    /** Extends the claim from a moment before the write, or notes its loss. Returns the earlier rivals. */
-    private List<Claim> confirm(ClaimLog.Position written, Moment before) {
-        ClaimLog.View view = log.readBack(producer, id(), written);
-        List<Claim> rivals = view.live().stream()
+    /**
+     * Reads the written record back, records a loss if one of the three rules in the class comment is violated, and starts the next term.
+     * Returns the live rivals with a lower token.
+     *
+     * @param beforeWrite a moment before the write, from which the next term runs
+     */
+    private List<Claim> readBackAndStartTerm(ClaimLog.Position written, Moment beforeWrite) {
+        ClaimLog.View readBack = log.readBack(producer, id(), written);
+        List<Claim> rivals = readBack.live().stream()
                 .filter(other -> other.token() < token && !other.claim().id().equals(id()))
                 .map(ClaimRecord::claim)
                 .filter(isRival)
                 .toList();
-        ClaimLog.Position previous = confirmed;
-        boolean intact =
-                view.own().contains(written) && (previous == null || view.own().contains(previous));
+        ClaimLog.Position previous = lastConfirmedPosition;
+        boolean hasOwnRecords =
+                readBack.own().contains(written) && (previous == null || readBack.own().contains(previous));
         synchronized (this) {
-            broken = view.broken();
-            // Asking notes a lapse before the renewal hides it.
-            if (loss().isEmpty() && !(intact && rivals.isEmpty())) {
-                lapse = intact
+            broken = readBack.broken();
+            // The check for a loss must precede the start of the new term below, which would hide that the old term
+            // has ended. The first reason for a loss is kept.
+            if (loss().isEmpty() && !(hasOwnRecords && rivals.isEmpty())) {
+                lossReason = hasOwnRecords
                         ? "an earlier claim is live: " + rivals.get(0).describe()
                         : "its record is gone; the topic was recreated or truncated, or another tool found it expired";
             }
-            if (!intact || renewed.isOlderThan(term)) {
-                lapses.incrementAndGet();
+            if (!hasOwnRecords || termStart.isOlderThan(term)) {
+                countedLapses.incrementAndGet();
             }
-            confirmed = written;
-            renewed = before;
+            lastConfirmedPosition = written;
+            termStart = beforeWrite;
         }
         return rivals;
     }
 
-    private void keep() {
-        Duration interval = Collections.min(List.of(expiry.dividedBy(6), LONGEST_INTERVAL));
+    /**
+     * The body of the renewal thread. Renews the claim until the lease or the log is closed, or the claim is broken or lost (for a loss,
+     * see {@link #persist}). Then removes the claim's record.
+     */
+    private void renewUntilEnded() {
+        Duration interval = Collections.min(List.of(expiry.dividedBy(6), MAX_RENEWAL_INTERVAL));
+        // An announced claim has no record yet, so it is written at once.
         Duration pause = token == ClaimRecord.FIRST ? Duration.ZERO : interval;
         try {
-            while (!closing.await(pause.toMillis(), TimeUnit.MILLISECONDS)
+            while (!closeRequested.await(pause.toMillis(), TimeUnit.MILLISECONDS)
                     && !broken
                     && !log.isClosed()
-                    && (persistent || loss().isEmpty())) {
-                pause = renew() ? interval : AFTER_FAILURE;
-                if (LoginWait.failureIn(failure).isPresent()) {
-                    // Attempts can lock an account, and an open producer makes one every second.
+                    && (renewsAfterLoss || loss().isEmpty())) {
+                pause = renew() ? interval : PAUSE_AFTER_FAILURE;
+                // Failed logins can lock an account, and an open producer tries one every second. So close the
+                // producer until the next renewal, and renew only rarely once the term is over.
+                if (LoginWait.failureIn(renewalFailure).isPresent()) {
                     producer.close(Duration.ZERO);
-                    pause = renewed.isOlderThan(term) ? DEFAULT_EXPIRY : interval;
+                    pause = termStart.isOlderThan(term) ? DEFAULT_EXPIRY : interval;
                 }
             }
-            if (closing.getCount() == 0 || !log.isClosed()) {
-                remove(log.key(id()));
+            // If only the log was closed, and not this lease, the claim is left to expire.
+            if (closeRequested.getCount() == 0 || !log.isClosed()) {
+                tryWriteTombstone(log.key(id()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -229,29 +281,30 @@ public final class Lease implements AutoCloseable {
         }
     }
 
+    /** Writes and reads back one renewal. Returns false if Kafka failed; true does not mean that the claim is still held. */
     private boolean renew() {
         try {
-            if (failure != null) {
-                // The producer may know only brokers that are gone or cut off.
+            if (renewalFailure != null) {
+                // Replace the producer after a failed renewal: it may know only brokers that are gone or cut off.
                 log.findBrokers();
-                Producer<String, String> failed = producer;
+                Producer<String, String> failedProducer = producer;
                 producer = log.producer(expiry);
-                failed.close(Duration.ZERO);
+                failedProducer.close(Duration.ZERO);
             }
-            Moment before = Moment.now();
-            var unused = confirm(write(), before);
-            failure = null;
+            Moment beforeWrite = Moment.now();
+            var unused = readBackAndStartTerm(appendClaim(), beforeWrite);
+            renewalFailure = null;
         } catch (KafkaException e) {
-            if (failure == null) {
+            if (renewalFailure == null) {
                 LOGGER.warn(
                         "Could not renew the claim on {}; trying again: {}", claim.subject(), AdminErrors.reason(e));
             }
-            failure = e;
+            renewalFailure = e;
         }
-        return failure == null;
+        return renewalFailure == null;
     }
 
-    private void remove(String key) {
+    private void tryWriteTombstone(String key) {
         try {
             var unused = log.send(producer, key, null);
         } catch (KafkaException | IllegalStateException e) { // a failed login closes the producer
@@ -259,12 +312,12 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /** Releases the claim. In an outage this returns after a few seconds, and the claim expires. */
+    /** Releases the claim: the renewal thread removes its record. In an outage this returns after 5 s, and the claim expires instead. */
     @Override
     public void close() {
-        closing.countDown();
+        closeRequested.countDown();
         try {
-            keeper.join(LONGEST_INTERVAL.toMillis());
+            renewalThread.join(MAX_RENEWAL_INTERVAL.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -23,66 +23,77 @@ import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.jspecify.annotations.Nullable;
 
-/** The diagnosis of one connection. It opens connections and logs in, so all calls that fail at about the same time share one. Thread-safe. */
+/**
+ * Explains why the clients of one connection fail, where Kafka reports only a timeout or a failed login. It runs a
+ * {@link ConnectionDiagnosis} on a background thread when a call asks for one, and adds the finding to the call's error or gap.
+ *
+ * <p>{@link #attachTo} puts an instance into the client settings, where every client of the connection finds it through its
+ * {@link ClientContext}. A diagnosis opens connections and logs in, so all calls that fail at about the same time share one. Thread-safe.
+ */
 public final class Diagnoses implements Diagnoser {
-    /** How long an address may be silent. The caller has already waited for its own timeout. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    /** How long the diagnosis waits for an address to answer. It is short, because a failed call has already waited for its own timeout. */
+    private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(3);
 
     private final Map<String, ?> settings;
-    private @Nullable FutureTask<ConnectionDiagnosis> latest;
-    private volatile long endedAt;
+    private @Nullable FutureTask<ConnectionDiagnosis> latestDiagnosis;
+    private volatile long latestEndedAtNanos;
 
     private Diagnoses(Map<String, ?> settings) {
         this.settings = ClientContext.of(settings).addTo(settings);
     }
 
-    /** The diagnosis that is attached to the settings, or else a new one. */
+    /** Returns the instance that is attached to the settings, or else a new one, which is not attached. */
     public static Diagnoses of(Map<String, ?> settings) {
         return ClientContext.of(settings).diagnoser() instanceof Diagnoses attached
                 ? attached
                 : new Diagnoses(settings);
     }
 
-    /** A copy of the settings whose clients explain their failures, and are created with this thread's class loader. */
+    /** Returns a copy of the settings whose clients explain their failures, and are created with this thread's class loader. */
     public static Map<String, Object> attachTo(Map<String, ?> settings) {
         return new ClientContext(new Diagnoses(settings)).addTo(settings);
     }
 
     @Override
     public Optional<Fault> fault(Duration maxAge, Duration wait) {
-        return failure(maxAge, wait)
-                .map(found -> new Fault(
-                        text(found),
-                        found.isDefinite(),
-                        message -> error(found.problem().orElseThrow(), message)));
+        return awaitFailedDiagnosis(maxAge, wait)
+                .map(diagnosis -> new Fault(
+                        summaryAndRemedy(diagnosis),
+                        diagnosis.isDefinite(),
+                        message -> toKafkaException(diagnosis.problem().orElseThrow(), message)));
     }
 
-    /** For a gap that no call has explained, for example because the client could not be created. */
+    /**
+     * Adds the diagnosis to a gap that has none yet, for example because the client could not be created. Returns the gap unchanged if the
+     * diagnosis finds no problem in time.
+     */
     public Gap explain(Gap gap) {
         return DiagnosedGap.in(gap).isPresent()
                 ? gap
-                : failure(gap).map(found -> text(found).addTo(gap)).orElse(gap);
+                : awaitFailedDiagnosis(gap).map(diagnosis -> summaryAndRemedy(diagnosis).addTo(gap)).orElse(gap);
     }
 
-    /** Runs the call, and adds the whole report to its exception if it cannot connect. */
+    /** Runs the call. If it cannot observe the cluster and the diagnosis finds a problem, adds the whole diagnosis to its exception. */
     public <T> T around(Supplier<T> call) {
         try {
             return call.get();
         } catch (ClusterObservationException e) {
-            throw failure(e.gap()).map(e::withDiagnosis).orElse(e);
+            throw awaitFailedDiagnosis(e.gap()).map(e::withDiagnosis).orElse(e);
         }
     }
 
-    private Optional<ConnectionDiagnosis> failure(Gap gap) {
+    /** Waits for a diagnosis that explains the gap. Starts none if the gap only says that the client was closed. */
+    private Optional<ConnectionDiagnosis> awaitFailedDiagnosis(Gap gap) {
         return AdminErrors.isClientClosed(gap)
                 ? Optional.empty()
-                : failure(ClientContext.KEPT, ClientContext.DIAGNOSIS.multipliedBy(2));
+                : awaitFailedDiagnosis(ClientContext.KEPT, ClientContext.DIAGNOSIS.multipliedBy(2));
     }
 
-    private Optional<ConnectionDiagnosis> failure(Duration maxAge, Duration wait) {
+    /** Waits for a recent diagnosis, and returns it if it found a problem. Empty if it found none, threw, or took longer than the wait. */
+    private Optional<ConnectionDiagnosis> awaitFailedDiagnosis(Duration maxAge, Duration wait) {
         try {
-            return Optional.of(recent(maxAge).get(wait.toMillis(), TimeUnit.MILLISECONDS))
-                    .filter(found -> !found.isSuccess());
+            return Optional.of(recentOrNewDiagnosis(maxAge).get(wait.toMillis(), TimeUnit.MILLISECONDS))
+                    .filter(diagnosis -> !diagnosis.isSuccess());
         } catch (TimeoutException | ExecutionException e) {
             return Optional.empty(); // the call keeps Kafka's own error
         } catch (InterruptedException e) {
@@ -91,17 +102,18 @@ public final class Diagnoses implements Diagnoser {
         }
     }
 
-    private synchronized FutureTask<ConnectionDiagnosis> recent(Duration maxAge) {
-        FutureTask<ConnectionDiagnosis> task = latest;
-        if (task == null || (task.isDone() && Time.system().nanos() - endedAt >= maxAge.toNanos())) {
+    /** Returns the diagnosis that is running or that ended less than {@code maxAge} ago, or else starts a new one. */
+    private synchronized FutureTask<ConnectionDiagnosis> recentOrNewDiagnosis(Duration maxAge) {
+        FutureTask<ConnectionDiagnosis> task = latestDiagnosis;
+        if (task == null || (task.isDone() && Time.system().nanos() - latestEndedAtNanos >= maxAge.toNanos())) {
             task = new FutureTask<>(() -> {
                 try {
-                    return ConnectionDiagnosis.of(settings, PATIENCE);
+                    return ConnectionDiagnosis.of(settings, ADDRESS_TIMEOUT);
                 } finally {
-                    endedAt = Time.system().nanos();
+                    latestEndedAtNanos = Time.system().nanos();
                 }
             });
-            latest = task;
+            latestDiagnosis = task;
             Thread thread = new Thread(task, "quorate-diagnosis");
             thread.setDaemon(true);
             thread.start();
@@ -109,12 +121,12 @@ public final class Diagnoses implements Diagnoser {
         return task;
     }
 
-    private static DiagnosedGap text(ConnectionDiagnosis found) {
-        return new DiagnosedGap(found.summary(), found.remedy());
+    private static DiagnosedGap summaryAndRemedy(ConnectionDiagnosis diagnosis) {
+        return new DiagnosedGap(diagnosis.summary(), diagnosis.remedy());
     }
 
-    /** How a call of a running client ends: with a failed login, or else a timeout. */
-    private static Throwable error(ConnectionProblem problem, String message) {
+    /** Returns the kind of exception with which Kafka's client would fail for this problem: an authentication error, or else a timeout. */
+    private static Throwable toKafkaException(ConnectionProblem problem, String message) {
         return switch (problem) {
             case LOGIN_FAILED, SASL_NOT_ENABLED -> new SaslAuthenticationException(message);
             case MECHANISM_NOT_ENABLED -> new UnsupportedSaslMechanismException(message);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Adds a diagnosis to failures to connect. */
+/** Explains failures to connect: runs one shared diagnosis for the clients of a connection, and adds its finding to their errors. */
 @NullMarked
 package io.quorate.internal.connection;
 
