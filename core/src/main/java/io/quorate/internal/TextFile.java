@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the files that users supply, such as policies, settings, backups and CSV, in the encodings in which editors and shells save them:
- * UTF-8, and UTF-16 as Windows writes it, each with or without a byte order mark. {@code Files.readString} detects neither UTF-16 nor a mark. The
- * methods differ in how they treat bytes that are not valid in the detected encoding.
+ * UTF-8, and UTF-16 as Windows writes it, each with or without a byte order mark. {@code Files.readString} detects neither UTF-16 nor
+ * a mark. The methods differ in how they treat bytes that are not valid in the detected encoding.
  */
 public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
