@@ -10,27 +10,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the value of {@code bootstrap.servers} or {@code bootstrap.controllers}. */
+/**
+ * Parses and formats the entries of {@code bootstrap.servers} and {@code bootstrap.controllers}, for code that tests or replaces the
+ * addresses before Kafka's client sees them.
+ */
 public final class Addresses {
+    /** A host name, an IPv4 address, or an IPv6 address with an optional zone. */
     private static final Pattern HOST = Pattern.compile("[\\w.-]+|[\\p{XDigit}.]*(:[\\p{XDigit}.]*){2,8}(%[\\w.-]+)?");
 
-    /** As in Kafka's clients, a protocol is allowed and ignored. */
+    /** {@code HOST:PORT} or {@code [HOST]:PORT}. As in Kafka's clients, a prefix such as {@code SSL://} is allowed and ignored. */
     private static final Pattern ENTRY = Pattern.compile("(?:[\\w%.-]*://)?\\[?([\\w%.:-]*)]?:(\\d{1,5})");
 
     private Addresses() {}
 
-    /** An element for each entry of a text or a list that is not blank; empty where the entry is not an address. */
+    /** Parses a comma-separated text or a collection. Blank entries are skipped, and an entry that is no address gives an empty element. */
     public static List<Optional<Endpoint>> parse(Object value) {
         Stream<?> entries = value instanceof Collection<?> all
                 ? all.stream()
                 : Stream.of(value.toString().split(",", -1));
         return entries.map(entry -> String.valueOf(entry).strip())
                 .filter(entry -> !entry.isEmpty())
-                .map(Addresses::endpoint)
+                .map(Addresses::parseEntry)
                 .toList();
     }
 
-    /** The valid bootstrap addresses in settings whose variables are filled in. */
+    /** The distinct valid bootstrap addresses. The variables of config providers must already be filled in. */
     static List<Endpoint> of(Map<String, Object> resolved) {
         return parse(resolved.getOrDefault(key(resolved), "")).stream()
                 .flatMap(Optional::stream)
@@ -38,18 +42,19 @@ public final class Addresses {
                 .toList();
     }
 
+    /** {@code bootstrap.servers} if that setting has an entry, and otherwise {@code bootstrap.controllers}. */
     static String key(Map<String, Object> resolved) {
         return parse(resolved.getOrDefault("bootstrap.servers", "")).isEmpty()
                 ? "bootstrap.controllers"
                 : "bootstrap.servers";
     }
 
-    /** As an entry of {@code bootstrap.servers}. */
+    /** The address as an entry of {@code bootstrap.servers}, with brackets around an IPv6 address. */
     public static String format(Endpoint address) {
         return (address.host().contains(":") ? "[" + address.host() + "]" : address.host()) + ":" + address.port();
     }
 
-    private static Optional<Endpoint> endpoint(String entry) {
+    private static Optional<Endpoint> parseEntry(String entry) {
         Matcher parts = ENTRY.matcher(entry);
         return !parts.matches() || !HOST.matcher(parts.group(1)).matches() || Integer.parseInt(parts.group(2)) > 0xffff
                 ? Optional.empty()

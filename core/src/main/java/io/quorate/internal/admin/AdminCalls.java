@@ -25,52 +25,59 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The one path to {@code Admin}. Every call has a timeout, is cut into batches that Kafka accepts, and has a result for each key. An
- * authorization error names the missing ACL. Immutable.
+ * The one path to {@code Admin}, for every feature of the library. A feature picks a group of calls, such as {@link #topics}, whose methods
+ * describe each request as a {@link Call} and hand it back to this class. Every call then has a timeout, is cut into batches that Kafka
+ * accepts, and has a result for each key. An authorization error names the missing ACL. Immutable.
  *
- * <p>A <b>read</b> returns a {@link Reply} or {@link Replies} at once, and is {@linkplain ReadRetry repeated} after a transient error.
+ * <p>A <b>read</b> returns a {@link Reply} or {@link Replies} without waiting for the response, and is {@linkplain ReadRetry repeated}
+ * after a transient error.
  *
- * <p>A <b>write</b> blocks, and returns the error of each key that failed; one without keys throws its error. It is sent again only if
- * the controller rejected it for a mutation quota. After any other error the caller must read first: see {@link #writeAndRecheck}.
+ * <p>A <b>write</b> blocks, and returns the error of each key that failed; one without keys throws its error. This class sends it again by
+ * itself only if the controller rejected it for a mutation quota. After any other error the caller must read first: see
+ * {@link #writeAndRecheck}. The package's description lists every retry and wait.
  */
 public final class AdminCalls {
-    private static final Duration QUOTA_WAIT = Duration.ofMinutes(5);
+    private static final Duration DEFAULT_QUOTA_WAIT = Duration.ofMinutes(5);
+    /** The pause before a read that checks a write, and the margin that is added to a throttle time. */
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
     /** How long brokers get to show a change that the controller is known to have. */
-    private static final Duration PROPAGATION = Duration.ofSeconds(5);
+    private static final Duration PROPAGATION_WAIT = Duration.ofSeconds(5);
 
     private final Admin admin;
     private final Duration callTimeout;
     private final Duration quotaWait;
-    private final boolean retries;
-    private final Deadline deadline;
+    private final boolean retriesReads;
+    private final Deadline overallDeadline;
 
     public AdminCalls(Admin admin, Duration callTimeout) {
-        this(admin, callTimeout, QUOTA_WAIT, true, Deadline.NONE);
+        this(admin, callTimeout, DEFAULT_QUOTA_WAIT, true, Deadline.NONE);
     }
 
-    private AdminCalls(Admin admin, Duration callTimeout, Duration quotaWait, boolean retries, Deadline deadline) {
+    private AdminCalls(Admin admin, Duration callTimeout, Duration quotaWait, boolean retriesReads, Deadline overallDeadline) {
         ClientFeature.demandOldest();
         this.admin = requireNonNull(admin, "admin");
         this.callTimeout = callTimeout;
         this.quotaWait = quotaWait;
-        this.retries = retries;
-        this.deadline = deadline;
+        this.retriesReads = retriesReads;
+        this.overallDeadline = overallDeadline;
     }
 
-    /** For probes to which a timeout is an answer. */
+    /** A copy whose reads are not repeated after a transient error, for probes to which a timeout is an answer. */
     public AdminCalls withoutRetries() {
-        return new AdminCalls(admin, callTimeout, quotaWait, false, deadline);
+        return new AdminCalls(admin, callTimeout, quotaWait, false, overallDeadline);
     }
 
-    /** For a shortcut that a full read replaces if it fails: its calls share a quarter of one timeout. */
+    /**
+     * A copy without retries whose calls together get a quarter of one call timeout, from now. It is for an optional read, whose failure
+     * the caller can make up for.
+     */
     public AdminCalls briefly() {
         return withoutRetries().within(callTimeout.dividedBy(4));
     }
 
     /** Limits how long a write waits for a mutation quota; five minutes if not set. */
     public AdminCalls withQuotaWait(Duration limit) {
-        return new AdminCalls(admin, callTimeout, limit, retries, deadline);
+        return new AdminCalls(admin, callTimeout, limit, retriesReads, overallDeadline);
     }
 
     /**
@@ -78,12 +85,12 @@ public final class AdminCalls {
      * a later call fails at once with a {@code TimeoutException}. An earlier limit stays in force.
      */
     public AdminCalls within(Duration limit) {
-        return new AdminCalls(admin, callTimeout, quotaWait, retries, Deadline.after(deadline.cap(limit)));
+        return new AdminCalls(admin, callTimeout, quotaWait, retriesReads, Deadline.after(overallDeadline.cap(limit)));
     }
 
     /** What is left of the limit of {@link #within}; never negative, and practically infinite without a limit. */
     public Duration timeLeft() {
-        return deadline.left();
+        return overallDeadline.left();
     }
 
     /** The client, to be passed to other features. */
@@ -95,15 +102,20 @@ public final class AdminCalls {
         return callTimeout;
     }
 
-    /** Adds the diagnosis of this connection to an error inside a result, or to one of its producers or consumers. */
+    /**
+     * Adds the {@linkplain ClientContext#explain(KafkaException) diagnosis} of this connection to an error that did not pass through
+     * {@link Replies}: one inside a successful result, or one of a producer or consumer. With an application's own client, the error stays
+     * as it is.
+     */
     public KafkaException explain(KafkaException error) {
         return AdminConnection.of(admin)
-                .map(own -> own.context.explain(error, diagnosisWait(callTimeout, deadline)))
+                .map(connection -> connection.context.explain(error, diagnosisWait(callTimeout, overallDeadline)))
                 .orElse(error);
     }
 
-    static Duration diagnosisWait(Duration timeout, Deadline deadline) {
-        return deadline.cap(Collections.min(List.of(ClientContext.DIAGNOSIS, timeout.dividedBy(2))));
+    /** How long a failed call waits for a diagnosis: half its timeout, at most five seconds, and not beyond the overall deadline. */
+    static Duration diagnosisWait(Duration timeout, Deadline overallDeadline) {
+        return overallDeadline.cap(Collections.min(List.of(ClientContext.DIAGNOSIS, timeout.dividedBy(2))));
     }
 
     public ClusterCalls cluster() {
@@ -134,35 +146,46 @@ public final class AdminCalls {
         return new AccessCalls(this);
     }
 
-    /** Calls to the leaders of partitions, for one operation. Topics other than those that were just observed are described first. */
+    /**
+     * Calls to the leaders of partitions, for one operation. A topic that is not among the observed ones is described before its first
+     * call.
+     */
     public LeaderCalls leaders(Collection<Topic> observed) {
         return new LeaderCalls(this, observed);
     }
 
     /**
-     * Writes. If keys fail with a transient error, reads their state, and writes once more those that were not applied. It also reads
-     * if a repeated write {@linkplain LateWrites conflicts} with what may be its own first request.
+     * Writes, and lets a new read decide about each key that failed with a transient error: an applied key counts as a success, and a key
+     * that was not applied is written once more. It also reads if a repeated write {@linkplain LateWrites conflicts} with what may be its
+     * own first request.
+     *
+     * @param write writes the given keys, and returns the error of each key that failed; it is called at most twice
+     * @param read reads the state of the given keys, and returns a function that judges each of them
+     * @return the error of each key that is not known to be applied
      */
     public static <K> Map<K, KafkaException> writeAndRecheck(
             Collection<K> keys,
             Function<List<K>, Map<K, KafkaException>> write,
             Function<List<K>, Function<K, Recheck>> read) {
         Map<K, KafkaException> failures = new LinkedHashMap<>(write.apply(List.copyOf(keys)));
-        confirm(keysOf(failures, LateWrites::isMarked), read, failures);
-        List<K> unsure = keysOf(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.caused(error));
-        List<K> again = recheck(unsure, read, failures);
-        if (!again.isEmpty()) {
-            again.forEach(failures::remove);
-            Map<K, KafkaException> second = write.apply(again);
-            failures.putAll(second);
-            // The first write may have arrived late, and made the second one fail.
-            List<K> unseen = recheck(keysOf(second, error -> !Deadline.caused(error)), read, failures);
-            confirm(keysOf(subset(second, unseen), LateWrites::isConflict), read, failures);
+        // ZooKeeperGuard has resent these keys, so their conflict may be with their own first request.
+        awaitAppliedAndClearFailures(keysWithError(failures, LateWrites::isMarked), read, failures);
+        // After the overall deadline, neither a read nor another write could succeed.
+        List<K> transientlyFailed = keysWithError(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.caused(error));
+        List<K> toRewrite = clearAppliedAndListNotApplied(transientlyFailed, read, failures);
+        if (!toRewrite.isEmpty()) {
+            toRewrite.forEach(failures::remove);
+            Map<K, KafkaException> rewriteFailures = write.apply(toRewrite);
+            failures.putAll(rewriteFailures);
+            // The first write may have arrived late and made the second one fail, so any error of the second is
+            // checked.
+            List<K> stillNotApplied = clearAppliedAndListNotApplied(keysWithError(rewriteFailures, error -> !Deadline.caused(error)), read, failures);
+            awaitAppliedAndClearFailures(keysWithError(subset(rewriteFailures, stillNotApplied), LateWrites::isConflict), read, failures);
         }
         return failures;
     }
 
-    /** The same for a write without keys. */
+    /** The same for a write without keys, whose remaining error is thrown. */
     public static void writeAndRecheck(Runnable write, Supplier<Recheck> read) {
         AdminErrors.throwFirst(writeAndRecheck(
                 List.of(write),
@@ -177,7 +200,7 @@ public final class AdminCalls {
                 keys -> key -> read.get()));
     }
 
-    /** Assigns the failures of a write to the steps that it was made for. */
+    /** Turns the failures of a write, which are by Kafka's key, into failures by the caller's steps. Several steps may share a key. */
     public static <S, K> Map<S, KafkaException> byKey(
             Collection<S> steps, Function<S, K> key, Map<K, KafkaException> failures) {
         Map<S, KafkaException> failed = new LinkedHashMap<>();
@@ -186,18 +209,25 @@ public final class AdminCalls {
         return failed;
     }
 
-    /** Reads until the brokers show the change that a conflict has revealed. It does not write, which would only conflict again. */
-    private static <K> void confirm(
+    /**
+     * For keys whose write has conflicted: repeats the read for up to five seconds while it shows them as not applied, and removes the
+     * applied ones from the failures. The conflict shows that the controller has a change, which brokers may not show yet. It does not
+     * write, which would only conflict again.
+     */
+    private static <K> void awaitAppliedAndClearFailures(
             List<K> keys, Function<List<K>, Function<K, Recheck>> read, Map<K, KafkaException> failures) {
-        Deadline shown = Deadline.after(PROPAGATION);
-        List<K> unseen = keys;
-        while (!unseen.isEmpty() && !shown.hasPassed()) {
-            unseen = recheck(unseen, read, failures);
+        Deadline propagationEnd = Deadline.after(PROPAGATION_WAIT);
+        List<K> notApplied = keys;
+        while (!notApplied.isEmpty() && !propagationEnd.hasPassed()) {
+            notApplied = clearAppliedAndListNotApplied(notApplied, read, failures);
         }
     }
 
-    /** Removes the applied keys from the failures, and returns those that were not applied. */
-    private static <K> List<K> recheck(
+    /**
+     * Reads once, removes the applied keys from the failures, and returns the keys that were not applied. A key whose state is unknown
+     * keeps its failure and is not returned, so it is not written again.
+     */
+    private static <K> List<K> clearAppliedAndListNotApplied(
             List<K> keys, Function<List<K>, Function<K, Recheck>> read, Map<K, KafkaException> failures) {
         if (keys.isEmpty()) {
             return keys;
@@ -216,13 +246,14 @@ public final class AdminCalls {
         return found.getOrDefault(Recheck.NOT_APPLIED, List.of());
     }
 
+    /** Starts a call. A write also uses this for each of its attempts, with retries turned off. */
     <K, V> Replies<K, V> read(Collection<K> keys, Call<K, V> call) {
         return new Replies<>(
                 call,
                 keys,
                 callTimeout,
-                new ReadRetry(admin, callTimeout, retries, deadline),
-                deadline,
+                new ReadRetry(admin, callTimeout, retriesReads, overallDeadline),
+                overallDeadline,
                 AdminConnection.of(admin));
     }
 
@@ -234,17 +265,19 @@ public final class AdminCalls {
         AdminErrors.throwFirst(write(List.of(call.name()), call));
     }
 
+    /** Sends the batches one after another, and returns the error of each key that failed or was not sent. */
     <K> Map<K, KafkaException> write(Collection<K> keys, Call<K, ?> call) {
         Map<K, KafkaException> failures = new LinkedHashMap<>();
         long start = Time.system().nanos();
         for (List<K> batch : call.batches(List.copyOf(keys), key -> key)) {
-            // A throttled connection is muted and a silent cluster stays silent: more batches would only add timeouts.
-            Optional<KafkaException> blocked = failures.values().stream()
+            // If an earlier batch is still throttled or had no response, the later ones get its error without being
+            // sent. A throttled connection is muted and a silent cluster stays silent, so they would only add timeouts.
+            Optional<KafkaException> blockingError = failures.values().stream()
                     .filter(error -> AdminErrors.throttleTime(error).isPresent()
                             || AdminErrors.classify(error) == AdminErrors.Kind.OUTCOME_UNKNOWN)
                     .findFirst();
-            if (blocked.isPresent()) {
-                batch.forEach(key -> failures.put(key, blocked.get()));
+            if (blockingError.isPresent()) {
+                batch.forEach(key -> failures.put(key, blockingError.get()));
             } else {
                 failures.putAll(writeWithinQuota(batch, call, start));
             }
@@ -252,44 +285,51 @@ public final class AdminCalls {
         return failures;
     }
 
-    private <K> Map<K, KafkaException> writeWithinQuota(List<K> batch, Call<K, ?> call, long start) {
+    /**
+     * Sends one batch. While the controller rejects keys for a mutation quota, it waits as long as the controller asks, and sends those
+     * keys again; the rejection proves that they were not applied. It stops if no key is throttled, if the next wait would reach the
+     * overall deadline, or if that wait would end later than {@code quotaWait} after the start of the whole write.
+     */
+    private <K> Map<K, KafkaException> writeWithinQuota(List<K> batch, Call<K, ?> call, long writeStartNanos) {
         Map<K, KafkaException> failures = new LinkedHashMap<>();
-        Poller.pacedBy((polls, elapsed) -> throttleTime(failures).orElseThrow(), Time.system())
+        Poller.pacedBy((polls, elapsed) -> longestThrottleWait(failures).orElseThrow(), Time.system())
                 .until(
                         "the mutation quota",
                         () -> {
-                            List<K> open = failures.isEmpty()
+                            // Only the first attempt has no failures yet.
+                            List<K> toSend = failures.isEmpty()
                                     ? batch
-                                    : keysOf(failures, error -> AdminErrors.throttleTime(error)
+                                    : keysWithError(failures, error -> AdminErrors.throttleTime(error)
                                             .isPresent());
-                            open.forEach(failures::remove);
-                            failures.putAll(withoutRetries().read(open, call).failures());
-                            return throttleTime(failures);
+                            toSend.forEach(failures::remove);
+                            failures.putAll(withoutRetries().read(toSend, call).failures());
+                            return longestThrottleWait(failures);
                         },
                         wait -> wait.isEmpty()
-                                || wait.get().compareTo(deadline.left()) >= 0
+                                || wait.get().compareTo(overallDeadline.left()) >= 0
                                 || wait.get()
-                                                .plusNanos(Time.system().nanos() - start)
+                                                .plusNanos(Time.system().nanos() - writeStartNanos)
                                                 .compareTo(quotaWait)
                                         > 0);
         return failures;
     }
 
-    private static Optional<Duration> throttleTime(Map<?, KafkaException> failures) {
+    /** The longest wait that the controller has asked for, plus a margin; empty if no key is throttled. */
+    private static Optional<Duration> longestThrottleWait(Map<?, KafkaException> failures) {
         return failures.values().stream()
                 .flatMap(error -> AdminErrors.throttleTime(error).stream())
                 .max(Comparator.naturalOrder())
                 .map(MIN_PAUSE::plus);
     }
 
-    private static <K> List<K> keysOf(Map<K, KafkaException> failures, Predicate<KafkaException> wanted) {
+    private static <K> List<K> keysWithError(Map<K, KafkaException> failures, Predicate<KafkaException> wanted) {
         return failures.entrySet().stream()
                 .filter(failure -> wanted.test(failure.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /** The entries of one batch. */
+    /** The entries of these keys, all of which must be present. A sender uses it to pick the values of one batch. */
     static <K, V> Map<K, V> subset(Map<K, ? extends V> all, List<K> keys) {
         Map<K, V> some = new LinkedHashMap<>();
         keys.forEach(key -> some.put(key, requireNonNull(all.get(key))));

@@ -46,9 +46,13 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The one classification of Kafka's errors. */
+/**
+ * Decides what an error of Kafka means ({@link #classify}), and words it as a reason or a {@link Gap}, the record of something that could
+ * not be read. Every feature asks here before it repeats, reports or ignores a failure. Kafka's own hierarchy is not enough for that: it
+ * marks a missing topic as retriable, and also a timeout, after which a write may have been applied.
+ */
 public final class AdminErrors {
-    /** Part of the reason of a change to a group that timed out. */
+    /** Part of the reason of a change to a group that timed out. Callers recognize such a change by this text. */
     public static final String MAY_STILL_APPLY = "The outcome is unknown: the change may still take effect";
 
     private AdminErrors() {}
@@ -59,7 +63,7 @@ public final class AdminErrors {
         RETRIABLE,
         /** No response arrived, so a write may have been applied: read before writing again. */
         OUTCOME_UNKNOWN,
-        /** Authentication or authorization failed. Only a run waits for the former: see {@link LoginWait}. */
+        /** Authentication or authorization failed. Only a run waits for a failed login to pass: see {@link LoginWait}. */
         DENIED,
         /** The cluster does not offer the call. */
         UNSUPPORTED,
@@ -81,7 +85,7 @@ public final class AdminErrors {
                 || error instanceof SecurityDisabledException) {
             return Kind.UNSUPPORTED;
         }
-        // Kafka marks several errors of the next two kinds as retriable, so these come first.
+        // Several errors of the next three kinds are RetriableExceptions, so these tests come before that one.
         if (error instanceof UnknownTopicOrPartitionException
                 || error instanceof UnknownTopicIdException
                 || error instanceof GroupIdNotFoundException
@@ -110,12 +114,18 @@ public final class AdminErrors {
         return kind == Kind.RETRIABLE || kind == Kind.OUTCOME_UNKNOWN;
     }
 
-    /** Whether a write should be repeated after a new read. The layer has already waited for a mutation quota as long as it may. */
+    /**
+     * Whether a write should be repeated if a new read shows that it was not applied. A rejection for a mutation quota should not, because
+     * {@link AdminCalls} has already waited for the quota as long as it may.
+     */
     public static boolean isWorthRewriting(Throwable error) {
         return isTransient(error) && throttleTime(error).isEmpty();
     }
 
-    /** Whether the error is about the requested change, not about the caller or the moment. */
+    /**
+     * Whether Kafka has refused the requested change itself, as opposed to a denial, a transient error or any other {@link Kind}. An
+     * unknown server error does not count, because it says nothing about the change.
+     */
     public static boolean isRejection(Throwable error) {
         return classify(error) == Kind.REJECTED && !isUnknownServerError(error);
     }
@@ -127,7 +137,7 @@ public final class AdminErrors {
         return error.getClass().getSimpleName().equals("SchemaException") || (cause != null && isUnparsable(cause));
     }
 
-    /** Whether a denial comes from the TLS handshake or the SASL authentication, and not from a missing ACL. */
+    /** Whether the TLS handshake, the SASL authentication or the login module has failed. A missing ACL is no failed login. */
     public static boolean isFailedLogin(Throwable error) {
         // A client whose login module gets no token or ticket cannot even be created.
         return unwrap(error) instanceof AuthenticationException
@@ -138,12 +148,18 @@ public final class AdminErrors {
         return unwrap(error) instanceof AuthorizationException;
     }
 
-    /** Whether the client cannot connect until somebody changes a setting, for example because it has the wrong protocol. */
+    /**
+     * Whether this is a timeout from {@link #definite}: the client cannot connect until somebody changes a setting, for example because it
+     * has the wrong protocol. A failed login from that method does not have this mark.
+     */
     public static boolean isDefinite(Throwable error) {
         return ClientFailures.causes(error).anyMatch(Definite.class::isInstance);
     }
 
-    /** What the call would have ended with: a failed login, or else a timeout. */
+    /**
+     * The error for a call that is ended early by a definite diagnosis. It has the type that Kafka's client would have ended with: a failed
+     * login, or else a timeout.
+     */
     static KafkaException definite(Diagnoser.Fault fault) {
         String message = fault.text().addTo("Gave up connecting.");
         return fault.error().apply(message) instanceof AuthenticationException login
@@ -151,6 +167,7 @@ public final class AdminErrors {
                 : new TimeoutException(message, new Definite());
     }
 
+    /** The cause that marks a timeout for {@link #isDefinite}. */
     private static final class Definite extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -164,7 +181,7 @@ public final class AdminErrors {
         return error instanceof SecurityDisabledException;
     }
 
-    /** Brokers answer so while a migration changes the controller, among other causes. */
+    /** Brokers answer with this error while a migration changes the controller, among other causes. */
     public static boolean isUnknownServerError(Throwable error) {
         return error instanceof UnknownServerException;
     }
@@ -174,7 +191,10 @@ public final class AdminErrors {
         return gap.cause().contains("AdminClient is closing");
     }
 
-    /** The broker's own reason. */
+    /**
+     * The error's simple class name and message, with a remedy if it is a rejection for a mutation quota. {@link Reasons} attaches the
+     * error, and the mark of a failed login, to the identity of the returned string, so plain concatenation loses both.
+     */
     public static String reason(Throwable thrown) {
         Throwable error = unwrap(thrown);
         String text = error.getClass().getSimpleName() + ": " + error.getMessage()
@@ -219,6 +239,7 @@ public final class AdminErrors {
         }
     }
 
+    /** How long the controller asks the client to wait; empty unless the error is a rejection for a mutation quota. */
     static Optional<Duration> throttleTime(Throwable error) {
         return error instanceof ThrottlingQuotaExceededException quota
                 ? Optional.of(Duration.ofMillis(quota.throttleTimeMs()))
@@ -226,8 +247,9 @@ public final class AdminErrors {
     }
 
     /**
-     * A cluster that has no configs of some type calls the request invalid (groups on 2.8 to 3.6, brokers on MSK Serverless), omits the
-     * resource (2.1), or takes it for an unknown topic (Event Hubs).
+     * Turns the errors by which a cluster says that it has no configs of some type, other than topics, into an
+     * {@code UnsupportedVersionException}. Such a cluster calls the request invalid (groups on 2.8 to 3.6, brokers on MSK Serverless),
+     * omits the resource (2.1, which gives a plain {@code ApiException}), or takes it for an unknown topic (Event Hubs).
      */
     static KafkaException ofDescribeConfigs(ConfigResource resource, KafkaException error) {
         boolean unsupported = resource.type() != ConfigResource.Type.TOPIC
@@ -239,7 +261,10 @@ public final class AdminErrors {
                 : error;
     }
 
-    /** A coordinator appends a change before it waits for the replicas, so a read cannot show that it will not apply. */
+    /**
+     * Adds to each unanswered change of a group that it may still take effect, and what to do. A coordinator appends a change before it
+     * waits for the replicas, so a read cannot show that the change will not apply.
+     */
     static <K> Map<K, KafkaException> ofGroupWrite(Map<K, KafkaException> failures) {
         Map<K, KafkaException> explained = new LinkedHashMap<>(failures);
         explained.replaceAll((key, error) -> classify(error) == Kind.OUTCOME_UNKNOWN
@@ -250,12 +275,17 @@ public final class AdminErrors {
                                         ? ""
                                         : " If __consumer_offsets is below min.insync.replicas, restore its replicas or lower that setting.")
                                 + " Once commits succeed again, read the group before you start its consumers.",
+                        // Keeps the mark of an expired overall deadline as the direct cause.
                         Deadline.caused(error) ? error.getCause() : error)
                 : error);
         return explained;
     }
 
-    /** A diagnosis alone does not show that: the broker that it names may be the missing replica. */
+    /**
+     * Whether the change cannot have reached a coordinator, so that advice about the replicas of {@code __consumer_offsets} would mislead.
+     * A diagnosis counts only if the lookup of the coordinator failed, because otherwise the broker that it names may be the missing
+     * replica.
+     */
     private static boolean reachedNoCoordinator(Throwable error) {
         String message = String.valueOf(error.getMessage());
         return isDefinite(error)
@@ -270,7 +300,7 @@ public final class AdminErrors {
         // A producer that may write to no topic is already denied its id, with an error about the cluster.
         return operation == AclOperation.WRITE && unwrap(thrown) instanceof ClusterAuthorizationException error
                 ? new ClusterAuthorizationException(
-                        denial(error, List.of(required), ResourceType.TOPIC)
+                        denialMessage(error, List.of(required), ResourceType.TOPIC)
                                 + ", or before Kafka 2.8 IDEMPOTENT_WRITE on the cluster",
                         error)
                 : withMissingAcl(thrown, List.of(required));
@@ -281,24 +311,25 @@ public final class AdminErrors {
         Throwable error = unwrap(thrown);
         if (error instanceof TopicAuthorizationException topic) {
             return new TopicAuthorizationException(
-                    denial(error, required, ResourceType.TOPIC), topic.unauthorizedTopics());
+                    denialMessage(error, required, ResourceType.TOPIC), topic.unauthorizedTopics());
         }
         if (error instanceof GroupAuthorizationException group) {
-            return new GroupAuthorizationException(denial(error, required, ResourceType.GROUP), group.groupId());
+            return new GroupAuthorizationException(denialMessage(error, required, ResourceType.GROUP), group.groupId());
         }
         if (error instanceof TransactionalIdAuthorizationException) {
-            return new TransactionalIdAuthorizationException(denial(error, required, ResourceType.TRANSACTIONAL_ID));
+            return new TransactionalIdAuthorizationException(denialMessage(error, required, ResourceType.TRANSACTIONAL_ID));
         }
         if (error instanceof ClusterAuthorizationException) {
-            return new ClusterAuthorizationException(denial(error, required, ResourceType.CLUSTER), error);
+            return new ClusterAuthorizationException(denialMessage(error, required, ResourceType.CLUSTER), error);
         }
         return thrown;
     }
 
-    private static String denial(Throwable error, List<RequiredAcl> required, ResourceType type) {
-        // Some messages contain the whole request, config values included.
-        // A caller's ACL replaces one that was added before: READ and WRITE imply DESCRIBE.
+    /** The message of an authorization error, followed by the first required ACL of the resource type that was denied. */
+    private static String denialMessage(Throwable error, List<RequiredAcl> required, ResourceType type) {
+        // Drops an ACL that was added before. The caller's ACL replaces it, because READ and WRITE imply DESCRIBE.
         String message = String.valueOf(error.getMessage()).replaceFirst(" No ALLOW ACL matches.*", "");
+        // A message that starts like this contains the whole request, config values included.
         return (message.startsWith("Request ") ? "Authorization failed." : message)
                 + required.stream()
                         .filter(acl -> acl.type() == type)
@@ -307,7 +338,7 @@ public final class AdminErrors {
                         .orElse("");
     }
 
-    /** The client wraps some errors in a plain {@link KafkaException}. */
+    /** The broker's error inside a plain {@link KafkaException} or an {@code ExecutionException}, in which the client wraps some errors. */
     public static Throwable unwrap(Throwable error) {
         Throwable cause = error.getCause();
         boolean wrapper = error.getClass() == KafkaException.class || error instanceof ExecutionException;

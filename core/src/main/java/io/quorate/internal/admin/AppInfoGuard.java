@@ -28,46 +28,56 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one of our clients away from the app-info MBean of an application's client with the same id. Every Kafka client registers
- * that MBean if it is absent and removes it on closing, whoever registered it, and no setting prevents either.
+ * Keeps one of our clients away from the app-info MBean of an application's client with the same id. Every Kafka client registers that
+ * MBean if it is absent and removes it on closing, whoever registered it, and no setting prevents either. Without this class, closing our
+ * client would remove the application's MBean.
  *
- * <p>The MBean server notifies on the thread that made the change, which still holds Kafka's lock on these MBeans. Undoing the change
- * there is therefore atomic for all other clients.
+ * <p>{@link KafkaClients} runs the creation and the closing of each client under a guard of its own. Meanwhile the guard listens to the
+ * MBean server and undoes what our client does: it removes an MBean that the client registered, and registers a copy of one that the client
+ * removed.
+ *
+ * <p>The MBean server notifies on the thread that made the change, which still holds Kafka's lock on these MBeans. Undoing the change there
+ * is therefore atomic for all other clients.
  */
 final class AppInfoGuard implements NotificationListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(AppInfoGuard.class);
 
-    /** Inherited, because an Admin removes the MBean on the thread that its constructor starts. */
-    private static final ThreadLocal<AppInfoGuard> ACTING = new InheritableThreadLocal<>();
+    /**
+     * The guard whose client this thread works for, which tells our client's changes from the application's. It is inherited, because an
+     * {@code Admin} removes the MBean on the thread that its constructor starts.
+     */
+    private static final ThreadLocal<AppInfoGuard> GUARD_OF_THREAD = new InheritableThreadLocal<>();
 
     private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     private final Map<ObjectName, Copy> copies = new ConcurrentHashMap<>();
-    private final List<String> spellings;
+    /** The forms that the shared id can have in the name of an MBean: plain and quoted. */
+    private final List<String> idSpellings;
 
     /** Overlapping calls share one listener, so that each change is undone once. */
-    private int watches;
+    private int activeWatches;
 
     /** An empty id is shared with nobody, so nothing is guarded. */
     AppInfoGuard(String sharedId) {
-        spellings = sharedId.isEmpty() ? List.of() : List.of(sharedId, ObjectName.quote(sharedId));
+        idSpellings = sharedId.isEmpty() ? List.of() : List.of(sharedId, ObjectName.quote(sharedId));
     }
 
     boolean isNeeded() {
-        return !spellings.isEmpty();
+        return !idSpellings.isEmpty();
     }
 
-    <T> T create(Supplier<T> constructor) {
+    /** Runs the creation or closing of our client on this thread, and undoes its changes to the shared MBeans. */
+    <T> T create(Supplier<T> action) {
         // Calls nest if one close() calls another, or if a reporter opens a client of its own.
-        AppInfoGuard outer = ACTING.get();
+        AppInfoGuard outer = GUARD_OF_THREAD.get();
         Runnable stopWatching = watch();
-        ACTING.set(this);
+        GUARD_OF_THREAD.set(this);
         try {
-            return constructor.get();
+            return action.get();
         } finally {
             if (outer == null) {
-                ACTING.remove();
+                GUARD_OF_THREAD.remove();
             } else {
-                ACTING.set(outer);
+                GUARD_OF_THREAD.set(outer);
             }
             stopWatching.run();
         }
@@ -80,35 +90,35 @@ final class AppInfoGuard implements NotificationListener {
         });
     }
 
-    /** Undoes the client's changes until the result is run. */
+    /** Copies the shared MBeans that exist now, and starts listening for changes. The caller runs the result to stop listening. */
     synchronized Runnable watch() {
         if (!isNeeded()) {
             return () -> {};
         }
-        attempt(() -> {
-            if (watches++ == 0) {
+        runIgnoringFailure(() -> {
+            if (activeWatches++ == 0) {
                 server.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null);
             }
             server.queryNames(new ObjectName("kafka.*:type=app-info,id=*"), null).stream()
                     .filter(this::isShared)
-                    .forEach(this::remember);
+                    .forEach(this::saveCopy);
         });
         return this::unwatch;
     }
 
     private synchronized void unwatch() {
-        if (--watches == 0) {
-            attempt(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
+        if (--activeWatches == 0) {
+            runIgnoringFailure(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
         }
     }
 
     private boolean isShared(ObjectName name) {
         return "app-info".equals(name.getKeyProperty("type"))
-                && spellings.stream().anyMatch(id -> id.equals(name.getKeyProperty("id")));
+                && idSpellings.stream().anyMatch(id -> id.equals(name.getKeyProperty("id")));
     }
 
-    private void remember(ObjectName name) {
-        attempt(() -> {
+    private void saveCopy(ObjectName name) {
+        runIgnoringFailure(() -> {
             MBeanInfo info = server.getMBeanInfo(name);
             Map<String, Object> values = new HashMap<>();
             for (MBeanAttributeInfo attribute : info.getAttributes()) {
@@ -122,28 +132,33 @@ final class AppInfoGuard implements NotificationListener {
     public void handleNotification(Notification notification, @Nullable Object handback) {
         if (notification instanceof MBeanServerNotification change && isShared(change.getMBeanName())) {
             boolean registered = change.getType().equals(MBeanServerNotification.REGISTRATION_NOTIFICATION);
-            if (equals(ACTING.get())) {
+            if (equals(GUARD_OF_THREAD.get())) {
                 undo(change.getMBeanName(), registered);
             } else if (registered) {
-                remember(change.getMBeanName());
+                // The application has created a client meanwhile, whose MBean may have to be put back too.
+                saveCopy(change.getMBeanName());
             }
         }
     }
 
     private void undo(ObjectName name, boolean registered) {
-        // The correction is notified too, and must stand.
-        ACTING.remove();
+        // The correction causes a notification too. Without the mark, it is not taken for our client's change and
+        // undone.
+        GUARD_OF_THREAD.remove();
         Copy copy = copies.get(name);
         if (registered) {
-            attempt(() -> server.unregisterMBean(name));
+            runIgnoringFailure(() -> server.unregisterMBean(name));
         } else if (copy != null) {
-            attempt(() -> server.registerMBean(copy, name));
+            runIgnoringFailure(() -> server.registerMBean(copy, name));
         }
-        ACTING.set(this);
+        GUARD_OF_THREAD.set(this);
     }
 
-    /** The application may close its client at any time, and monitoring is no reason to fail an operation. */
-    private static void attempt(JmxCall call) {
+    /**
+     * Runs a JMX call, and only logs its failure. The application may close its client at any time, and monitoring is no reason to fail an
+     * operation.
+     */
+    private static void runIgnoringFailure(JmxCall call) {
         try {
             call.run();
         } catch (JMException | SecurityException e) {
@@ -155,7 +170,7 @@ final class AppInfoGuard implements NotificationListener {
         void run() throws JMException;
     }
 
-    /** The server does not hand out the original, but its attributes never change. */
+    /** A read-only stand-in for the application's MBean. The server does not hand out the original, but its attributes never change. */
     private record Copy(MBeanInfo info, Map<String, Object> values) implements DynamicMBean {
         @Override
         public MBeanInfo getMBeanInfo() {

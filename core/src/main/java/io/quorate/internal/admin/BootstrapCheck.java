@@ -37,18 +37,23 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a client may be pointed at its bootstrap addresses. A client takes the first four bytes of any response for a size, and
- * allocates that much (KAFKA-4090): 352 MB for a TLS alert, 1.2 GB for HTTP. Without TLS, only a request of our own can prevent that.
- * With TLS, {@link GuardedSslEngine} does, so an open port is enough.
+ * Tests the bootstrap addresses with plain sockets, without a Kafka client or a login, and holds the answer of each.
+ * {@link AdminConnection} uses it to decide whether a client may be pointed at the addresses. {@link PollingAdmin} and {@link ProbeClient}
+ * use it to learn whether brokers are running.
+ *
+ * <p>A Kafka client takes the first four bytes of any response for a size, and allocates that much (KAFKA-4090): 352 MB for a TLS alert,
+ * 1.2 GB for HTTP. Without TLS, only a request of our own can prevent that, so the check sends one and inspects the size. With TLS,
+ * {@link GuardedSslEngine} inspects it, so an open port is enough.
  */
 final class BootstrapCheck {
+    /** The start of {@link #describe}, by which {@link AdminErrors} recognizes a call that was never sent. */
     static final String NONE_WORKS = "No bootstrap server works: ";
 
-    /** How long the other addresses get if one works. */
+    /** The limit of a quick check. A longer check also ends this long after its start if one address is usable by then. */
     static final Duration BRIEF = Duration.ofMillis(500);
 
     /** ApiVersions in version 0, which every release answers before a login: size, key, version, correlation id, client id. */
-    private static final byte[] REQUEST = ByteBuffer.allocate(21)
+    private static final byte[] API_VERSIONS_REQUEST = ByteBuffer.allocate(21)
             .putInt(17)
             .putShort((short) 18)
             .putShort((short) 0)
@@ -57,7 +62,7 @@ final class BootstrapCheck {
             .put("quorate".getBytes(StandardCharsets.US_ASCII))
             .array();
 
-    /** From the best to the worst: the best of a host's IP addresses counts. */
+    /** What an address did. The constants are ordered from the best to the worst, and the best answer of a host's IP addresses counts. */
     enum Answer {
         USABLE("it responds"),
         OTHER_PROTOCOL("it answers in TLS or another protocol, so check security.protocol and the port"),
@@ -77,13 +82,15 @@ final class BootstrapCheck {
 
     private BootstrapCheck() {}
 
-    /** Tests all addresses at once. An interrupt ends the wait, and stays set. */
+    /**
+     * Tests all addresses concurrently. An address without a result in time counts as silent. An interrupt ends the wait, and stays set.
+     */
     static BootstrapCheck of(Map<String, Object> resolved, Duration limit) {
         return of(resolved, limit, address -> new byte[0]);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the completion service hands them out
-    private static BootstrapCheck of(Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> hello) {
+    private static BootstrapCheck of(Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> tlsHelloFor) {
         BootstrapCheck check = new BootstrapCheck();
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "quorate-bootstrap-check");
@@ -95,12 +102,13 @@ final class BootstrapCheck {
             for (Endpoint address : Addresses.of(resolved)) {
                 check.answers.put(address, Answer.SILENT);
                 done.submit(
-                        () -> Map.entry(address, ask(address, usesTls(resolved) ? hello.apply(address) : null, limit)));
+                        () -> Map.entry(address, testAddress(address, usesTls(resolved) ? tlsHelloFor.apply(address) : null, limit)));
             }
-            Deadline all = Deadline.after(limit);
-            Deadline others = Deadline.after(all.cap(BRIEF));
+            Deadline deadline = Deadline.after(limit);
+            Deadline deadlineOnceUsable = Deadline.after(deadline.cap(BRIEF));
+            // Once one address is usable, the others get only the short deadline, so that a silent one costs little.
             for (int left = check.answers.size(); left > 0; left--) {
-                var next = done.poll((check.isUsable() ? others : all).left().toMillis(), TimeUnit.MILLISECONDS);
+                var next = done.poll((check.isUsable() ? deadlineOnceUsable : deadline).left().toMillis(), TimeUnit.MILLISECONDS);
                 if (next != null) {
                     check.answers.put(next.get().getKey(), next.get().getValue());
                 }
@@ -122,12 +130,12 @@ final class BootstrapCheck {
                 .endsWith("SSL");
     }
 
-    /** The first response is always that to ApiVersions, which has about 1 kB. */
+    /** Whether the first response on a connection can have this size. It is always that to ApiVersions, which has about 1 kB. */
     static boolean isFirstResponseSize(int size) {
         return size >= 0 && size <= 1 << 20;
     }
 
-    /** Also without any valid address, which the client then reports. */
+    /** Whether at least one address is usable. Also true if there is no valid address, so that Kafka's client reports that mistake. */
     boolean isUsable() {
         return answers.isEmpty() || answers.containsValue(Answer.USABLE);
     }
@@ -136,6 +144,7 @@ final class BootstrapCheck {
         return answers.containsValue(answer);
     }
 
+    /** Whether there is at least one address, and every address gave one of these answers. */
     boolean isOnly(Answer... expected) {
         return !answers.isEmpty() && List.of(expected).containsAll(answers.values());
     }
@@ -154,17 +163,17 @@ final class BootstrapCheck {
                 + ".";
     }
 
-    private static Answer ask(Endpoint address, byte @Nullable [] tlsHello, Duration limit) {
+    private static Answer testAddress(Endpoint address, byte @Nullable [] tlsHello, Duration limit) {
         try {
             InetAddress[] hosts = InetAddress.getAllByName(address.host());
-            // A silent IP address leaves time for the next.
+            // The IP addresses share the limit, so that a silent one leaves time for the next.
             int millis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.toMillis() / hosts.length));
             Answer best = Answer.UNKNOWN_HOST;
             for (InetAddress host : hosts) {
                 // Kafka's clients use only the addresses of the first one's family.
                 if (best != Answer.USABLE && host.getClass() == hosts[0].getClass()) {
                     best = Collections.min(
-                            List.of(best, ask(new InetSocketAddress(host, address.port()), tlsHello, millis)));
+                            List.of(best, testAddress(new InetSocketAddress(host, address.port()), tlsHello, millis)));
                 }
             }
             return best;
@@ -173,7 +182,13 @@ final class BootstrapCheck {
         }
     }
 
-    private static Answer ask(InetSocketAddress address, byte @Nullable [] tlsHello, int millis) {
+    /**
+     * Tests one IP address.
+     *
+     * @param tlsHello null without TLS, which sends ApiVersions; empty to test only that the port is open; otherwise a TLS ClientHello, to
+     *     which any byte counts as a response
+     */
+    private static Answer testAddress(InetSocketAddress address, byte @Nullable [] tlsHello, int millis) {
         boolean connected = false;
         // As in Kafka's clients, a channel uses no proxy. It also closes when its thread is interrupted.
         try (SocketChannel channel = SocketChannel.open()) {
@@ -181,7 +196,7 @@ final class BootstrapCheck {
             connected = true;
             channel.socket().setSoTimeout(millis);
             if (tlsHello == null) {
-                channel.socket().getOutputStream().write(REQUEST);
+                channel.socket().getOutputStream().write(API_VERSIONS_REQUEST);
                 DataInputStream in = new DataInputStream(channel.socket().getInputStream());
                 int size = in.readInt();
                 if (!isFirstResponseSize(size)) {
@@ -200,7 +215,10 @@ final class BootstrapCheck {
         }
     }
 
-    /** Like {@link #of}, but an open TLS port is not enough: a frozen broker has one, and so has a proxy without brokers. */
+    /**
+     * Like {@link #of}, but a TLS port must also respond to the start of a handshake. An open port does not show that a broker works: a
+     * frozen broker has one, and so has a proxy without brokers.
+     */
     static BootstrapCheck withTlsHello(Map<String, Object> resolved, Duration limit) {
         return of(resolved, limit, BootstrapCheck::clientHello);
     }
@@ -216,7 +234,7 @@ final class BootstrapCheck {
             engine.wrap(ByteBuffer.allocate(0), hello);
             return Arrays.copyOf(hello.array(), hello.position());
         } catch (GeneralSecurityException | IOException e) {
-            return new byte[0]; // an open port has to do, and the client finds out
+            return new byte[0]; // then an open port counts as usable
         }
     }
 }

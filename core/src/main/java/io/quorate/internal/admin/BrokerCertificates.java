@@ -30,23 +30,24 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Reads the certificates that brokers present on a client's listener. It opens new connections, because an open connection and a resumed
- * TLS session both keep the certificate with which they began. Thread-safe.
+ * Reads the certificates that brokers present on the client's listener, so that health checks and the monitor can report one before it
+ * expires. It opens new connections, because an open connection and a resumed TLS session both keep the certificate with which they began.
+ * Existing clients therefore go on working while no new client can connect. Thread-safe.
  */
 public final class BrokerCertificates {
-    private static final String SUITES = "ssl.cipher.suites";
+    private static final String CIPHER_SUITES = "ssl.cipher.suites";
     private static final int THREADS = 16;
 
     /** The most that a frozen broker adds to a health check. A read takes two round trips. */
-    private static final Duration LONGEST = Duration.ofSeconds(5);
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(5);
 
     private final String[] cipherSuites;
     private final Duration timeout;
 
     private BrokerCertificates(Map<String, Object> settings, Duration callTimeout) {
-        List<?> suites = (List<?>) ConfigDef.parseType(SUITES, settings.getOrDefault(SUITES, ""), ConfigDef.Type.LIST);
+        List<?> suites = (List<?>) ConfigDef.parseType(CIPHER_SUITES, settings.getOrDefault(CIPHER_SUITES, ""), ConfigDef.Type.LIST);
         this.cipherSuites = suites.stream().map(String::valueOf).toArray(String[]::new);
-        this.timeout = Collections.min(List.of(callTimeout, LONGEST));
+        this.timeout = Collections.min(List.of(callTimeout, MAX_TIMEOUT));
     }
 
     /** Empty without TLS, and for an application's own client, which does not expose its protocol. */
@@ -63,7 +64,7 @@ public final class BrokerCertificates {
                 .filter(Broker::isOnline)
                 .toList();
         List<Callable<X509Certificate>> reads = new ArrayList<>();
-        brokers.forEach(broker -> reads.add(() -> presentedAt(broker.endpoint())));
+        brokers.forEach(broker -> reads.add(() -> readCertificateAt(broker.endpoint())));
         Map<Integer, X509Certificate> found = new TreeMap<>();
         List<Gap> gaps = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(THREADS, SharedWork::thread);
@@ -89,7 +90,8 @@ public final class BrokerCertificates {
         return Observed.of(found, gaps);
     }
 
-    private X509Certificate presentedAt(Endpoint endpoint) throws UnknownHostException {
+    /** Tries the host's IP addresses in turn, each with an equal share of the timeout. Throws if none presents a certificate. */
+    private X509Certificate readCertificateAt(Endpoint endpoint) throws UnknownHostException {
         InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
         return Stream.of(addresses)
                 .map(address -> new InetSocketAddress(address, endpoint.port()))

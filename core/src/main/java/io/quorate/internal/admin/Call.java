@@ -18,18 +18,23 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
-/** How one {@code Admin} call is made for a list of keys. {@link AdminCalls} executes it. */
+/**
+ * Describes one kind of {@code Admin} request: how to send it for a list of keys (topics, partitions, groups and so on), how to batch the
+ * keys, which ACLs it needs, and which of Kafka's traps apply to it. Classes such as {@link TopicCalls} build one for each call with the
+ * chained setters, which change this object, and pass it to {@link AdminCalls}. {@link Replies}, {@link ReadRetry} and
+ * {@link ZooKeeperGuard} then act on the description.
+ */
 final class Call<K, V> {
     /** A controller writes at most 10,000 records for a request. Half leaves room for records that it adds itself. */
     private static final int MAX_RECORDS = 5_000;
 
     private final String name;
     private final Sender<K, V> sender;
-    private final List<Function<K, RequiredAcl>> acls = new ArrayList<>();
-    private int maxKeys = 200;
-    private ToIntFunction<K> records = key -> 1;
-    private BiFunction<K, KafkaException, KafkaException> translation = (key, error) -> error;
-    private Function<List<K>, Function<K, Optional<KafkaException>>> guard = keys -> key -> Optional.empty();
+    private final List<Function<K, RequiredAcl>> requiredAcls = new ArrayList<>();
+    private int maxKeysPerBatch = 200;
+    private ToIntFunction<K> recordsPerKey = key -> 1;
+    private BiFunction<K, KafkaException, KafkaException> errorTranslation = (key, error) -> error;
+    private Function<List<K>, Function<K, Optional<KafkaException>>> precheck = keys -> key -> Optional.empty();
     private Predicate<K> needsZooKeeper = key -> false;
     private @Nullable BiFunction<Admin, List<K>, KafkaFuture<?>> probe;
     private boolean itsOwnProbe;
@@ -37,7 +42,7 @@ final class Call<K, V> {
     private boolean bootstraps;
     private boolean splittable;
     private int queueLimit = Integer.MAX_VALUE;
-    private Optional<Duration> trial = Optional.empty();
+    private Optional<Duration> shortFirstTimeout = Optional.empty();
 
     /** Sends one batch, and returns the future of each key. */
     interface Sender<K, V> {
@@ -55,7 +60,7 @@ final class Call<K, V> {
         this.sender = sender;
     }
 
-    /** A call without keys. */
+    /** A call without keys. {@link AdminCalls} runs it with its name as the only key. The sender gets the timeout in milliseconds. */
     static <V> Call<String, V> single(String name, IntFunction<KafkaFuture<V>> sender) {
         return new Call<>(name, (keys, timeoutMs) -> key -> sender.apply(timeoutMs));
     }
@@ -65,7 +70,7 @@ final class Call<K, V> {
         return key -> requireNonNull(futures.of(key)).thenApply(convert::apply);
     }
 
-    /** Combines two futures of one result. */
+    /** Combines two futures that belong to the result of one request. It fails if either of them does. */
     static <A, B, V> KafkaFuture<V> both(KafkaFuture<A> first, KafkaFuture<B> second, BiFunction<A, B, V> combine) {
         return KafkaFuture.allOf(first, second)
                 .thenApply(done -> combine.apply(
@@ -73,8 +78,9 @@ final class Call<K, V> {
                         second.toCompletionStage().toCompletableFuture().join()));
     }
 
+    /** Declares an ACL that a key needs. It is not checked, but named in an authorization error, because Kafka's errors do not name it. */
     Call<K, V> needs(Function<K, RequiredAcl> acl) {
-        acls.add(acl);
+        requiredAcls.add(acl);
         return this;
     }
 
@@ -83,37 +89,51 @@ final class Call<K, V> {
     }
 
     Call<K, V> maxKeys(int limit) {
-        maxKeys = limit;
+        maxKeysPerBatch = limit;
         return this;
     }
 
-    /** How many metadata records a key costs. */
+    /** Declares how many metadata records the controller writes for a key, by which batches are limited. The default is one. */
     Call<K, V> records(ToIntFunction<K> count) {
-        records = count;
+        recordsPerKey = count;
         return this;
     }
 
+    /** Replaces an error of the client before anything classifies it. */
     Call<K, V> translating(BiFunction<K, KafkaException, KafkaException> errors) {
-        translation = errors;
+        errorTranslation = errors;
         return this;
     }
 
-    /** Runs before each attempt. A key for which it gives an error is not sent. */
+    /**
+     * Sets a check that runs before an attempt, with the keys of that attempt. A key for which it gives an error fails with that error, and
+     * is neither sent nor repeated.
+     */
     Call<K, V> guardedBy(Function<List<K>, Function<K, Optional<KafkaException>>> check) {
-        guard = check;
+        precheck = check;
         return this;
     }
 
-    /** Marks a read that holds a request handler while ZooKeeper is down. The same read is its {@link ZooKeeperProbe.Request}. */
-    Call<K, V> readsZooKeeper(Predicate<K> keys, BiFunction<Admin, List<K>, KafkaFuture<?>> same) {
+    /**
+     * Marks a read that holds a request handler while ZooKeeper is down, so that {@link ZooKeeperGuard} limits it.
+     *
+     * @param keyNeedsZooKeeper tells which keys need ZooKeeper
+     * @param sameRead the same read without a timeout, as a {@link ZooKeeperProbe.Request}
+     */
+    Call<K, V> readsZooKeeper(Predicate<K> keyNeedsZooKeeper, BiFunction<Admin, List<K>, KafkaFuture<?>> sameRead) {
         itsOwnProbe = true;
-        return writesZooKeeper(keys, same);
+        return writesZooKeeper(keyNeedsZooKeeper, sameRead);
     }
 
-    /** Marks such a write. Its probe changes nothing, and should be permitted wherever the write is. */
-    Call<K, V> writesZooKeeper(Predicate<K> keys, BiFunction<Admin, List<K>, KafkaFuture<?>> harmless) {
-        needsZooKeeper = keys;
-        probe = harmless;
+    /**
+     * Marks a write that holds a request handler while ZooKeeper is down, so that {@link ZooKeeperGuard} limits it.
+     *
+     * @param keyNeedsZooKeeper tells which keys need ZooKeeper
+     * @param harmlessCounterpart a {@link ZooKeeperProbe.Request}, which changes nothing and should be permitted wherever the write is
+     */
+    Call<K, V> writesZooKeeper(Predicate<K> keyNeedsZooKeeper, BiFunction<Admin, List<K>, KafkaFuture<?>> harmlessCounterpart) {
+        needsZooKeeper = keyNeedsZooKeeper;
+        probe = harmlessCounterpart;
         return this;
     }
 
@@ -121,6 +141,7 @@ final class Call<K, V> {
         return needsZooKeeper.test(key);
     }
 
+    /** Whether the call was marked with {@link #readsZooKeeper}: it changes nothing, and can serve as a probe itself. */
     boolean isItsOwnProbe() {
         return itsOwnProbe;
     }
@@ -130,31 +151,39 @@ final class Call<K, V> {
         return client -> request.apply(client, keys);
     }
 
-    /** Sends each batch after the previous one has ended, so that each has the whole timeout. */
+    /** Sends each batch after the previous one has ended, so that each has the whole timeout. Nothing is sent until a reply is awaited. */
     Call<K, V> sequential() {
         sequential = true;
         return this;
     }
 
-    /** Marks the first call of an operation, which may have to outlast a bootstrap broker that hangs. */
+    /**
+     * Marks a read that may be the first call of an operation, and may have to outlast a frozen bootstrap broker: see {@link ReadRetry}.
+     */
     Call<K, V> bootstrapping() {
         bootstraps = true;
         return this;
     }
 
-    /** Adds a first attempt with a short timeout, after which the guard runs again. */
+    /**
+     * Adds a first attempt with this short timeout, so that the {@linkplain #guardedBy precheck} soon runs again, for example to notice a
+     * lost leader. The attempt is not shortened if retries are off.
+     */
     Call<K, V> withTrial(Duration timeout) {
-        trial = Optional.of(timeout);
+        shortFirstTimeout = Optional.of(timeout);
         return this;
     }
 
-    /** Marks a read in which one key can make the whole response unparsable. */
+    /** Marks a read in which one key can make the whole response unparsable. {@link Replies} then splits the batch to find that key. */
     Call<K, V> splittable() {
         splittable = true;
         return this;
     }
 
-    /** Marks a read in which more keys than this can overflow a broker's queue, which it reports as an unknown server error. */
+    /**
+     * Marks a read in which more keys than this can overflow a broker's queue, which the broker reports as an unknown server error.
+     * {@link Replies} then repeats the rejected keys in batches of this size.
+     */
     Call<K, V> mayOverflowAbove(int keys) {
         queueLimit = keys;
         return this;
@@ -169,7 +198,7 @@ final class Call<K, V> {
     }
 
     Optional<Duration> trial() {
-        return trial;
+        return shortFirstTimeout;
     }
 
     String name() {
@@ -185,7 +214,7 @@ final class Call<K, V> {
     }
 
     Function<K, Optional<KafkaException>> guard(List<K> keys) {
-        return guard.apply(keys);
+        return precheck.apply(keys);
     }
 
     /** Returns the futures in the order of the keys. */
@@ -194,27 +223,32 @@ final class Call<K, V> {
         return keys.stream().map(key -> requireNonNull(futures.of(key), name)).toList();
     }
 
+    /** Translates the error, and adds the missing ACL if it is an authorization error. */
     KafkaException explain(K key, KafkaException error) {
         return AdminErrors.withMissingAcl(
-                translation.apply(key, error),
-                acls.stream().map(acl -> acl.apply(key)).toList());
+                errorTranslation.apply(key, error),
+                requiredAcls.stream().map(acl -> acl.apply(key)).toList());
     }
 
-    <T> List<List<T>> batches(List<T> all, Function<T, K> key) {
+    /**
+     * Cuts the items, in their order, into batches within the limits of keys and of metadata records. An item that exceeds the limit of
+     * records by itself gets a batch of its own.
+     */
+    <T> List<List<T>> batches(List<T> items, Function<T, K> keyOf) {
         List<List<T>> batches = new ArrayList<>();
         int from = 0;
-        long total = 0;
-        for (int next = 0; next < all.size(); next++) {
-            int cost = records.applyAsInt(key.apply(all.get(next)));
-            if (next > from && (next - from == maxKeys || total + cost > MAX_RECORDS)) {
-                batches.add(all.subList(from, next));
+        long batchRecords = 0;
+        for (int next = 0; next < items.size(); next++) {
+            int itemRecords = recordsPerKey.applyAsInt(keyOf.apply(items.get(next)));
+            if (next > from && (next - from == maxKeysPerBatch || batchRecords + itemRecords > MAX_RECORDS)) {
+                batches.add(items.subList(from, next));
                 from = next;
-                total = 0;
+                batchRecords = 0;
             }
-            total += cost;
+            batchRecords += itemRecords;
         }
-        if (from < all.size()) {
-            batches.add(all.subList(from, all.size()));
+        if (from < items.size()) {
+            batches.add(items.subList(from, items.size()));
         }
         return batches;
     }

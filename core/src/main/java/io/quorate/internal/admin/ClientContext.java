@@ -19,35 +19,39 @@ import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * What the clients of one connection share: a class loader, a diagnosis, and the addresses to avoid. It is an entry of their settings,
- * because those pass through public methods as a map. Kafka never sees it. Thread-safe.
+ * What all Kafka clients that are created from the same settings share: the class loader to create them with, the {@link Diagnoser} that
+ * explains their failures, and the bootstrap addresses to leave out. Thread-safe.
+ *
+ * <p>An entry point such as {@code Quorate.connect} adds the context to the settings as an entry, because settings pass through public
+ * methods as a map. {@link KafkaClients} removes the entry before it creates a client. Without a context, a failure to connect stays a
+ * timeout that names neither address nor cause.
  */
 public final class ClientContext {
-    /** How long a diagnosis explains further failures. */
+    /** The age up to which a diagnosis is reused to explain further failures. */
     public static final Duration KEPT = Duration.ofSeconds(10);
     /** How long a call that has failed waits for a diagnosis: enough for one silent address. */
     public static final Duration DIAGNOSIS = Duration.ofSeconds(5);
 
-    private static final String KEY = ClientContext.class.getName();
+    private static final String SETTINGS_KEY = ClientContext.class.getName();
 
     private final ClassLoader loader = usableLoader();
-    private final Set<Endpoint> avoided = ConcurrentHashMap.newKeySet();
+    private final Set<Endpoint> avoidedAddresses = ConcurrentHashMap.newKeySet();
     private final Diagnoser diagnoser;
 
-    /** Captures the context class loader of this thread. */
+    /** Captures the context class loader of this thread, or the library's own if that one does not see kafka-clients. */
     public ClientContext(Diagnoser diagnoser) {
         this.diagnoser = diagnoser;
     }
 
     /** The context in the settings, or else a new one without a diagnosis. */
     public static ClientContext of(Map<String, ?> settings) {
-        return settings.get(KEY) instanceof ClientContext context ? context : new ClientContext(Diagnoser.NONE);
+        return settings.get(SETTINGS_KEY) instanceof ClientContext context ? context : new ClientContext(Diagnoser.NONE);
     }
 
     /** A copy of the settings with this context. */
     public Map<String, Object> addTo(Map<String, ?> settings) {
         Map<String, Object> all = new HashMap<>(settings);
-        all.put(KEY, this);
+        all.put(SETTINGS_KEY, this);
         return all;
     }
 
@@ -55,7 +59,10 @@ public final class ClientContext {
         return diagnoser;
     }
 
-    /** Kafka loads login modules, config providers and some of its own classes with the context class loader. */
+    /**
+     * Runs the work with the captured class loader as the thread's context class loader, with which Kafka loads login modules, config
+     * providers and some of its own classes.
+     */
     public <T> T withClassLoader(Supplier<T> work) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -70,50 +77,60 @@ public final class ClientContext {
         }
     }
 
-    /** In an executable jar, the threads of the common pool have a class loader that sees no library. */
+    /**
+     * The thread's context class loader if it loads the same kafka-clients as the library, and otherwise the library's own. In an
+     * executable jar, the threads of the common pool have a class loader that sees no library.
+     */
     private static ClassLoader usableLoader() {
         ClassLoader current = Thread.currentThread().getContextClassLoader();
-        ClassLoader own = ClientContext.class.getClassLoader();
+        ClassLoader libraryLoader = ClientContext.class.getClassLoader();
         try {
-            return Class.forName(Admin.class.getName(), false, current).equals(Admin.class) ? current : own;
+            return Class.forName(Admin.class.getName(), false, current).equals(Admin.class) ? current : libraryLoader;
         } catch (ClassNotFoundException e) {
-            return own;
+            return libraryLoader;
         }
     }
 
-    /** Remembers the bootstrap addresses that answered in another protocol. */
+    /** Replaces the addresses to leave out by those that answered in another protocol in the latest {@link BootstrapCheck}. */
     void avoid(Set<Endpoint> addresses) {
-        avoided.addAll(addresses);
-        avoided.retainAll(addresses);
+        avoidedAddresses.addAll(addresses);
+        avoidedAddresses.retainAll(addresses);
     }
 
-    /** Removes this context and the avoided addresses from the settings of a client. */
-    void applyTo(Map<String, Object> own, Map<String, Object> resolved) {
-        own.remove(KEY);
+    /**
+     * Prepares the settings of a new client in place: removes the entry of this context, and removes the bootstrap addresses with another
+     * protocol, unless no address would remain.
+     */
+    void applyTo(Map<String, Object> clientSettings, Map<String, Object> resolved) {
+        clientSettings.remove(SETTINGS_KEY);
         List<Endpoint> all = Addresses.of(resolved);
         List<String> kept = all.stream()
-                .filter(one -> !avoided.contains(one))
+                .filter(one -> !avoidedAddresses.contains(one))
                 .map(Addresses::format)
                 .toList();
         if (!kept.isEmpty() && kept.size() < all.size()) {
-            own.put(Addresses.key(resolved), String.join(",", kept));
+            clientSettings.put(Addresses.key(resolved), String.join(",", kept));
         }
     }
 
-    /** Adds the diagnosis to a timeout or a failed login, and keeps the error's type and cause. */
+    /**
+     * Adds the diagnosis to the message of an error that means that no broker was reached, such as a timeout or a failed login. It waits up
+     * to five seconds for the diagnosis, and keeps the error's type and cause. Any other error is returned as it is, and so is one that
+     * already has a diagnosis.
+     */
     public KafkaException explain(KafkaException error) {
         return explain(error, DIAGNOSIS);
     }
 
     KafkaException explain(KafkaException error, Duration wait) {
         String message = String.valueOf(error.getMessage());
-        boolean unreached = error instanceof TimeoutException
+        boolean reachedNoBroker = error instanceof TimeoutException
                 || error instanceof SaslAuthenticationException
                 || error instanceof SslAuthenticationException
                 || error instanceof UnsupportedSaslMechanismException
-                // Only the listener of a controller lacks this API.
+                // Only the listener of a controller lacks the Metadata API.
                 || (error instanceof UnsupportedVersionException && message.endsWith("support METADATA"));
-        if (!unreached || DiagnosedGap.in(message).isPresent()) {
+        if (!reachedNoBroker || DiagnosedGap.in(message).isPresent()) {
             return error;
         }
         return diagnoser

@@ -19,19 +19,26 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
-/** Says why a client could not be created, without the passwords that Kafka and its plug-ins quote. */
+/**
+ * Explains why a Kafka client could not be created, and removes secrets from the explanation. {@link KafkaClients} runs every creation
+ * through {@link #explained}; the connection diagnosis and the client audit use the parts. Without this class, the message would only say
+ * "Failed to construct", and its causes could put passwords into logs, because Kafka and its plug-ins quote settings.
+ */
 public final class ClientFailures {
-    /** Follows the key from {@link #contentInsteadOfPath}. */
+    /** The text that follows the key from {@link #contentInsteadOfPath} in a message. */
     public static final String NOT_A_PATH = " holds a key or certificate instead of a path, so it is not shown.";
-    /** The remedy for that. */
+    /** The remedy for a store location that holds a key or certificate. */
     public static final String GIVE_A_PATH = "Give the path of a file. PEM text belongs in ssl.keystore.key,"
             + " ssl.keystore.certificate.chain or ssl.truststore.certificates.";
 
     private static final int MAX_CAUSES = 20;
+    /**
+     * One {@code name=value} of a JAAS text. Group 1 is the name; the value is in group 2 (double quotes), 3 (single quotes) or 4 (none).
+     */
     private static final Pattern JAAS_OPTION =
             Pattern.compile("([\\w.-]*+)\\s*+=\\s*+(?:\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'|([^\\s;]++))");
 
-    /** A login module may give its secret any name, so all other options are hidden. */
+    /** The JAAS options that may be shown. All others are hidden, because a login module may give its secret any name. */
     private static final Pattern READABLE_OPTION = Pattern.compile(
             "(?i)(username|principal|serviceName|keyTab|ticketCache|(oauth\\.)?(client\\.?id|scope|audience)"
                     + "|extension_(logicalCluster|identityPoolId)|aws(ProfileName|RoleArn|StsRegion))\\s*=.*"
@@ -41,9 +48,9 @@ public final class ClientFailures {
     private static final Pattern PRIVATE_KEY =
             Pattern.compile("(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(-----END [A-Z ]*-----|\\z)");
     /** PEM text, or a whole store in Base64. */
-    private static final Pattern CONTENT =
+    private static final Pattern STORE_CONTENT =
             Pattern.compile("(?s).*-----BEGIN .*|(MI|LS0t|/u3\\+)[A-Za-z0-9+/=\\s]{100,}");
-    /** Weak passwords that are also words of Kafka's messages, in which a reader could fill in the blank. */
+    /** Weak passwords that are also words of Kafka's messages. If such a word were hidden in a sentence, a reader could guess it. */
     private static final Pattern COMMON_WORD =
             Pattern.compile("(?i)password|secret|kafka|client|user(name)?|token|(key|trust)store");
 
@@ -54,41 +61,50 @@ public final class ClientFailures {
 
     private ClientFailures() {}
 
-    /** Kafka reports a bad setting as "Failed to construct", with the reason among the causes. */
+    /**
+     * Runs the creation with the class loader of the settings' {@link ClientContext}. Kafka reports a bad setting as "Failed to construct",
+     * with the reason among the causes. So a failure is thrown anew, with the messages of all causes in its own message and without secrets
+     * anywhere in the chain. A {@code ConfigException} keeps its type, and any other becomes a {@code KafkaException}.
+     */
     static <T> T explained(Map<String, ?> settings, Supplier<T> creation) {
         try {
             return ClientContext.of(settings).withClassLoader(creation);
         } catch (RuntimeException e) {
             List<Throwable> chain = causes(e).toList();
             List<String> reasons = new ArrayList<>();
-            Throwable safe = null;
-            // From the root, because a wrapper often repeats the message of its cause.
+            Throwable safeChain = null;
+            // Rebuilds the chain from its root cause outwards, because a wrapper often repeats the message of its
+            // cause.
             for (int index = chain.size() - 1; index >= 0; index--) {
                 Throwable link = chain.get(index);
-                String said = String.valueOf(link.getMessage());
-                String reason = isFromJaasParser(link) || (safe != null && isFromJaasParser(safe) && repeatsCause(link))
+                String originalMessage = String.valueOf(link.getMessage());
+                // The JAAS parser may quote any part of a password, so its message is replaced as a whole, and so is
+                // that of a wrapper that repeats it.
+                String reason = isFromJaasParser(link) || (safeChain != null && isFromJaasParser(safeChain) && repeatsCause(link))
                         ? invalidJaas(link) + " Expected: LoginModuleClass required name=\"value\" ...;"
-                        : withoutSecrets(settings, said);
-                boolean harmless = reason.equals(said)
+                        : withoutSecrets(settings, originalMessage);
+                // The original exception is kept only if its message needed no change, it has no suppressed exceptions
+                // (which are not inspected), and its cause was kept too.
+                boolean canKeepOriginal = reason.equals(originalMessage)
                         && link.getSuppressed().length == 0
-                        && (safe == null ? link.getCause() == null : safe.equals(link.getCause()));
-                safe = harmless ? link : copy(link, reason, safe);
-                // A wrapper without a message of its own repeats its cause.
-                if (!said.equals(String.valueOf(link.getCause())) || link.getCause() == null) {
+                        && (safeChain == null ? link.getCause() == null : safeChain.equals(link.getCause()));
+                safeChain = canKeepOriginal ? link : copyWithMessage(link, reason, safeChain);
+                // Skips a wrapper without a message of its own, whose message is the toString() of its cause.
+                if (!originalMessage.equals(String.valueOf(link.getCause())) || link.getCause() == null) {
                     reasons.add(0, withoutStackFrames(reason));
                 }
             }
             String message = "Cannot connect: " + reasons.stream().distinct().collect(Collectors.joining(": "));
-            message += hint(settings, message);
+            message += hintFor(settings, message);
             KafkaException failure =
                     e instanceof ConfigException ? new ConfigException(message) : new KafkaException(message);
-            failure.initCause(safe);
+            failure.initCause(safeChain);
             throw failure;
         }
     }
 
-    /** What Kafka's reason leaves out. */
-    private static String hint(Map<String, ?> settings, String reason) {
+    /** A sentence to append for two reasons of Kafka that leave out the likely mistake; empty for any other reason. */
+    private static String hintFor(Map<String, ?> settings, String reason) {
         if (reason.contains("No resolvable bootstrap")) {
             return ". No host of " + settings.get(Addresses.key(new HashMap<>(settings)))
                     + " is known here. The name of a container"
@@ -108,7 +124,10 @@ public final class ClientFailures {
                 .collect(Collectors.joining("", "sasl.jaas.config is not valid", "."));
     }
 
-    /** JAAS uses the whole stack trace of a login module's exception as its message. Keeps each distinct cause. */
+    /**
+     * Reduces a stack trace in a message to its distinct causes. JAAS uses the whole stack trace of a login module's exception as its
+     * message.
+     */
     public static String withoutStackFrames(String message) {
         List<String> kept = new ArrayList<>();
         for (String cause :
@@ -120,12 +139,12 @@ public final class ClientFailures {
         return String.join(": ", kept);
     }
 
-    /** The error and its causes, which may form a cycle. */
+    /** The error and its causes, from the outermost. Their number is limited, because causes may form a cycle. */
     public static Stream<Throwable> causes(Throwable error) {
         return Stream.iterate(error, link -> link != null, Throwable::getCause).limit(MAX_CAUSES);
     }
 
-    /** Before Kafka sees them, because it also logs the addresses. */
+    /** Throws if a bootstrap setting may hold a password. It must run before Kafka sees the settings, because Kafka logs the addresses. */
     static void refuseCredentialsInAddresses(Map<String, ?> settings) {
         for (String key : List.of("bootstrap.servers", "bootstrap.controllers")) {
             String addresses = String.valueOf(settings.get(key));
@@ -137,16 +156,22 @@ public final class ClientFailures {
         }
     }
 
-    /** The location of a store that holds its content instead. Kafka would log it, and then fail to open it. */
+    /**
+     * The key of a store location whose value is the store's content instead of a path. Kafka would log that value, and then fail to open
+     * it. Empty without TLS, and if the settings name their own SSL engine factory.
+     */
     public static Optional<String> contentInsteadOfPath(Map<String, ?> settings) {
         return Stream.of("ssl.keystore.location", "ssl.truststore.location")
                 .filter(key -> BootstrapCheck.usesTls(settings) && !settings.containsKey("ssl.engine.factory.class"))
-                .filter(key -> CONTENT.matcher(String.valueOf(settings.get(key)).strip())
+                .filter(key -> STORE_CONTENT.matcher(String.valueOf(settings.get(key)).strip())
                         .matches())
                 .findFirst();
     }
 
-    /** The parser quotes the word at which it stopped, which may be any part of a password. */
+    /**
+     * Whether Kafka's JAAS parser threw this exception. The parser quotes the word at which it stopped, which may be any part of a
+     * password.
+     */
     public static boolean isFromJaasParser(Throwable link) {
         return Stream.of(link.getStackTrace())
                 .anyMatch(frame -> frame.getClassName().endsWith(".JaasConfig"));
@@ -157,8 +182,11 @@ public final class ClientFailures {
         return cause != null && String.valueOf(link.getMessage()).contains(String.valueOf(cause.getMessage()));
     }
 
-    /** The longest first, because one may contain another. */
-    private static List<String> secrets(Map<String, ?> settings) {
+    /**
+     * The texts to hide: the value of each secret setting, and the secret options inside such a value, both as written and unescaped. The
+     * longest comes first, because one secret may contain another.
+     */
+    private static List<String> secretsIn(Map<String, ?> settings) {
         List<String> secrets = new ArrayList<>();
         settings.forEach((key, value) -> {
             if (value instanceof Password || (SecretKeys.isSecret(key) && !SecretKeys.isAboutASecret(key))) {
@@ -182,15 +210,20 @@ public final class ClientFailures {
 
     /** The message without the secrets of the settings, and without the user and password of any URL. */
     public static String withoutSecrets(Map<String, ?> settings, String message) {
-        String rest = PRIVATE_KEY.matcher(message).replaceAll(Password.HIDDEN);
-        for (String secret : secrets(settings)) {
-            rest = rest.replaceAll(occurrences(secret), Password.HIDDEN);
+        String redacted = PRIVATE_KEY.matcher(message).replaceAll(Password.HIDDEN);
+        for (String secret : secretsIn(settings)) {
+            redacted = redacted.replaceAll(patternToHide(secret), Password.HIDDEN);
         }
-        return rest.replaceAll("://[^/\\s]*@", "://");
+        return redacted.replaceAll("://[^/\\s]*@", "://");
     }
 
-    /** A blank within a known word, name or path would reveal a password, so only one that cannot occur by chance is hidden there. */
-    private static String occurrences(String secret) {
+    /**
+     * A regular expression for the places at which a secret is hidden. Hiding a part of a known word, name or path would reveal the secret.
+     * So only a secret that cannot occur by chance is hidden everywhere: one of 20 characters or more, or one of 8 or more that is not just
+     * letters, dots, dashes and underscores. Any other is hidden only as a word of its own, and a common word only after an equals sign or
+     * a quote.
+     */
+    private static String patternToHide(String secret) {
         String literal = Pattern.quote(secret);
         if (secret.length() >= 20 || (secret.length() >= 8 && !secret.matches("[A-Za-z._-]+"))) {
             return literal;
@@ -199,7 +232,11 @@ public final class ClientFailures {
         return before + literal + "(?![./-]?\\w)";
     }
 
-    private static Throwable copy(Throwable link, String reason, @Nullable Throwable cause) {
+    /**
+     * A stand-in for an exception, with the same stack trace but a safe message and cause. A {@code LoginException} keeps that type, by
+     * which {@link AdminErrors#isFailedLogin} recognizes it.
+     */
+    private static Throwable copyWithMessage(Throwable link, String reason, @Nullable Throwable cause) {
         Throwable copy = link instanceof LoginException
                 ? new LoginException(reason).initCause(cause)
                 : new KafkaException(link.getClass().getName() + ": " + reason, cause);

@@ -18,28 +18,37 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The settings that a user gave for all clients, and what each kind of client gets of them. The same file often serves applications
- * too, so settings that would make a reader join a group or a writer lose records are replaced. Immutable.
+ * Derives the settings of each kind of client (admin, consumer, producer) from the one set that a user gave, for the features that are
+ * about to create a client with {@link KafkaClients}. Immutable.
+ *
+ * <p>The same file often serves applications too, so settings that would make a reader join a group or a writer lose records are replaced.
+ * A timeout that the user has <i>stated</i> is kept where it fits the others, and the remaining ones are derived from the call timeout.
  */
 public final class ClientSettings {
-    /** The key of the address. */
     public static final String BOOTSTRAP = "bootstrap.servers";
 
-    private static final String REQUEST = "request.timeout.ms";
-    private static final String API = "default.api.timeout.ms";
-    private static final String DELIVERY = "delivery.timeout.ms";
+    private static final String REQUEST_TIMEOUT = "request.timeout.ms";
+    private static final String API_TIMEOUT = "default.api.timeout.ms";
+    private static final String DELIVERY_TIMEOUT = "delivery.timeout.ms";
     private static final String LINGER = "linger.ms";
     private static final String FETCH_WAIT = "fetch.max.wait.ms";
     private static final String IDEMPOTENCE = "enable.idempotence";
     private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
-    private static final String REBOOTSTRAP = "metadata.recovery.rebootstrap.trigger.ms";
+    private static final String REBOOTSTRAP_TRIGGER = "metadata.recovery.rebootstrap.trigger.ms";
 
+    /**
+     * The user's settings, with the variables of config providers still in them. Clients get these, so that each reads a rotated secret
+     * anew.
+     */
     private final Map<String, Object> given;
 
-    /** With the variables of config providers filled in. Clients get them as given, so that they read a rotated secret anew. */
+    /** The same settings with the variables filled in, from which this class reads addresses and stated values. */
     private final Map<String, Object> resolved;
 
-    /** Throws an {@code IllegalArgumentException} if the settings have no address, or a config provider fails. */
+    /**
+     * For a connection to brokers: ignores {@code bootstrap.controllers}. Throws an {@code IllegalArgumentException} if the settings have
+     * no {@code bootstrap.servers}, or cannot be resolved.
+     */
     public ClientSettings(Map<String, ?> settings) {
         given = KafkaClients.shareable(settings);
         given.remove("bootstrap.controllers");
@@ -56,23 +65,29 @@ public final class ClientSettings {
         this.resolved = resolved;
     }
 
-    /** Leaves it to the clients to demand an address, which may be that of controllers. Throws a {@code KafkaException}. */
+    /**
+     * Unlike the constructor, keeps {@code bootstrap.controllers} and leaves it to the clients to demand an address. Throws a
+     * {@code KafkaException} if the settings cannot be resolved.
+     */
     public static ClientSettings of(Map<String, ?> settings) {
         Map<String, Object> given = KafkaClients.shareable(settings);
         return new ClientSettings(given, KafkaClients.resolved(given));
     }
 
-    /** The call timeout that the settings ask for: their API timeout, or enough for two requests. */
-    public Duration callTimeout(Duration usual) {
-        return Duration.ofMillis(millis(API)
+    /** The stated {@code default.api.timeout.ms}. Without one, it is the default, or twice the stated request timeout if that is longer. */
+    public Duration callTimeout(Duration defaultTimeout) {
+        return Duration.ofMillis(statedMillis(API_TIMEOUT)
                 .orElse(Math.max(
-                        usual.toMillis(),
-                        Math.min(Integer.MAX_VALUE, 2 * millis(REQUEST).orElse(0L)))));
+                        defaultTimeout.toMillis(),
+                        Math.min(Integer.MAX_VALUE, 2 * statedMillis(REQUEST_TIMEOUT).orElse(0L)))));
     }
 
-    /** How long a read or write may make no progress: enough for a broker to be fenced and its leaders to move. */
+    /**
+     * How long reading or writing records may make no progress: three call timeouts, which is enough for a broker to be fenced and its
+     * leaders to move.
+     */
     public static Duration patience(Duration callTimeout) {
-        return Duration.ofMillis(Math.min(Integer.MAX_VALUE, 3 * capped(callTimeout)));
+        return Duration.ofMillis(Math.min(Integer.MAX_VALUE, 3 * clampedMillis(callTimeout)));
     }
 
     /** Creates the Admin, which the caller closes. */
@@ -80,21 +95,22 @@ public final class ClientSettings {
         return KafkaClients.admin(purpose, forAdmin(callTimeout));
     }
 
-    /** The settings with timeouts that fit together: those that are stated, and otherwise those of a call timeout. */
+    /** For an {@code Admin}, with timeouts that fit together. A stated request timeout is kept; otherwise it is half the call timeout. */
     public Map<String, Object> forAdmin(Duration callTimeout) {
-        Map<String, Object> own = AdminClients.withTimeouts(given, Duration.ofMillis(capped(callTimeout)));
-        own.putAll(stated(callTimeout));
-        return own;
+        Map<String, Object> derived = AdminClients.withTimeouts(given, Duration.ofMillis(clampedMillis(callTimeout)));
+        derived.putAll(adminTimeouts(callTimeout));
+        return derived;
     }
 
     /**
-     * For an Admin that only reads, and lives through outages. While no broker can be connected, one of 4.0 or newer starts a metadata
-     * call after each retry backoff, and logs a line for each pending one as often: a thousand lines a second by default.
+     * For an {@code Admin} that only reads, and lives through outages. Unless one is stated, it gets a retry backoff of a tenth of the call
+     * timeout, between 100 ms and 1 s. While a client of 4.0 or newer can connect to no broker, it starts a metadata call after each
+     * backoff, and logs a line for each pending call as often: a thousand lines a second by default.
      */
     Map<String, Object> forPolling(Duration callTimeout) {
-        Map<String, Object> own = forAdmin(callTimeout);
-        own.putIfAbsent("retry.backoff.ms", Math.max(100, Math.min(1000, capped(callTimeout) / 10)));
-        return own;
+        Map<String, Object> derived = forAdmin(callTimeout);
+        derived.putIfAbsent("retry.backoff.ms", Math.max(100, Math.min(1000, clampedMillis(callTimeout) / 10)));
+        return derived;
     }
 
     /** The bootstrap addresses, of brokers or else of controllers. */
@@ -104,7 +120,8 @@ public final class ClientSettings {
 
     /**
      * The settings for a new client after this many failed attempts. A client picks a bootstrap server at random, and can pick a frozen one
-     * every time. So every second attempt gets only one server, in turn. The others get all, because a client skips a dead one at once.
+     * every time. So after an odd number of failures, the client gets only one server, each in turn, unless that server's host is unknown.
+     * After an even number it gets all servers, because a client skips a dead one at once.
      */
     public ClientSettings afterFailures(int failures) {
         List<String> servers =
@@ -112,9 +129,9 @@ public final class ClientSettings {
         if (failures % 2 == 0 || servers.size() < 2) {
             return this;
         }
-        Map<String, Object> own = new HashMap<>(given);
-        own.put(Addresses.key(resolved), servers.get((failures / 2) % servers.size()));
-        ClientSettings single = of(own);
+        Map<String, Object> derived = new HashMap<>(given);
+        derived.put(Addresses.key(resolved), servers.get((failures / 2) % servers.size()));
+        ClientSettings single = of(derived);
         return single.hasOnlyUnknownHosts() ? this : single;
     }
 
@@ -126,7 +143,10 @@ public final class ClientSettings {
                                 && new InetSocketAddress(one.get().host(), 0).isUnresolved());
     }
 
-    /** Every client and broker reads gzip, and the JDK has it. Only the Standard tier of Event Hubs has no compression. */
+    /**
+     * A {@code compression.type} that works for this cluster. It is gzip, which the JDK has and every client and broker reads. For a host
+     * of Event Hubs it is none, because the Standard tier of that service has no compression.
+     */
     public String safeCompression() {
         return addresses().stream()
                         .flatMap(Optional::stream)
@@ -136,77 +156,89 @@ public final class ClientSettings {
                 : "gzip";
     }
 
-    private Map<String, Object> stated(Duration callTimeout) {
-        long request = millis(REQUEST).orElse(Math.max(1, capped(callTimeout) / 2));
+    /** Only the timeout settings of an {@code Admin}, with a stated request timeout in place of the derived one. */
+    private Map<String, Object> adminTimeouts(Duration callTimeout) {
+        long request = statedMillis(REQUEST_TIMEOUT).orElse(Math.max(1, clampedMillis(callTimeout) / 2));
         // The client refuses an API timeout below the request timeout. Each call brings its own anyway.
-        return withRequestTimeout(Map.of(API, (int) Math.max(request, capped(callTimeout))), request);
+        return withRequestTimeout(Map.of(API_TIMEOUT, (int) Math.max(request, clampedMillis(callTimeout))), request);
     }
 
     /** For a consumer of bytes that has no group, creates no topic and never moves its position by itself. */
     public Map<String, Object> forConsumer(Duration callTimeout, IsolationLevel isolation, Duration fetchWait) {
-        long request = millis(REQUEST).orElse(capped(callTimeout));
-        Map<String, Object> own = withRequestTimeout(given, request);
-        own.put("enable.auto.commit", false);
-        own.put("allow.auto.create.topics", false);
-        own.put("auto.offset.reset", "none");
-        own.put("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
-        own.put("fetch.min.bytes", 1);
+        long request = statedMillis(REQUEST_TIMEOUT).orElse(clampedMillis(callTimeout));
+        Map<String, Object> derived = withRequestTimeout(given, request);
+        derived.put("enable.auto.commit", false);
+        derived.put("allow.auto.create.topics", false);
+        derived.put("auto.offset.reset", "none");
+        derived.put("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
+        derived.put("fetch.min.bytes", 1);
         // Brokers before 3.8 need a longer wait to read from remote storage, so a stated one is kept.
-        own.put(FETCH_WAIT, (int) Math.min(request / 2, millis(FETCH_WAIT).orElse(fetchWait.toMillis())));
-        // For each broker. Kafka's 50 MB would fill a small heap; a larger batch is still returned.
-        own.putIfAbsent("fetch.max.bytes", 4 << 20);
-        return own;
+        derived.put(FETCH_WAIT, (int) Math.min(request / 2, statedMillis(FETCH_WAIT).orElse(fetchWait.toMillis())));
+        // This limit applies to each broker, so Kafka's default of 50 MB would fill a small heap. A larger batch is
+        // still returned.
+        derived.putIfAbsent("fetch.max.bytes", 4 << 20);
+        return derived;
     }
 
     /** For a producer of bytes whose acknowledgement means that all in-sync replicas have the record. */
     public Map<String, Object> forProducer(Duration callTimeout) {
-        return forProducer(patience(callTimeout).toMillis(), capped(callTimeout), 5);
+        return forProducer(patience(callTimeout).toMillis(), clampedMillis(callTimeout), 5);
     }
 
-    /** The same for single records, which are sent at once. The timeouts apply where none is stated. */
-    public Map<String, Object> forProducerWithin(Duration delivery, Duration request) {
-        return forProducer(capped(delivery), capped(request), 0);
+    /**
+     * Like {@link #forProducer(Duration)}, but for single records, which are sent without lingering. The timeouts apply where none is
+     * stated.
+     */
+    public Map<String, Object> forProducerWithin(Duration deliveryTimeout, Duration requestTimeout) {
+        return forProducer(clampedMillis(deliveryTimeout), clampedMillis(requestTimeout), 0);
     }
 
-    private Map<String, Object> forProducer(long patience, long usualRequest, long linger) {
-        long request = millis(REQUEST)
-                .orElse(Math.min(usualRequest, Math.max(1, millis(DELIVERY).orElse(patience) - linger)));
-        long delivery = Math.max(millis(DELIVERY).orElse(patience), request + linger);
-        Map<String, Object> own = withRequestTimeout(given, request);
-        own.put(DELIVERY, (int) Math.min(Integer.MAX_VALUE, delivery));
-        own.put(LINGER, (int) linger);
-        own.putIfAbsent("max.block.ms", patience);
-        own.put("acks", "all");
-        own.remove("retries");
+    private Map<String, Object> forProducer(long defaultDeliveryMillis, long defaultRequestMillis, long linger) {
+        // Kafka demands that the delivery timeout is at least the request timeout plus the linger. So a request timeout
+        // that is not stated is lowered to fit, and otherwise the delivery timeout is raised.
+        long request = statedMillis(REQUEST_TIMEOUT)
+                .orElse(Math.min(defaultRequestMillis, Math.max(1, statedMillis(DELIVERY_TIMEOUT).orElse(defaultDeliveryMillis) - linger)));
+        long delivery = Math.max(statedMillis(DELIVERY_TIMEOUT).orElse(defaultDeliveryMillis), request + linger);
+        Map<String, Object> derived = withRequestTimeout(given, request);
+        derived.put(DELIVERY_TIMEOUT, (int) Math.min(Integer.MAX_VALUE, delivery));
+        derived.put(LINGER, (int) linger);
+        derived.putIfAbsent("max.block.ms", defaultDeliveryMillis);
+        derived.put("acks", "all");
+        derived.remove("retries");
         // Some services, and principals without IDEMPOTENT_WRITE before Kafka 2.8, cannot write idempotently.
         boolean idempotent = !String.valueOf(resolved.get(IDEMPOTENCE)).strip().equalsIgnoreCase("false");
-        own.put(IDEMPOTENCE, idempotent);
+        derived.put(IDEMPOTENCE, idempotent);
         // A broker accepts any sequence from a producer that it does not know. If the first batch fails, as on a new
         // partition, the second would overtake it, and the first could never be written.
-        own.put(IN_FLIGHT, 1);
+        derived.put(IN_FLIGHT, 1);
         // The topic's max.message.bytes decides what is too large, so that what could be read can be copied.
-        own.putIfAbsent("max.request.size", 16 << 20);
-        own.putIfAbsent("buffer.memory", 16L << 20);
-        return own;
+        derived.putIfAbsent("max.request.size", 16 << 20);
+        derived.putIfAbsent("buffer.memory", 16L << 20);
+        return derived;
     }
 
+    /** A copy with this request timeout and the rebootstrap trigger that belongs to it. A trigger that the user has stated is kept. */
     private Map<String, Object> withRequestTimeout(Map<String, ?> settings, long millis) {
-        Map<String, Object> own = new HashMap<>(settings);
-        own.put(REQUEST, (int) millis);
-        own = AdminClients.leavingFrozenBrokers(own);
-        if (given.containsKey(REBOOTSTRAP)) {
-            own.put(REBOOTSTRAP, given.get(REBOOTSTRAP));
+        Map<String, Object> derived = new HashMap<>(settings);
+        derived.put(REQUEST_TIMEOUT, (int) millis);
+        derived = AdminClients.leavingFrozenBrokers(derived);
+        if (given.containsKey(REBOOTSTRAP_TRIGGER)) {
+            derived.put(REBOOTSTRAP_TRIGGER, given.get(REBOOTSTRAP_TRIGGER));
         }
-        return own;
+        return derived;
     }
 
-    private static long capped(Duration timeout) {
+    /** The milliseconds of a timeout, between 1 and the largest {@code int}, which is the type of most of Kafka's timeouts. */
+    private static long clampedMillis(Duration timeout) {
         return timeout.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) > 0
                 ? Integer.MAX_VALUE
                 : Math.max(1, timeout.toMillis());
     }
 
-    private Optional<Long> millis(String key) {
+    /**
+     * The stated value of a timeout; empty if it is absent or zero. Throws an {@code IllegalArgumentException} if it is no valid number.
+     */
+    private Optional<Long> statedMillis(String key) {
         Object value = resolved.get(key);
         if (value == null) {
             return Optional.empty();
@@ -220,7 +252,10 @@ public final class ClientSettings {
         return millis == 0 ? Optional.empty() : Optional.of(millis);
     }
 
-    /** For the API that reports a setting that Kafka refuses as an {@code IllegalArgumentException}. */
+    /**
+     * Runs the creation of a client, for those public methods that report a refused setting as an {@code IllegalArgumentException} instead
+     * of a {@code KafkaException}.
+     */
     public static <T> T create(Supplier<T> client) {
         try {
             return client.get();

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** The limit of several calls together. Except in tests, it runs on the system clock, as the client's timeouts do. */
+/**
+ * A time limit that began at {@code start}, a value of {@link Time#nanos}. It is used for single waits, and as the <i>overall deadline</i>
+ * of several calls together ({@link AdminCalls#within}). Except in tests, it runs on the system clock, as the client's timeouts do.
+ */
 record Deadline(Time time, long start, Duration limit) {
     static final Deadline NONE = after(ChronoUnit.FOREVER.getDuration());
 
@@ -28,11 +31,13 @@ record Deadline(Time time, long start, Duration limit) {
         return left().isZero();
     }
 
+    /** The wait, or the time that is left if that is shorter. */
     Duration cap(Duration wait) {
         Duration left = left();
         return wait.compareTo(left) < 0 ? wait : left;
     }
 
+    /** The error of a call that the overall deadline has ended. Its cause is the mark that {@link #caused} looks for. */
     TimeoutException exceeded(String what) {
         return new TimeoutException(what + " within the remaining " + limit.toMillis() + " ms.", new Exceeded());
     }

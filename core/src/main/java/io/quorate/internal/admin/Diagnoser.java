@@ -7,15 +7,28 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds out why the clients of one connection fail. Implemented above this package, which the diagnosis itself uses. */
+/**
+ * Finds out why the clients of one {@link ClientContext} cannot connect, since Kafka reports nearly every such failure as a timeout. It is
+ * asked when a call has failed or is about to, and when waiting may be pointless. It is an interface because its implementation,
+ * {@code Diagnoses}, depends on this package.
+ */
 public interface Diagnoser {
     /** For clients whose failures stay as Kafka reports them. */
     Diagnoser NONE = (maxAge, wait) -> Optional.empty();
 
-    /** What does not work. It is definite if no bootstrap server can work until somebody changes a setting. */
+    /**
+     * What a diagnosis has found.
+     *
+     * @param text the summary and the remedy
+     * @param definite whether no bootstrap server can work until somebody changes a setting
+     * @param error makes, from a message, an exception of the type with which Kafka's client fails for this fault
+     */
     record Fault(DiagnosedGap text, boolean definite, Function<String, Throwable> error) {}
 
-    /** Starts a diagnosis in the background unless one is running or recent. Empty if it finds nothing, or takes longer than the wait. */
+    /**
+     * Returns the result of a diagnosis, which it starts in the background unless one is running or ended less than {@code maxAge} ago.
+     * Empty if the diagnosis finds nothing, or does not end within the wait.
+     */
     @CanIgnoreReturnValue
     Optional<Fault> fault(Duration maxAge, Duration wait);
 }

@@ -8,10 +8,15 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
-/** Ends a connection whose first response is not Kafka's, as from an HTTPS port, before the client allocates its supposed size. */
+/**
+ * Ends a TLS connection whose first response is not Kafka's, as from an HTTPS port. Kafka's client would take the first four decrypted
+ * bytes for a size and allocate that much, which can exhaust the heap (KAFKA-4090). {@link GuardedSslEngineFactory} wraps the engine of
+ * each connection in one of these. Only {@code unwrap} adds anything to the delegate.
+ */
 final class GuardedSslEngine extends SSLEngine {
     private final SSLEngine delegate;
-    private final ByteBuffer size = ByteBuffer.allocate(Integer.BYTES);
+    /** The first four decrypted bytes of the connection. Those that have not arrived yet are zero. */
+    private final ByteBuffer firstResponseSize = ByteBuffer.allocate(Integer.BYTES);
 
     GuardedSslEngine(SSLEngine delegate) {
         super(delegate.getPeerHost(), delegate.getPeerPort());
@@ -23,11 +28,12 @@ final class GuardedSslEngine extends SSLEngine {
         ByteBuffer target = targets[offset]; // Kafka passes only one
         int start = target.position();
         SSLEngineResult result = delegate.unwrap(source, targets, offset, length);
-        for (int at = start; at < target.position() && size.hasRemaining(); at++) {
-            size.put(target.get(at));
+        for (int at = start; at < target.position() && firstResponseSize.hasRemaining(); at++) {
+            firstResponseSize.put(target.get(at));
         }
-        if (!BootstrapCheck.isFirstResponseSize(size.getInt(0))) {
-            target.position(start); // the client still reads what a closing connection has decrypted
+        if (!BootstrapCheck.isFirstResponseSize(firstResponseSize.getInt(0))) {
+            // Discards the bytes, because the client still reads what a closing connection has decrypted.
+            target.position(start);
             throw new SSLException("The service at " + getPeerHost() + ":" + getPeerPort() + " is not Kafka.");
         }
         return result;

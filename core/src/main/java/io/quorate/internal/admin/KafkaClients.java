@@ -27,21 +27,22 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 
 /**
- * Creates every Kafka client of the library. The settings may be those of an application, so what identifies its clients or hooks
- * into them is left out. All other keys are passed on, because callback handlers and config providers have their own.
+ * Creates every Kafka client of the library, and keeps it apart from the application's clients in the same JVM. The settings may be those
+ * of an application, so the keys that identify its clients or hook into them are left out; otherwise our client could join the
+ * application's group or fence its transactions. All other keys are passed on, because callback handlers and config providers have their
+ * own.
  *
- * <p>A stated {@code client.id} is kept, because quotas match it. Such a client has no MBeans, which would replace those of the
- * application. Without one, a client is named {@code quorate-PURPOSE-NUMBER}.
+ * <p>A stated {@code client.id} is kept, because quotas match it. Such a client has no MBeans, which would replace those of the application
+ * (see {@link AppInfoGuard}). Without a stated id, a client is named {@code quorate-PURPOSE-NUMBER}.
  *
- * <p>A failure is a {@code KafkaException} that gives the reason
- * and quotes no password. {@link ClientSettings} chooses the timeouts.
+ * <p>A failure is a {@code KafkaException} that gives the reason and quotes no password. {@link ClientSettings} chooses the timeouts.
  */
 public final class KafkaClients {
     private static final String CLIENT_ID = "client.id";
     private static final String REPORTERS = "metric.reporters";
     private static final String TRANSACTIONAL_ID = "transactional.id";
-    private static final AtomicLong CREATED = new AtomicLong();
-    private static final Set<String> OF_APPLICATIONS = Set.of(
+    private static final AtomicLong CLIENT_COUNTER = new AtomicLong();
+    private static final Set<String> APPLICATION_ONLY_KEYS = Set.of(
             "group.id",
             "group.instance.id",
             "group.protocol",
@@ -59,19 +60,20 @@ public final class KafkaClients {
 
     private KafkaClients() {}
 
+    /** Returns the proxy of a new {@link AdminConnection}, which creates Kafka's clients as it needs them. The caller closes it. */
     public static Admin admin(String purpose, Map<String, ?> settings) {
         ClientContext context = ClientContext.of(settings);
         Map<String, Object> given = context.addTo(shareable(settings));
         return new AdminConnection(context, () -> resolved(given), overrides -> {
-                    Map<String, Object> own = new HashMap<>(given);
-                    own.putAll(overrides);
-                    return create(purpose, own, Owned::new);
+                    Map<String, Object> clientSettings = new HashMap<>(given);
+                    clientSettings.putAll(overrides);
+                    return create(purpose, clientSettings, Owned::new);
                 })
                 .asAdmin();
     }
 
     public static <T> Consumer<T, T> consumer(String purpose, Map<String, ?> settings, Deserializer<T> format) {
-        return create(purpose, settings, (own, guard) -> new KafkaConsumer<T, T>(own, format, format) {
+        return create(purpose, settings, (clientSettings, guard) -> new KafkaConsumer<T, T>(clientSettings, format, format) {
             @Override
             public void close() {
                 guard.close(super::close);
@@ -92,21 +94,21 @@ public final class KafkaClients {
     }
 
     public static <T> Producer<T, T> producer(String purpose, Map<String, ?> settings, Serializer<T> format) {
-        return create(purpose, settings, (own, guard) -> guardedProducer(own, format, guard));
+        return create(purpose, settings, (clientSettings, guard) -> guardedProducer(clientSettings, format, guard));
     }
 
     public static <T> Producer<T, T> transactionalProducer(
             String purpose, Map<String, ?> settings, Serializer<T> format, String transactionalId) {
-        return create(purpose, settings, (own, guard) -> {
-            own.put(TRANSACTIONAL_ID, transactionalId);
-            own.put("enable.idempotence", true);
-            return guardedProducer(own, format, guard);
+        return create(purpose, settings, (clientSettings, guard) -> {
+            clientSettings.put(TRANSACTIONAL_ID, transactionalId);
+            clientSettings.put("enable.idempotence", true);
+            return guardedProducer(clientSettings, format, guard);
         });
     }
 
     private static <T> Producer<T, T> guardedProducer(
-            Map<String, Object> own, Serializer<T> format, AppInfoGuard guard) {
-        return new KafkaProducer<>(own, format, format) {
+            Map<String, Object> clientSettings, Serializer<T> format, AppInfoGuard guard) {
+        return new KafkaProducer<>(clientSettings, format, format) {
             @Override
             public void close(Duration timeout) {
                 guard.close(() -> super.close(timeout));
@@ -121,12 +123,15 @@ public final class KafkaClients {
 
     /** A copy without the keys that only the application's clients may have, and without null values. */
     static Map<String, Object> shareable(Map<String, ?> settings) {
-        Map<String, Object> own = new HashMap<>(settings);
-        own.entrySet().removeIf(entry -> entry.getValue() == null || OF_APPLICATIONS.contains(entry.getKey()));
-        return own;
+        Map<String, Object> clientSettings = new HashMap<>(settings);
+        clientSettings.entrySet().removeIf(entry -> entry.getValue() == null || APPLICATION_ONLY_KEYS.contains(entry.getKey()));
+        return clientSettings;
     }
 
-    /** With the variables of config providers filled in. */
+    /**
+     * Asks the config providers, and returns the settings with their variables filled in. Throws if a provider fails, or if an address or a
+     * store location may hold a secret, which Kafka would log.
+     */
     static Map<String, Object> resolved(Map<String, Object> settings) {
         Map<String, Object> resolved = ClientFailures.explained(
                 settings, () -> new AbstractConfig(new ConfigDef(), settings, false).originals());
@@ -138,24 +143,28 @@ public final class KafkaClients {
         return resolved;
     }
 
+    /**
+     * The steps that all kinds of client share. The constructor gets settings that still have their variables, which Kafka fills in itself,
+     * and the guard that the client must use when it closes.
+     */
     private static <T> T create(
             String purpose, Map<String, ?> settings, BiFunction<Map<String, Object>, AppInfoGuard, T> constructor) {
-        Map<String, Object> own = shareable(settings);
-        Map<String, Object> resolved = resolved(own);
-        String stated = resolved.getOrDefault(CLIENT_ID, "").toString().trim();
-        own.put(CLIENT_ID, stated.isEmpty() ? "quorate-" + purpose + "-" + CREATED.incrementAndGet() : stated);
-        ClientContext.of(own).applyTo(own, resolved);
-        AppInfoGuard guard = new AppInfoGuard(stated);
+        Map<String, Object> clientSettings = shareable(settings);
+        Map<String, Object> resolved = resolved(clientSettings);
+        String statedClientId = resolved.getOrDefault(CLIENT_ID, "").toString().trim();
+        clientSettings.put(CLIENT_ID, statedClientId.isEmpty() ? "quorate-" + purpose + "-" + CLIENT_COUNTER.incrementAndGet() : statedClientId);
+        ClientContext.of(clientSettings).applyTo(clientSettings, resolved);
+        AppInfoGuard guard = new AppInfoGuard(statedClientId);
         return ClientFailures.explained(resolved, () -> {
-            if (!stated.isEmpty()) {
-                own.put(REPORTERS, withoutJmx(resolved.getOrDefault(REPORTERS, "")));
+            if (!statedClientId.isEmpty()) {
+                clientSettings.put(REPORTERS, withoutJmx(resolved.getOrDefault(REPORTERS, "")));
                 // Clients before 4.0 add the reporter by themselves.
-                own.put("auto.include.jmx.reporter", false);
+                clientSettings.put("auto.include.jmx.reporter", false);
             }
             if (BootstrapCheck.usesTls(resolved)) {
-                GuardedSslEngineFactory.install(own, resolved);
+                GuardedSslEngineFactory.install(clientSettings, resolved);
             }
-            return guard.create(() -> constructor.apply(own, guard));
+            return guard.create(() -> constructor.apply(clientSettings, guard));
         });
     }
 
@@ -165,6 +174,10 @@ public final class KafkaClients {
         return kept;
     }
 
+    /**
+     * Kafka's {@code Admin} with a guarded {@code close}. An {@code Admin} removes the app-info MBean on its own thread, so the
+     * {@link AppInfoGuard} must watch until that thread has ended, which may be after {@code close} has returned.
+     */
     private static final class Owned extends ForwardingAdmin {
         private final AppInfoGuard guard;
 
@@ -183,6 +196,7 @@ public final class KafkaClients {
             boolean timedOut =
                     limit > 0 && Duration.ofNanos(Time.system().nanos() - start).toMillis() >= limit;
             if (!guard.isNeeded() || !(timedOut || Thread.currentThread().isInterrupted())) {
+                // There is no shared MBean, or close() has waited for the end of the Admin's thread.
                 stopWatching.run();
                 return;
             }

@@ -11,8 +11,13 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The errors of a repeated write whose first request was applied after all. Only a read can tell them from a conflict with others. */
+/**
+ * Recognizes the errors that a repeated write gets if its first request was applied after all, such as "topic exists" for a creation. Only
+ * a read can tell that from a conflict with another client's change. {@link ZooKeeperGuard} marks such an error when it has resent a write,
+ * and {@link AdminCalls} then reads the state. Without that, a write that succeeded would be reported as failed.
+ */
 final class LateWrites {
+    /** The exact types of those errors, each with its constructor for {@link #mark}. */
     private static final Map<Class<?>, Function<String, KafkaException>> CONFLICTS = Map.of(
             TopicExistsException.class,
             TopicExistsException::new,
@@ -31,14 +36,17 @@ final class LateWrites {
         return CONFLICTS.containsKey(error.getClass());
     }
 
-    /** Marks a conflict as the response to a resent write. It makes a copy, because Kafka's client shares its exceptions. */
+    /**
+     * Marks a conflict as the response to a resent write, and returns any other error as it is. It marks a copy, because Kafka's client
+     * shares its exceptions.
+     */
     static Throwable mark(Throwable thrown) {
         Throwable cause = thrown.getCause();
         Throwable error = thrown instanceof CompletionException && cause != null ? cause : thrown;
-        var copy = CONFLICTS.get(error.getClass());
-        return copy == null
+        var constructor = CONFLICTS.get(error.getClass());
+        return constructor == null
                 ? thrown
-                : copy.apply(String.valueOf(error.getMessage())).initCause(new Resent());
+                : constructor.apply(String.valueOf(error.getMessage())).initCause(new Resent());
     }
 
     static boolean isMarked(Throwable error) {

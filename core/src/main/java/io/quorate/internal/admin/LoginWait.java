@@ -24,32 +24,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one run wait out a failed login, which passes when a token, ticket or certificate is renewed. The call blocks meanwhile, so the
- * run draws no conclusion from it. A run that has given up once does not wait again. Thread-safe.
+ * Lets one run (a reassignment or an upgrade) wait out a failed login, which passes when a token, ticket or certificate is renewed. The run
+ * makes its calls through {@link #around} or {@link #repeat}, which block and try again for up to five minutes. Without this class, a run
+ * would take its own expired credentials for a fault of the cluster, and cancel moves or revert sound brokers. A run that has given up once
+ * does not wait again. Thread-safe.
  */
 public final class LoginWait {
-    /** Five minutes in all. The attempts are few, because they can lock a directory account. */
+    /** The pauses between the seven attempts, five minutes in all. The attempts are few, because they can lock a directory account. */
     private static final List<Integer> PAUSE_SECONDS = List.of(10, 20, 30, 60, 90, 90);
 
     private final Time time;
-    private final AtomicInteger pauses = new AtomicInteger();
+    private final AtomicInteger pauseCount = new AtomicInteger();
     private volatile BooleanSupplier mayWait = () -> false;
     private volatile Consumer<String> listener = reason -> {};
     private volatile boolean waiting;
     private volatile boolean ended;
-    private volatile Optional<String> givenUp = Optional.empty();
+    private volatile Optional<String> givenUpReason = Optional.empty();
 
     public LoginWait(Time time) {
         this.time = time;
     }
 
-    /** Until this is called, a failed login is passed on at once. The listener hears why the run waits, and then an empty text. */
-    public void allowWhile(BooleanSupplier condition, Consumer<String> reasons) {
-        listener = reasons;
+    /**
+     * Turns waiting on. Until this is called, a failed login is passed on at once.
+     *
+     * @param condition whether the run may wait; it is asked after a first failure, and before each further attempt
+     * @param reasonListener gets the reason before each pause, and an empty text when the call ends after a pause
+     */
+    public void allowWhile(BooleanSupplier condition, Consumer<String> reasonListener) {
+        listener = reasonListener;
         mayWait = condition;
     }
 
-    /** Ends the current wait within a second, and every later one at once. */
+    /** Ends the current pause within a second, after which its call makes one last attempt. Later calls do not wait at all. */
     public void end() {
         ended = true;
     }
@@ -58,33 +65,42 @@ public final class LoginWait {
         return waiting;
     }
 
-    /** What was read before this number changed is out of date. */
+    /**
+     * The number of pauses so far. A caller compares it before and after several reads: if it has changed, the earlier reads may be minutes
+     * old.
+     */
     public int pauses() {
-        return pauses.get();
+        return pauseCount.get();
     }
 
-    /** The failure at which a wait has run out or was ended. */
+    /** The failed login at which the run gave up, because the attempts had run out or {@link #end} was called; empty until then. */
     public Optional<String> givenUp() {
-        return givenUp;
+        return givenUpReason;
     }
 
-    /** Repeats a call while it throws a failed login, or {@code part} of its result has one. Passes on the last result or error. */
-    public <T> T repeat(Supplier<T> call, Function<T, ?> part) {
+    /**
+     * Repeats a call while it fails to log in, and passes on its last result or error.
+     *
+     * @param partToSearch picks the part of a result in which {@link #failureIn} searches for a failed login; a thrown error is
+     *     always searched
+     */
+    public <T> T repeat(Supplier<T> call, Function<T, ?> partToSearch) {
         int attempt = 0;
         try {
             for (; ; attempt++) {
-                // The condition may make its own login, which must not be newer than the failure that it lets through.
-                boolean isLast = attempt > 0 && !mayWait.getAsBoolean();
+                // The condition may test a login of its own. It is asked before the call, so that a failure which is
+                // passed on because of its answer is never older than that test.
+                boolean isLastAttempt = attempt > 0 && !mayWait.getAsBoolean();
                 T result;
                 try {
                     result = call.get();
                 } catch (RuntimeException e) {
-                    if (isLast || !pauseAfter(e, attempt)) {
+                    if (isLastAttempt || !pauseIfLoginFailed(e, attempt)) {
                         throw e;
                     }
                     continue;
                 }
-                if (isLast || !pauseAfter(part.apply(result), attempt)) {
+                if (isLastAttempt || !pauseIfLoginFailed(partToSearch.apply(result), attempt)) {
                     return result;
                 }
             }
@@ -95,15 +111,19 @@ public final class LoginWait {
         }
     }
 
-    /** Returns whether another attempt is due. */
-    private boolean pauseAfter(Object result, int attempt) {
+    /**
+     * Pauses and returns true if the result or error holds a failed login and the run may wait. If the pauses are used up, or waiting was
+     * ended, it records that the run has given up.
+     */
+    private boolean pauseIfLoginFailed(Object result, int attempt) {
         Optional<String> failure = failureIn(result);
-        if (failure.isEmpty() || givenUp.isPresent() || (attempt == 0 && !mayWait.getAsBoolean())) {
+        // For a later attempt, the caller has already asked the condition.
+        if (failure.isEmpty() || givenUpReason.isPresent() || (attempt == 0 && !mayWait.getAsBoolean())) {
             return false;
         }
         String reason = Text.withoutPeriod(failure.get());
         if (attempt < PAUSE_SECONDS.size() && !ended) {
-            pauses.incrementAndGet();
+            pauseCount.incrementAndGet();
             waiting = true;
             listener.accept("the login failed, and is repeated for up to 5 min (attempt " + (attempt + 1) + " of "
                     + (PAUSE_SECONDS.size() + 1) + "): " + reason);
@@ -113,12 +133,16 @@ public final class LoginWait {
             waiting = false;
             return true;
         }
-        givenUp = Optional.of(
+        givenUpReason = Optional.of(
                 Reasons.from("The login failed" + (ended ? "" : " for 5 min") + ": " + reason + ".", failure.get()));
         return false;
     }
 
-    /** The reason of a failed login in an error, a reason, a reading with gaps, or a container of those. */
+    /**
+     * The reason of the first failed login in an error, a reason, an {@link Observed}, a {@link ClusterState}, or an optional, collection
+     * or map of those. A string counts only if {@link Reasons} has marked it, whatever its text. Any other type counts as having no
+     * failure, so a new return type that can carry one must be added here.
+     */
     public static Optional<String> failureIn(@Nullable Object result) {
         if (result instanceof String reason) {
             return Optional.of(reason).filter(Reasons::isOfFailedLogin);
@@ -150,18 +174,24 @@ public final class LoginWait {
         return result instanceof Map<?, ?> map ? failureIn(map.values()) : Optional.empty();
     }
 
-    /** Calls a method of a gateway, which only the gateway's own module may do. */
+    /** Invokes a method on the real gateway. The caller supplies it, because only the gateway's own module has reflective access to it. */
     public interface Target {
         @Nullable
         Object call(Method method, Object[] arguments) throws ReflectiveOperationException;
     }
 
-    /** A gateway whose methods are {@linkplain #repeat repeated}, except for the named writes, which need a new read first. */
-    public <G> G around(Class<G> type, Set<String> except, Target target) {
+    /**
+     * A proxy of a run's gateway (its interface to the cluster) that {@linkplain #repeat repeats} every method after a failed login,
+     * including writes.
+     *
+     * @param notRepeated the names of the methods that are called only once: writes that depend on a recent check, and so need a
+     *     new read first
+     */
+    public <G> G around(Class<G> type, Set<String> notRepeated, Target target) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     Supplier<Optional<Object>> call = () -> invoke(target, method, arguments);
-                    return (except.contains(method.getName()) ? call.get() : repeat(call, result -> result))
+                    return (notRepeated.contains(method.getName()) ? call.get() : repeat(call, result -> result))
                             .orElse(null);
                 }));
     }

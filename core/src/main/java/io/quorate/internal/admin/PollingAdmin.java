@@ -10,9 +10,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of something that polls a cluster for a long time. Each new client logs its settings, and each poll waits for
- * its timeout. So once a poll has failed and every bootstrap address refuses connections, there is no client until one of
- * them accepts again. Not thread-safe.
+ * Holds the {@code Admin} of the health monitor or the broker probe, which poll a cluster for a long time. It creates the client on first
+ * use, and drops it while the cluster is down. Not thread-safe.
+ *
+ * <p>In an outage, each poll would wait for its whole timeout, and each new client would log its settings. So once a poll has failed and
+ * every bootstrap address refuses connections (or has an unknown host), the client is closed. Further polls fail at once, without a client,
+ * until an address no longer refuses.
  */
 public final class PollingAdmin {
 
@@ -20,7 +23,11 @@ public final class PollingAdmin {
     private final Supplier<Map<String, Object>> configs;
     private final Duration callTimeout;
     private @Nullable Admin admin;
-    private @Nullable RuntimeException outage;
+    /**
+     * The failure of the poll after which the client was dropped; null outside an outage. Later polls throw this same object, by which the
+     * monitor recognizes that the outage goes on.
+     */
+    private @Nullable RuntimeException outageFailure;
 
     /** The configs are asked for anew for each client, because the addresses may change. */
     public PollingAdmin(String purpose, Supplier<Map<String, Object>> configs, Duration callTimeout) {
@@ -29,7 +36,7 @@ public final class PollingAdmin {
         this.callTimeout = callTimeout;
     }
 
-    /** The client, which is created if there is none. */
+    /** The client, which is created if there is none, even during an outage. */
     public Admin get() {
         Admin current = admin;
         if (current == null) {
@@ -40,44 +47,50 @@ public final class PollingAdmin {
         return current;
     }
 
-    /** Runs a read that throws if no broker responds. While every address refuses connections, it repeats that failure at once. */
+    /** Runs a read, which must throw if no broker responds. During an outage, it throws the earlier failure again instead. */
     public <T> T poll(Function<Admin, T> read) {
-        RuntimeException last = outage;
+        RuntimeException last = outageFailure;
         if (last != null && isRefusedEverywhere()) {
             throw last;
         }
-        outage = null;
+        outageFailure = null;
         try {
             return read.apply(get());
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException e) {
-            // A client may be connected to brokers that are not among the bootstrap addresses.
+            // Refusing addresses alone do not show an outage: the client may be connected to brokers that are not among
+            // the bootstrap addresses.
             if ((admin == null || !AdminClients.isConnected(admin)) && isRefusedEverywhere()) {
-                outage = e;
+                outageFailure = e;
                 close(Duration.ZERO);
             }
             throw e;
         }
     }
 
-    /** Whether a bootstrap server answers a first request or TLS handshake within the call timeout. */
+    /** Whether a bootstrap server answers a first request or TLS handshake within the call timeout. It needs no client and no login. */
     public boolean responds() {
         return BootstrapCheck.withTlsHello(KafkaClients.resolved(KafkaClients.shareable(configs.get())), callTimeout)
                 .isUsable();
     }
 
-    /** In doubt it is not, and the client finds out. */
+    /**
+     * Whether every bootstrap address refuses connections or has an unknown host. A silent address makes it false, so that a client tries.
+     */
     private boolean isRefusedEverywhere() {
         return BootstrapCheck.of(KafkaClients.resolved(KafkaClients.shareable(configs.get())), BootstrapCheck.BRIEF)
                 .isOnly(BootstrapCheck.Answer.REFUSED, BootstrapCheck.Answer.UNKNOWN_HOST);
     }
 
-    /** Whether the client renews an OAuth token by itself, with the settings that a new one would get from the config providers. */
+    /**
+     * Whether there is a client that renews an OAuth token by itself, and the config providers have no new settings. Replacing that client
+     * after a failed login would gain nothing.
+     */
     public boolean renewsItsToken() {
         return admin != null
                 && AdminConnection.of(admin)
-                        .filter(own -> own.usesTokens() && !own.hasNewSettings())
+                        .filter(connection -> connection.usesTokens() && !connection.hasNewSettings())
                         .isPresent();
     }
 

@@ -20,19 +20,20 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of {@link ZooKeeperProbe}. Kafka has one request timeout for a whole client, so the request that must not time out has
- * a temporary client of its own. Any thread may close it.
+ * Makes the requests of {@link ZooKeeperProbe} to real brokers, while the guard holds requests back. Ordinary questions use the client of
+ * the {@link AdminConnection}. The probe itself must neither time out nor be resent, because each resend would hold another request
+ * handler. Kafka has one request timeout for a whole client, so the probe has a temporary client of its own, which any thread may close.
  */
 final class ProbeClient implements ZooKeeperProbe.Cluster {
     private static final int FOREVER = Integer.MAX_VALUE;
 
     private final AdminConnection connection;
-    private final Function<Map<String, Object>, Admin> factory;
+    private final Function<Map<String, Object>, Admin> clientFactory;
     private @Nullable Admin client;
 
-    ProbeClient(AdminConnection connection, Function<Map<String, Object>, Admin> factory) {
+    ProbeClient(AdminConnection connection, Function<Map<String, Object>, Admin> clientFactory) {
         this.connection = connection;
-        this.factory = factory;
+        this.clientFactory = clientFactory;
     }
 
     @Override
@@ -49,6 +50,8 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
     public Optional<Node> firstWithZooKeeper(Collection<Node> candidates) {
         AdminCalls brief = new AdminCalls(connection.asAdmin(), connection.requestTimeout()).withoutRetries();
         CompletableFuture<Optional<Node>> first = new CompletableFuture<>();
+        // Asks all candidates concurrently, and waits for the first that uses ZooKeeper or else for all of them. So a
+        // frozen broker delays nothing if another one qualifies.
         CompletableFuture<?> all = CompletableFuture.allOf(candidates.stream()
                 .map(node -> SharedWork.start(
                         () -> !MetadataStore.isKRaft(brief, node.id()) && first.complete(Optional.of(node))))
@@ -63,7 +66,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public boolean isUp(Node broker) {
-        AdminCalls calls = new AdminCalls(client(broker), connection.calls().callTimeout()).withoutRetries();
+        AdminCalls calls = new AdminCalls(getOrCreateClient(broker), connection.calls().callTimeout()).withoutRetries();
         Optional<KafkaException> error = calls.cluster().ping(broker.id()).error();
         if (error.filter(AdminErrors::isFailedLogin).isPresent()) {
             throw error.get();
@@ -74,7 +77,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
     @Override
     public boolean isStopped(Node broker) {
         Map<String, Object> settings = new HashMap<>(connection.resolved);
-        settings.put("bootstrap.servers", address(broker));
+        settings.put("bootstrap.servers", asBootstrapServers(broker));
         // Silence proves nothing: a broker whose handlers are all held is silent too.
         return BootstrapCheck.of(settings, BootstrapCheck.BRIEF)
                 .isOnly(Answer.REFUSED, Answer.DISCONNECTED, Answer.UNKNOWN_HOST);
@@ -82,23 +85,27 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public CompletableFuture<?> send(Node broker, ZooKeeperProbe.Request request) {
-        return request.apply(client(broker)).toCompletionStage().toCompletableFuture();
+        return request.apply(getOrCreateClient(broker)).toCompletionStage().toCompletableFuture();
     }
 
-    private static List<String> address(Node broker) {
+    private static List<String> asBootstrapServers(Node broker) {
         return List.of(Addresses.format(new Endpoint(broker.host(), broker.port())));
     }
 
-    private synchronized Admin client(Node broker) {
+    /**
+     * The temporary client. If there is none, it is created with this broker as its only bootstrap server, and without timeouts, retries or
+     * rebootstraps. Throws once the connection has been closed.
+     */
+    private synchronized Admin getOrCreateClient(Node broker) {
         if (connection.probe.isClosed()) {
             throw new TimeoutException("The AdminClient is closing.");
         }
         if (client != null) {
             return client;
         }
-        client = factory.apply(Map.of(
+        client = clientFactory.apply(Map.of(
                 "bootstrap.servers",
-                address(broker),
+                asBootstrapServers(broker),
                 "retries",
                 0,
                 "request.timeout.ms",

@@ -17,22 +17,25 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * When one read is repeated. After a transient error it is sent once more, with what is left of its timeout but at least a quarter.
- * That overcomes a lost request or one frozen broker, and adds little to the wait for a cluster that is down.
+ * Decides whether and when one read is repeated; {@link Replies} does the sending. After a transient error, the failed keys are sent once
+ * more, with what is left of the call timeout but at least a quarter of it. That overcomes a lost request or one frozen broker, and adds
+ * little to the wait for a cluster that is down. A {@linkplain Call#withTrial short first attempt} comes on top of these two.
  *
- * <p>A client that has connected to a frozen broker first tries no other until its {@code request.timeout.ms} (30 s by default) has
- * passed. While that may be the case, the first call of an operation is repeated for up to four timeouts or 40 s, whichever is less.
+ * <p>An application's own client that has connected to a frozen broker first tries no other until its {@code request.timeout.ms} (30 s by
+ * default) has passed. While that may be the case, a {@linkplain Call#bootstrapping first call of an operation} is repeated for up to four
+ * call timeouts or 40 s, whichever is less.
  */
 final class ReadRetry {
-    private static final Duration MAX_BOOTSTRAP = Duration.ofSeconds(40);
+    private static final Duration MAX_BOOTSTRAP_WAIT = Duration.ofSeconds(40);
     private static final int MAX_ATTEMPTS = 16;
     private static final IntervalFunction BACKOFF = IntervalFunction.ofRandomized(Duration.ofMillis(50));
+    /** Just above the longest pause of {@code BACKOFF}. A read is repeated only if more than this is left of the overall deadline. */
     private static final Duration MAX_BACKOFF = Duration.ofMillis(76);
 
     private final Admin admin;
     private final Duration timeout;
     private final boolean enabled;
-    private final Deadline deadline;
+    private final Deadline overallDeadline;
 
     /** The client's timeouts run on the system clock, whichever clock the caller has. */
     private final long start = Time.system().nanos();
@@ -40,20 +43,27 @@ final class ReadRetry {
     /** Remembered, because the client has no connection for a moment after it has given up on the frozen broker. */
     private boolean timedOutWhileConnected;
 
-    ReadRetry(Admin admin, Duration timeout, boolean enabled, Deadline deadline) {
+    ReadRetry(Admin admin, Duration timeout, boolean enabled, Deadline overallDeadline) {
         this.admin = admin;
         this.timeout = timeout;
         this.enabled = enabled;
-        this.deadline = deadline;
+        this.overallDeadline = overallDeadline;
     }
 
+    /** The timeout of the first attempt: the call's short one if it has one and retries are on, and otherwise the call timeout. */
     Duration firstTimeout(Call<?, ?> call) {
         return call.trial()
                 .filter(trial -> enabled && trial.compareTo(timeout) < 0)
                 .orElse(timeout);
     }
 
-    /** {@code await} waits for what was sent and returns a transient error if there was one; {@code resend} sends the failed keys. */
+    /**
+     * Waits for the first attempt, which the caller has already sent, and repeats it as far as the rules allow. It returns normally even if
+     * the last attempt fails, because the caller keeps the error of each key.
+     *
+     * @param await waits for what was sent, and returns a transient error if there was one
+     * @param resend sends the keys with such an error again, with the given timeout
+     */
     void run(Call<?, ?> call, Supplier<Optional<KafkaException>> await, Consumer<Duration> resend) {
         if (await.get().isEmpty() || !enabled) {
             return;
@@ -63,12 +73,14 @@ final class ReadRetry {
                 .maxAttempts(MAX_ATTEMPTS)
                 .intervalFunction(BACKOFF)
                 .retryOnException(error -> error instanceof KafkaException
-                        && deadline.left().compareTo(MAX_BACKOFF) > 0
-                        && (bootstrapHangs(call, error)
+                        && overallDeadline.left().compareTo(MAX_BACKOFF) > 0
+                        && (shouldOutlastFrozenBroker(call, error)
                                 || attempts.get() <= (call.trial().isPresent() ? 2 : 1)))
                 .build();
         try {
             Retry.of(call.name(), config).executeRunnable(() -> {
+                // Retry's first run sends nothing. It only throws the error of the attempt that has already been made,
+                // so the counter equals the number of attempts that were sent.
                 if (attempts.getAndIncrement() > 0) {
                     resend.accept(Collections.max(List.of(timeout.minus(elapsed()), timeout.dividedBy(4))));
                 }
@@ -84,7 +96,12 @@ final class ReadRetry {
         }
     }
 
-    private boolean bootstrapHangs(Call<?, ?> call, Throwable error) {
+    /**
+     * Whether to go on beyond the usual retry, because the client may be waiting for a frozen bootstrap broker. All of this must hold: the
+     * call is marked as bootstrapping, it had no response, an application's own client had an open connection after one of the attempts,
+     * one whole call timeout has passed, and the limits of four call timeouts and 40 s have not been reached.
+     */
+    private boolean shouldOutlastFrozenBroker(Call<?, ?> call, Throwable error) {
         if (!call.isBootstrapping() || AdminErrors.classify(error) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
             return false;
         }
@@ -93,7 +110,7 @@ final class ReadRetry {
         return timedOutWhileConnected
                 && elapsed.compareTo(timeout) >= 0
                 && elapsed.compareTo(timeout.multipliedBy(4)) < 0
-                && elapsed.compareTo(MAX_BOOTSTRAP) < 0;
+                && elapsed.compareTo(MAX_BOOTSTRAP_WAIT) < 0;
     }
 
     private Duration elapsed() {

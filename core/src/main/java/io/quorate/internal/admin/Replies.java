@@ -26,48 +26,66 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The replies to one call, one for each key, in the order of the keys. Not thread-safe. */
+/**
+ * Carries out one {@link Call}, and holds a value or an error for each of its keys, in the order of the keys. So one failed key does not
+ * cost the caller the others. {@link AdminCalls} creates one for each read, and for each attempt of a write. Not thread-safe.
+ *
+ * <p>The constructor normally sends the first attempt, so that several reads can be under way together. Everything else happens on the
+ * caller's thread when it first asks for any value or error ({@link #await}): the wait for all keys, the retries, and the diagnosis of the
+ * failures.
+ */
 public final class Replies<K, V> {
-    /** The client ends its calls at their timeout; this is for a client whose thread has died. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    /** Added to the wait for a future. The client ends its calls at their timeout, so this matters only if its thread has died. */
+    private static final Duration DEAD_CLIENT_GRACE = Duration.ofSeconds(5);
 
-    /** How often a waiting call asks whether it can still succeed. */
-    private static final Duration TICK = Duration.ofMillis(200);
+    /** How often a waiting call tests whether it can still succeed. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Call<K, V> call;
+    /** Empty for an application's own client, whose calls get no wait for the cluster, no {@link ZooKeeperGuard} and no diagnosis. */
     private final Optional<AdminConnection> connection;
-    private final Deadline due;
-    /** In an outage, the call is sent when it is awaited, so that several calls wait for the cluster together. */
+    /** The end of the call timeout, counted from the creation of this object. A retry may extend beyond it. */
+    private final Deadline callDeadline;
+    /**
+     * Whether the connection was down at the start. The call is then sent only when it is awaited, so that several calls spend their
+     * timeouts on the outage together, instead of one after another.
+     */
     private final boolean postponed;
 
     private final Duration timeout;
     private final ReadRetry retry;
-    private final Deadline deadline;
+    /** The overall deadline of {@link AdminCalls#within}. Nothing is sent after it. */
+    private final Deadline overallDeadline;
     private final List<Slot> slots = new ArrayList<>();
     private boolean complete;
-    private boolean clientIsDead;
-    private boolean diagnosing;
-    private Optional<KafkaException> hopeless = Optional.empty();
+    /**
+     * Set when a future has outlasted {@link #maxFutureWait} or the overall deadline. The remaining futures then get no time, and no key is
+     * retried.
+     */
+    private boolean waitHasRunOut;
+    private boolean diagnosisStarted;
+    /** Set once a diagnosis has shown that the client cannot connect. Every key that is still open then fails with it, without a retry. */
+    private Optional<KafkaException> definiteFailure = Optional.empty();
 
     Replies(
             Call<K, V> call,
             Collection<K> keys,
             Duration timeout,
             ReadRetry retry,
-            Deadline deadline,
+            Deadline overallDeadline,
             Optional<AdminConnection> connection) {
         this.connection = connection;
-        this.due = Deadline.after(deadline.cap(timeout));
+        this.callDeadline = Deadline.after(overallDeadline.cap(timeout));
         this.call = call;
         this.timeout = timeout;
         this.retry = retry;
-        this.deadline = deadline;
+        this.overallDeadline = overallDeadline;
         keys.forEach(key -> slots.add(new Slot(key)));
         postponed = !slots.isEmpty()
                 && connection.isPresent()
-                && !connection.get().isUp(due.left().dividedBy(2));
+                && !connection.get().isUp(callDeadline.left().dividedBy(2));
         if (!call.isSequential() && !postponed) {
-            send(slots, retry.firstTimeout(call));
+            sendAttempt(slots, retry.firstTimeout(call));
         }
     }
 
@@ -120,15 +138,17 @@ public final class Replies<K, V> {
         return Observed.of(values, gaps);
     }
 
+    /** Completes the call for all keys, the first time that it is called. */
     private void await() {
         if (complete) {
             return;
         }
         if (call.isSequential()) {
-            sendInTurn();
+            sendAndAwaitSequentially();
         } else {
             if (postponed) {
-                send(slots, Collections.max(List.of(due.left(), timeout.dividedBy(4))));
+                // The time since the start counts against the timeout, but the call gets at least a quarter of it.
+                sendAttempt(slots, Collections.max(List.of(callDeadline.left(), timeout.dividedBy(4))));
             }
             awaitWithRetry(slots);
             resendOverflow();
@@ -137,7 +157,10 @@ public final class Replies<K, V> {
         complete = true;
     }
 
-    /** Repeats what a broker's queue may have rejected, one small batch at a time. A batch that fails entirely shows another cause. */
+    /**
+     * If the call has more keys than a broker's queue may hold, repeats those that failed with an unknown server error, one small batch at
+     * a time. It stops at a batch that fails entirely, which shows that the error has another cause.
+     */
     private void resendOverflow() {
         int limit = call.queueLimit();
         List<Slot> rejected = slots.size() <= limit
@@ -150,7 +173,7 @@ public final class Replies<K, V> {
         for (int from = 0; from < rejected.size(); from += limit) {
             List<Slot> batch = rejected.subList(from, Math.min(from + limit, rejected.size()));
             batch.forEach(slot -> slot.failure = null);
-            dispatch(batch, timeout); // their brokers have just responded, so the guard need not run again
+            sendBatches(batch, timeout); // their brokers have just responded, so the precheck need not run again
             awaitWithRetry(batch);
             if (batch.stream().allMatch(slot -> slot.failure != null)) {
                 return;
@@ -158,21 +181,28 @@ public final class Replies<K, V> {
         }
     }
 
-    private void explainFailures(AdminConnection own) {
-        Deadline wait = Deadline.after(AdminCalls.diagnosisWait(timeout, deadline));
+    /**
+     * Adds the likely cause to each failure: an outage of ZooKeeper if the probe indicates one and the key needs ZooKeeper, and otherwise
+     * the diagnosis of the connection. Keys that share an exception share its explanation, and all share one wait for the diagnosis.
+     */
+    private void explainFailures(AdminConnection libraryConnection) {
+        Deadline wait = Deadline.after(AdminCalls.diagnosisWait(timeout, overallDeadline));
         Map<KafkaException, KafkaException> explained = new HashMap<>();
         for (Slot slot : slots) {
             if (slot.failure != null) {
-                slot.failure = explained.computeIfAbsent(slot.failure, failure -> own.probe
+                slot.failure = explained.computeIfAbsent(slot.failure, failure -> libraryConnection.probe
                         .explain(failure)
                         .filter(named -> call.needsZooKeeper(slot.key))
-                        .orElseGet(() -> own.context.explain(failure, wait.left())));
+                        .orElseGet(() -> libraryConnection.context.explain(failure, wait.left())));
             }
         }
     }
 
-    /** Stops after a batch without any response: the others would only add their timeouts. */
-    private void sendInTurn() {
+    /**
+     * Sends and awaits one batch after another. After a batch in which every key has timed out, the later ones fail without being sent,
+     * because they would only add their timeouts.
+     */
+    private void sendAndAwaitSequentially() {
         KafkaException unanswered = null;
         for (List<Slot> batch : call.batches(slots, slot -> slot.key)) {
             if (unanswered != null) {
@@ -181,7 +211,7 @@ public final class Replies<K, V> {
                 }
                 continue;
             }
-            send(batch, timeout);
+            sendAttempt(batch, timeout);
             awaitWithRetry(batch);
             if (batch.stream().allMatch(slot -> slot.failure instanceof TimeoutException)) {
                 unanswered =
@@ -190,54 +220,66 @@ public final class Replies<K, V> {
         }
     }
 
+    /** Waits for keys that have been sent, lets {@link ReadRetry} repeat those with a transient error, and isolates unparsable ones. */
     private void awaitWithRetry(List<Slot> sent) {
         retry.run(
                 call,
                 () -> {
-                    sent.forEach(Slot::join);
+                    sent.forEach(Slot::awaitOutcome);
                     return sent.stream().filter(Slot::isRetriable).findFirst().map(slot -> slot.failure);
                 },
-                limit -> send(sent.stream().filter(Slot::isRetriable).toList(), limit));
+                limit -> sendAttempt(sent.stream().filter(Slot::isRetriable).toList(), limit));
         // Halves a batch whose response could not be parsed, until only the keys that cause it have the error.
-        List<Slot> spoiled = sent.stream()
+        List<Slot> unparsable = sent.stream()
                 .filter(slot -> slot.failure != null && call.isSplittable() && AdminErrors.isUnparsable(slot.failure))
                 .toList();
-        int half = spoiled.size() / 2;
+        int half = unparsable.size() / 2;
         if (half > 0) {
-            for (List<Slot> part : List.of(spoiled.subList(0, half), spoiled.subList(half, spoiled.size()))) {
-                send(part, timeout);
+            for (List<Slot> part : List.of(unparsable.subList(0, half), unparsable.subList(half, unparsable.size()))) {
+                sendAttempt(part, timeout);
                 awaitWithRetry(part);
             }
         }
     }
 
-    private void send(List<Slot> wanted, Duration limit) {
-        Deadline attempt = Deadline.after(deadline.cap(limit));
-        Optional<KafkaException> outage = wanted.isEmpty() || deadline.hasPassed()
+    /**
+     * Makes one attempt for these keys. It waits for the connection if that is down, runs the call's precheck, and sends the keys that
+     * pass. If the connection stays down, all keys fail with its error.
+     */
+    private void sendAttempt(List<Slot> toSend, Duration attemptTimeout) {
+        Deadline attempt = Deadline.after(overallDeadline.cap(attemptTimeout));
+        Optional<KafkaException> outage = toSend.isEmpty() || overallDeadline.hasPassed()
                 ? Optional.empty()
-                : connection.flatMap(own -> own.awaitUp(attempt));
+                : connection.flatMap(libraryConnection -> libraryConnection.awaitUp(attempt));
+        // The request gets the timeout less the whole seconds of that wait, but at least a quarter of the timeout.
         Duration waited = attempt.limit().minus(attempt.left()).truncatedTo(ChronoUnit.SECONDS);
-        Duration rest = Collections.max(List.of(limit.minus(waited), limit.dividedBy(4)));
-        Function<K, Optional<KafkaException>> guard =
-                outage.isPresent() || deadline.hasPassed() ? key -> outage : call.guard(keys(wanted));
-        for (Slot slot : wanted) {
-            slot.failure = guard.apply(slot.key).orElse(null);
+        Duration remainingTimeout = Collections.max(List.of(attemptTimeout.minus(waited), attemptTimeout.dividedBy(4)));
+        // The precheck is skipped in an outage, whose error all keys get, and after the overall deadline, for which
+        // sendBatches fails the keys.
+        Function<K, Optional<KafkaException>> reasonToWithhold =
+                outage.isPresent() || overallDeadline.hasPassed() ? key -> outage : call.guard(keys(toSend));
+        for (Slot slot : toSend) {
+            slot.failure = reasonToWithhold.apply(slot.key).orElse(null);
             slot.withheld = slot.failure != null;
         }
-        dispatch(wanted.stream().filter(slot -> !slot.withheld).toList(), rest);
+        sendBatches(toSend.stream().filter(slot -> !slot.withheld).toList(), remainingTimeout);
     }
 
-    private void dispatch(List<Slot> wanted, Duration rest) {
-        for (List<Slot> batch : call.batches(wanted, slot -> slot.key)) {
-            if (deadline.hasPassed()) {
-                KafkaException late = deadline.exceeded("Could not send " + call.name());
+    /**
+     * Sends all batches of these keys without waiting for responses, through the {@link ZooKeeperGuard} if the client is the library's.
+     * Each key gets a future, or a failure if the overall deadline has passed or the client throws.
+     */
+    private void sendBatches(List<Slot> toSend, Duration remainingTimeout) {
+        for (List<Slot> batch : call.batches(toSend, slot -> slot.key)) {
+            if (overallDeadline.hasPassed()) {
+                KafkaException late = overallDeadline.exceeded("Could not send " + call.name());
                 batch.forEach(slot -> slot.failure = late);
                 continue;
             }
             try {
                 Iterator<? extends Future<V>> futures = connection
-                        .<List<? extends Future<V>>>map(own -> own.guard.send(call, keys(batch), deadline.cap(rest)))
-                        .orElseGet(() -> call.send(keys(batch), deadline.cap(rest)))
+                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection.guard.send(call, keys(batch), overallDeadline.cap(remainingTimeout)))
+                        .orElseGet(() -> call.send(keys(batch), overallDeadline.cap(remainingTimeout)))
                         .iterator();
                 batch.forEach(slot -> slot.future = futures.next());
             } catch (KafkaException e) {
@@ -246,41 +288,54 @@ public final class Replies<K, V> {
         }
     }
 
-    /** Twice the timeout: describeTopics makes two requests, each with the whole of it. */
-    private Duration patience() {
-        return clientIsDead ? Duration.ZERO : timeout.multipliedBy(2).plus(GRACE);
+    /**
+     * How long to wait for a future that the client should complete by itself. It allows for two timeouts, because {@code describeTopics}
+     * makes two requests, each with the whole timeout.
+     */
+    private Duration maxFutureWait() {
+        return waitHasRunOut ? Duration.ZERO : timeout.multipliedBy(2).plus(DEAD_CLIENT_GRACE);
     }
 
-    private V valueOf(Future<V> future)
+    /**
+     * Waits for one future in short steps. It throws Java's {@code TimeoutException} after {@link #maxFutureWait} or the overall deadline,
+     * and an {@code ExecutionException} if the call fails or a diagnosis shows that it cannot succeed.
+     */
+    private V awaitValue(Future<V> future)
             throws ExecutionException, InterruptedException, java.util.concurrent.TimeoutException {
-        Deadline patience = Deadline.after(patience());
-        while (hopeless.isEmpty()) {
+        Deadline waitEnd = Deadline.after(maxFutureWait());
+        while (definiteFailure.isEmpty()) {
             try {
-                return future.get(deadline.cap(patience.cap(TICK)).toMillis(), TimeUnit.MILLISECONDS);
+                return future.get(overallDeadline.cap(waitEnd.cap(POLL_INTERVAL)).toMillis(), TimeUnit.MILLISECONDS);
             } catch (java.util.concurrent.TimeoutException e) {
-                if (patience.hasPassed() || deadline.hasPassed()) {
+                if (waitEnd.hasPassed() || overallDeadline.hasPassed()) {
                     throw e;
                 }
-                hopeless = connection.flatMap(AdminConnection::hopeless);
-                if (!diagnosing && due.left().compareTo(due.limit().dividedBy(4)) < 0) {
-                    // The call is about to time out, and should not have to wait for the reason then.
-                    diagnosing = true;
-                    connection.ifPresent(own -> own.context.diagnoser().fault(ClientContext.KEPT, Duration.ZERO));
+                definiteFailure = connection.flatMap(AdminConnection::hopeless);
+                if (!diagnosisStarted && callDeadline.left().compareTo(callDeadline.limit().dividedBy(4)) < 0) {
+                    // Less than a quarter of the timeout is left. Starts the diagnosis in the background now, so that
+                    // the call need not wait for it after it has timed out.
+                    diagnosisStarted = true;
+                    connection.ifPresent(libraryConnection -> libraryConnection.context.diagnoser().fault(ClientContext.KEPT, Duration.ZERO));
                 }
             }
         }
-        throw new ExecutionException(hopeless.get());
+        throw new ExecutionException(definiteFailure.get());
     }
 
     private List<K> keys(List<Slot> some) {
         return some.stream().map(slot -> slot.key).toList();
     }
 
+    /** The state of one key, and the {@link Reply} that the caller gets for it. */
     private final class Slot implements Reply<V> {
         private final K key;
         private @Nullable Future<V> future;
         private @Nullable V value;
         private @Nullable KafkaException failure;
+        /**
+         * Whether the latest attempt left the key out, because the connection was down or the precheck refused it. Such a key is not
+         * retried.
+         */
         private boolean withheld;
 
         Slot(K key) {
@@ -299,24 +354,25 @@ public final class Replies<K, V> {
         boolean isRetriable() {
             return failure != null
                     && !withheld
-                    && !clientIsDead
-                    && hopeless.isEmpty()
+                    && !waitHasRunOut
+                    && definiteFailure.isEmpty()
                     && AdminErrors.isTransient(failure);
         }
 
-        void join() {
+        /** Waits for the future of the latest attempt, if there is one, and stores its value or failure. */
+        void awaitOutcome() {
             if (future == null) {
                 return;
             }
             try {
-                value = future.isDone() ? future.get() : valueOf(future);
+                value = future.isDone() ? future.get() : awaitValue(future);
             } catch (ExecutionException e) {
                 failure = call.explain(
                         key, e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause()));
             } catch (java.util.concurrent.TimeoutException e) {
-                clientIsDead = true;
-                failure = deadline.hasPassed()
-                        ? deadline.exceeded("No response to " + call.name())
+                waitHasRunOut = true;
+                failure = overallDeadline.hasPassed()
+                        ? overallDeadline.exceeded("No response to " + call.name())
                         : new TimeoutException("No response to " + call.name() + " within " + timeout, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -7,7 +7,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
-/** The reply to a read that has been sent. Reads travel concurrently until one is awaited. Not thread-safe. */
+/**
+ * The value or error of a read, or of one of its keys, as {@link AdminCalls} hands it to a feature. The read is normally under way already,
+ * so a caller that starts several reads before it awaits one has them run concurrently. Not thread-safe.
+ */
 public interface Reply<V> {
     /**
      * Waits for the value.
@@ -16,6 +19,7 @@ public interface Reply<V> {
      */
     V get();
 
+    /** A reply with the converted value. It does not wait, and converts anew at each {@link #get}. */
     default <T> Reply<T> map(Function<V, T> convert) {
         return () -> convert.apply(get());
     }
@@ -30,7 +34,7 @@ public interface Reply<V> {
         }
     }
 
-    /** Waits, and turns an error into a gap. */
+    /** Waits, and turns an error into a gap about the subject, which names what was read. */
     default Observed<V> observed(String subject) {
         return observed(() -> subject);
     }
@@ -43,7 +47,7 @@ public interface Reply<V> {
         }
     }
 
-    /** {@link #observed(String)}, to be awaited later. */
+    /** Does not wait: the result calls {@link #observed(String)} when it is asked. */
     default Supplier<Observed<V>> later(String subject) {
         return () -> observed(subject);
     }

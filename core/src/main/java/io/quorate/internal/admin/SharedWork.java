@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Work that several callers share, and that may outlast each of their deadlines. */
+/**
+ * Daemon threads for this package's background work, such as a query that several callers share and that may outlast each of their
+ * deadlines. A caller that stops waiting does not cancel the work.
+ */
 final class SharedWork {
     private SharedWork() {}
 

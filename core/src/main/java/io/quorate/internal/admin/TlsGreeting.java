@@ -24,8 +24,11 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener shows in a TLS handshake: its certificates, and whether it asks for the client's. A failed handshake reveals
- * neither. This one verifies nothing, so it presents no certificate and sends no data; what it sees is only reported, never trusted.
+ * What a listener presents in a TLS handshake: its certificates, and whether it asks for the client's. The connection diagnosis uses it to
+ * explain a failed handshake, which itself reveals neither, and {@link BrokerCertificates} to read the brokers' certificates.
+ *
+ * <p>The object is the trust manager and key manager of a handshake of its own, and records what their callbacks are given. That handshake
+ * verifies nothing, so it presents no certificate and sends no data. What it observes is only reported, never trusted.
  */
 public final class TlsGreeting implements X509TrustManager, X509KeyManager {
     private static final int DNS_NAME = 2;
@@ -34,12 +37,15 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
     private List<X509Certificate> chain = List.of();
     private boolean asksForCertificate;
 
-    /** The connection to close as soon as the certificates have arrived. */
-    private @Nullable SocketChannel toAbandon;
+    /** The connection to close as soon as the certificates have arrived; null if the handshake is to be completed. */
+    private @Nullable SocketChannel channelToAbandon;
 
     private TlsGreeting() {}
 
-    /** Offers the given cipher suites, or else Java's defaults. */
+    /**
+     * Connects and attempts a whole handshake, offering the given cipher suites or else Java's defaults. A failure is not thrown: the
+     * result holds what was presented until then.
+     */
     public static TlsGreeting of(InetSocketAddress address, Duration timeout, String... cipherSuites) {
         return read(address, timeout, false, cipherSuites);
     }
@@ -53,12 +59,12 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
     }
 
     private static TlsGreeting read(
-            InetSocketAddress address, Duration timeout, boolean abandon, String... cipherSuites) {
+            InetSocketAddress address, Duration timeout, boolean abandonAfterCertificates, String... cipherSuites) {
         Deadline limit = Deadline.after(timeout);
         TlsGreeting greeting = new TlsGreeting();
         // Unlike a plain socket, that of a channel closes when its thread is interrupted.
         try (SocketChannel channel = SocketChannel.open()) {
-            greeting.toAbandon = abandon ? channel : null;
+            greeting.channelToAbandon = abandonAfterCertificates ? channel : null;
             channel.socket().connect(address, millisLeft(limit));
             channel.socket().setSoTimeout(millisLeft(limit));
             SSLContext context = SSLContext.getInstance("TLS");
@@ -76,12 +82,12 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
         }
     }
 
-    /** A socket takes zero for no limit. */
+    /** At least 1, because a socket takes a timeout of zero for no limit. */
     private static int millisLeft(Deadline limit) {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.left().toMillis()));
     }
 
-    /** The listener's certificate first; empty if it showed none. */
+    /** The certificates that the listener presented, its own first; empty if it presented none. */
     public List<X509Certificate> chain() {
         return chain;
     }
@@ -90,12 +96,15 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
         return asksForCertificate;
     }
 
-    /** The hosts that the certificate is for, or else its subject. */
+    /**
+     * The DNS names and IP addresses that the listener's certificate is for, or its subject if it has no alternative names. The chain must
+     * not be empty.
+     */
     public List<String> names() {
-        X509Certificate own = chain.get(0);
-        List<String> subject = List.of(own.getSubjectX500Principal().getName());
+        X509Certificate certificate = chain.get(0);
+        List<String> subject = List.of(certificate.getSubjectX500Principal().getName());
         try {
-            Collection<List<?>> names = own.getSubjectAlternativeNames();
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return names == null
                     ? subject
                     : names.stream()
@@ -111,9 +120,9 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
     @Override
     public void checkServerTrusted(X509Certificate[] shown, String authType) throws CertificateException {
         chain = List.of(shown);
-        if (toAbandon != null) {
+        if (channelToAbandon != null) {
             try {
-                toAbandon.close();
+                channelToAbandon.close();
             } catch (IOException e) {
                 throw new CertificateException(e);
             }

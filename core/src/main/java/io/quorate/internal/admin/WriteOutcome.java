@@ -5,7 +5,7 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import org.apache.kafka.common.KafkaException;
 
-/** The result of an operation that has no details beyond its text. */
+/** The result that a feature returns for a simple write, such as deleting a password, which has no details beyond its text. */
 public record WriteOutcome(boolean isSuccess, String describe) implements OperationResult {
     public static WriteOutcome done(String text) {
         return new WriteOutcome(true, text);
@@ -16,7 +16,10 @@ public record WriteOutcome(boolean isSuccess, String describe) implements Operat
         return new WriteOutcome(false, Reasons.from("Did not " + what + ": " + reason, reason));
     }
 
-    /** A write has failed, or has had no response. */
+    /**
+     * The outcome of a write that ended with this error. If there was no response, the text says that the write may have been applied;
+     * otherwise it is {@link #refused}.
+     */
     public static WriteOutcome failed(String what, KafkaException error) {
         return AdminErrors.classify(error) == AdminErrors.Kind.OUTCOME_UNKNOWN
                 ? new WriteOutcome(

@@ -21,17 +21,22 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * While ZooKeeper is down, each request that needs it holds one of a broker's few handlers, even after its client has disconnected. So
- * such requests go one at a time, and end before Kafka's client would resend them. After one without a response, the next waits for the
- * {@link ZooKeeperProbe}. That request and the probes are all that a connection holds. Thread-safe.
+ * Keeps the calls of one {@link AdminConnection} from using up a broker's request handlers while ZooKeeper is down. {@link Replies} sends
+ * each of its batches through this class, which passes it straight on if the cluster uses KRaft or no key needs ZooKeeper. Thread-safe.
+ *
+ * <p>While ZooKeeper is down, each request that needs it holds one of a broker's few handlers, even after its client has disconnected, and
+ * a broker without a free handler serves nobody. So such requests go one at a time, and end before Kafka's client would resend them. After
+ * one has had no response, no further one is sent until the {@link ZooKeeperProbe} allows it. That one request and the probes are then all
+ * that the connection holds.
  */
 final class ZooKeeperGuard {
-    private static final Duration TICK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** What the guard needs of an {@link AdminConnection}. */
     interface Connection {
         Duration requestTimeout();
 
+        /** True unless the cluster is known to use KRaft. It waits at most this long for a new answer. */
         boolean mayUseZooKeeper(Duration limit);
 
         <K, V> List<KafkaFuture<V>> send(Call<K, V> call, List<K> keys, Duration timeout);
@@ -40,8 +45,9 @@ final class ZooKeeperGuard {
     private final Connection connection;
     private final Time time;
     private final ZooKeeperProbe probe;
-    private final Executor inTurn = new ThreadPoolExecutor(
-            0, 1, TICK.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::thread);
+    /** Runs the batches one at a time, in the order of their arrival, on the guard's thread. That thread ends when the queue is empty. */
+    private final Executor batchQueue = new ThreadPoolExecutor(
+            0, 1, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::thread);
 
     ZooKeeperGuard(Connection connection, ZooKeeperProbe probe, Time time) {
         this.time = time;
@@ -49,22 +55,28 @@ final class ZooKeeperGuard {
         this.probe = probe;
     }
 
-    /** Returns the futures in the order of the keys. Nothing is sent after the timeout. */
+    /**
+     * Sends or queues one batch, and returns the futures in the order of the keys. The time in the queue counts against the timeout, and
+     * nothing is sent after the timeout.
+     */
     <K, V> List<? extends Future<V>> send(Call<K, V> call, List<K> keys, Duration timeout) {
         Deadline due = Deadline.after(timeout, time);
-        if (keys.stream().noneMatch(call::needsZooKeeper) || !isNeeded(timeout.dividedBy(10))) {
+        if (keys.stream().noneMatch(call::needsZooKeeper) || !checkNeededElseRelease(timeout.dividedBy(10))) {
             return connection.send(call, keys, timeout);
         }
         Batch<K, V> batch = new Batch<>(call, keys, due);
+        // Keys that do not need ZooKeeper are sent at once.
         var unused = batch.send(
                 keys.stream().filter(key -> !call.needsZooKeeper(key)).toList(), due.left());
-        CompletableFuture.delayedExecutor(due.left().plus(TICK).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(batch::expire);
-        inTurn.execute(batch);
+        // Fails the remaining keys just after the timeout, even if the batch is still queued behind another one.
+        CompletableFuture.delayedExecutor(due.left().plus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(batch::expireOpenKeys);
+        batchQueue.execute(batch);
         return keys.stream().map(batch::result).toList();
     }
 
-    private boolean isNeeded(Duration limit) {
+    /** Whether the cluster may use ZooKeeper. If it does not, this also ends any holding back of requests. */
+    private boolean checkNeededElseRelease(Duration limit) {
         boolean needed = connection.mayUseZooKeeper(limit);
         if (!needed) {
             probe.release();
@@ -72,10 +84,12 @@ final class ZooKeeperGuard {
         return needed;
     }
 
+    /** One queued batch. It owns the futures that the caller waits for, so that a key can be resent without the caller noticing. */
     private final class Batch<K, V> implements Runnable {
         private final Call<K, V> call;
         private final Deadline due;
         private final Map<K, CompletableFuture<V>> results = new LinkedHashMap<>();
+        /** The keys whose latest request had no response, each with the error to report if it expires before it is resent. */
         private final Map<K, Throwable> unanswered = new ConcurrentHashMap<>();
 
         Batch(Call<K, V> call, List<K> keys, Deadline due) {
@@ -91,30 +105,38 @@ final class ZooKeeperGuard {
         @Override
         public void run() {
             try {
-                Poller.every(TICK, time).until("ZooKeeper", this::attempt, ended -> ended);
+                Poller.every(POLL_INTERVAL, time).until("ZooKeeper", this::sendIfAllowed, ended -> ended);
             } catch (RuntimeException e) {
-                open().forEach(key -> result(key).completeExceptionally(e));
+                openZooKeeperKeys().forEach(key -> result(key).completeExceptionally(e));
             }
         }
 
-        /** Returns whether this batch's turn has ended. */
-        private boolean attempt() {
-            List<K> keys = open();
+        /**
+         * Sends the open keys if that is allowed, and waits for the response. Returns true if this batch's turn has ended, and false if it
+         * must be called again.
+         */
+        private boolean sendIfAllowed() {
+            List<K> keys = openZooKeeperKeys();
             if (keys.isEmpty() || due.hasPassed()) {
                 keys.forEach(this::expire);
                 return true;
             }
-            if (probe.isClosed() || !isNeeded(Duration.ZERO)) {
+            if (probe.isClosed() || !checkNeededElseRelease(Duration.ZERO)) {
+                // There is nothing to guard any more: the closed client will reject the request, or the cluster uses
+                // KRaft.
                 var unused = send(keys, due.left());
                 return true;
             }
             if (!probe.allowsRequest()) {
                 return false;
             }
+            // Within one request timeout, Kafka's client does not resend an unanswered request. If the futures have not
+            // completed even one request timeout later, all keys count as lost.
             Duration limit = due.cap(connection.requestTimeout());
             boolean ended = SharedWork.endsWithin(send(keys, limit), limit.plus(connection.requestTimeout()));
             List<K> lost = ended ? keys.stream().filter(unanswered::containsKey).toList() : keys;
             if (lost.isEmpty()) {
+                // ZooKeeper is not suspected. If this was a read, a key that succeeded serves for future probes.
                 keys.stream()
                         .filter(key -> call.isItsOwnProbe() && !result(key).isCompletedExceptionally())
                         .findFirst()
@@ -125,33 +147,38 @@ final class ZooKeeperGuard {
             return lost.isEmpty();
         }
 
-        private List<K> open() {
+        /** The keys that need ZooKeeper and have no result yet. */
+        private List<K> openZooKeeperKeys() {
             return results.keySet().stream()
                     .filter(key -> call.needsZooKeeper(key) && !result(key).isDone())
                     .toList();
         }
 
-        /** A key without a response stays open. */
+        /**
+         * Sends the keys, and completes the result of each from its response. A key without a response stays open instead, unless the
+         * connection is closed. The returned future completes when all keys have been handled.
+         */
         Future<?> send(List<K> keys, Duration limit) {
             List<KafkaFuture<V>> sent = keys.isEmpty() ? List.of() : connection.send(call, keys, limit);
-            KafkaFuture<?>[] noted = new KafkaFuture<?>[keys.size()];
-            for (int i = 0; i < noted.length; i++) {
+            KafkaFuture<?>[] handled = new KafkaFuture<?>[keys.size()];
+            for (int i = 0; i < handled.length; i++) {
                 K key = keys.get(i);
-                boolean rewritten = unanswered.remove(key) != null && !call.isItsOwnProbe();
-                noted[i] = sent.get(i).whenComplete((value, error) -> {
+                // A write that is sent again may conflict with its own first request.
+                boolean isResentWrite = unanswered.remove(key) != null && !call.isItsOwnProbe();
+                handled[i] = sent.get(i).whenComplete((value, error) -> {
                     if (error == null) {
                         result(key).complete(value);
                     } else if (ZooKeeperProbe.isUnanswered(error) && !probe.isClosed()) {
                         unanswered.put(key, error);
                     } else {
-                        result(key).completeExceptionally(rewritten ? LateWrites.mark(error) : error);
+                        result(key).completeExceptionally(isResentWrite ? LateWrites.mark(error) : error);
                     }
                 });
             }
-            return KafkaFuture.allOf(noted);
+            return KafkaFuture.allOf(handled);
         }
 
-        void expire() {
+        void expireOpenKeys() {
             results.keySet().stream().filter(key -> !result(key).isDone()).forEach(this::expire);
         }
 

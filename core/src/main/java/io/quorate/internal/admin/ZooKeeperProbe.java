@@ -24,67 +24,80 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out when ZooKeeper responds again. Each probe holds a request handler until then, so it sends as few as it can. The states are:
+ * Tells {@link ZooKeeperGuard} whether requests that need ZooKeeper may be sent, and finds out when ZooKeeper responds again. A
+ * <i>probe</i> is a harmless request that needs ZooKeeper and has no timeout. Each probe holds a request handler until ZooKeeper returns,
+ * so this class sends as few as it can. The states are:
  *
  * <ol>
- *   <li><b>Open</b> ({@code suspected} is empty): requests may be sent. One without a response leads to 2.
- *   <li><b>Probing</b>: requests are held back, and one probe waits at a broker. A response leads to 1. If the probe's connection is
- *       lost, that broker is {@code holding}, and another one gets the next probe. If there is no other, 3 follows.
- *   <li><b>Waiting</b>: no probe is open. It returns to 2 when a holding broker stops, which frees its handlers, or after an interval
- *       that grows tenfold each time. So no outage locks a client out, and a day's outage costs four more handlers.
+ *   <li><b>Open</b> ({@code lostRequestCounterpart} is null): requests may be sent. One without a response leads to 2.
+ *   <li><b>Probing</b>: requests are held back, and one probe waits at a broker. A response leads to 1. If the probe's connection is lost,
+ *       its handler stays blocked: that broker is <i>holding</i>, and another one gets the next probe. If there is no other, 3 follows.
+ *   <li><b>Waiting</b>: no probe is open. It returns to 2 when a holding broker stops, which frees its handlers, or after an interval that
+ *       grows tenfold each time. So no outage locks a client out, and a day's outage costs four more handlers.
  * </ol>
  *
- * A change of the brokers or topics also leads to 1. A probe is sent only if a request has been held back since the last one.
+ * <p>A change of the brokers or topics also leads to 1. A probe is sent only if a request has been held back since the last one.
  *
- * <p>The thread of {@link ZooKeeperGuard} calls {@link #prefer}, {@link #suspect} and {@link #allowsRequest}. The last of these starts
- * a <i>round</i> on another thread, which goes through 2 and 3; rounds never overlap. Any thread may call the other methods.
+ * <p>The thread of {@link ZooKeeperGuard} calls {@link #prefer}, {@link #suspect} and {@link #allowsRequest}. The last of these starts a
+ * <i>round</i> on another thread, which goes through 2 and 3; rounds never overlap. Any thread may call the other methods.
  */
 final class ZooKeeperProbe {
     private static final Logger LOGGER = LoggerFactory.getLogger(ZooKeeperProbe.class);
-    private static final Duration TICK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final Duration HELD = Duration.ofSeconds(1);
+    /** A probe without a response for this long counts as holding a handler. Also the pause between polls while a broker is holding. */
+    private static final Duration HELD_AFTER = Duration.ofSeconds(1);
     private static final Duration METADATA_INTERVAL = Duration.ofSeconds(5);
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(30);
     /** The brokers' default {@code connections.max.idle.ms}. A connection that seems to last longer may have been dropped silently. */
-    private static final Duration IDLE = Duration.ofMinutes(10);
+    private static final Duration BROKER_IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     /** A request that needs ZooKeeper, changes nothing, and states no timeout. */
     interface Request extends Function<Admin, KafkaFuture<?>> {}
 
-    /** What the probe asks the brokers. Only {@link #send} needs ZooKeeper. */
+    /** What the probe asks the brokers; {@link ProbeClient} implements it. Only {@link #send} needs ZooKeeper. */
     interface Cluster {
         Set<Node> brokers();
 
         Set<String> topics();
 
-        /** The first that responds; empty if all use KRaft. Throws if none responds. */
+        /**
+         * The first candidate to respond that is not known to use KRaft. Empty if all use KRaft, or if there is no candidate. Throws if
+         * none qualifies and one does not respond.
+         */
         Optional<Node> firstWithZooKeeper(Collection<Node> candidates);
 
-        /** Asks on the connection that {@link #send} uses. */
+        /** Whether the broker responds to a request that needs no ZooKeeper. It asks on the connection that {@link #send} uses. */
         boolean isUp(Node broker);
 
+        /**
+         * Whether the broker's address refuses or closes connections, or its host is unknown. A silent broker does not count as stopped.
+         */
         boolean isStopped(Node broker);
 
         CompletableFuture<?> send(Node broker, Request request);
 
+        /** Closes the connection that {@link #send} uses. That frees no handler of the broker. */
         void disconnect();
     }
 
     private final Cluster cluster;
     private final Time time;
-    private final Executor rounds;
+    private final Executor roundExecutor;
 
-    /** The harmless counterpart of the request that had no response. */
-    private final AtomicReference<@Nullable Request> suspected = new AtomicReference<>();
+    /** The harmless counterpart of the request that had no response. Requests are held back while it is not null. */
+    private final AtomicReference<@Nullable Request> lostRequestCounterpart = new AtomicReference<>();
     /** Brokers that still hold a probe whose connection is lost, the earliest first. Only rounds change it. */
-    private final Queue<Node> holding = new ConcurrentLinkedQueue<>();
-    /** Sent instead of the counterpart. The guard sets it, and a round clears it if it fails. */
-    private volatile @Nullable Request preferred;
-    /** Set by a round while a probe has no response. */
-    private volatile boolean unanswered;
-    /** Set by the guard when it has a request, and cleared by a round when it asks the cluster. */
-    private volatile boolean wanted;
+    private final Queue<Node> holdingBrokers = new ConcurrentLinkedQueue<>();
+    /** A read that has succeeded before, which is sent instead of the counterpart. The guard sets it, and a round clears it if it fails. */
+    private volatile @Nullable Request preferredRead;
+    /** Set by a round while a probe is waiting at a broker, or a broker is holding a lost one. */
+    private volatile boolean probeIsUnanswered;
+    /**
+     * Set whenever the guard has a request to send, and cleared by a round when it polls the metadata. So a connection without calls stops
+     * asking the cluster.
+     */
+    private volatile boolean requestIsWaiting;
     /** Set once, by the thread that closes the connection. */
     private volatile boolean closed;
 
@@ -97,20 +110,23 @@ final class ZooKeeperProbe {
     private Duration interval = FIRST_INTERVAL;
     private Deadline nextProbe = Deadline.NONE;
 
-    ZooKeeperProbe(Cluster cluster, Time time, Executor rounds) {
+    ZooKeeperProbe(Cluster cluster, Time time, Executor roundExecutor) {
         this.cluster = cluster;
         this.time = time;
-        this.rounds = rounds;
+        this.roundExecutor = roundExecutor;
     }
 
-    /** Notes a read that has succeeded. It is known to be permitted, and needs no controller. */
+    /**
+     * Notes a read that has succeeded, for use as the probe. Unlike the counterpart of a write, it is known to be permitted, and needs no
+     * controller.
+     */
     void prefer(Request read) {
-        preferred = read;
+        preferredRead = read;
     }
 
-    /** Notes a request without a response, by its name and its harmless counterpart. */
+    /** Starts holding back requests, because the named request had no response. Its harmless counterpart can serve as the probe. */
     void suspect(String name, Request counterpart) {
-        if (suspected.getAndSet(counterpart) == null) {
+        if (lostRequestCounterpart.getAndSet(counterpart) == null) {
             LOGGER.warn(
                     "{} had no response. Holding back requests that may need ZooKeeper until a broker answers a probe.",
                     name);
@@ -119,66 +135,79 @@ final class ZooKeeperProbe {
 
     /** Lets requests pass again, because ZooKeeper responds or the brokers do not use it. */
     void release() {
-        if (suspected.getAndSet(null) != null) {
+        if (lostRequestCounterpart.getAndSet(null) != null) {
             LOGGER.info("No longer holding back requests that may need ZooKeeper.");
         }
     }
 
-    /** Starts the probe if necessary, and does not wait for it. Throws if the last one could not log in, for example. */
+    /**
+     * Returns whether a request may be sent. If not, it starts a round unless one is running, and does not wait for it. If the previous
+     * round ended with an error that is not transient, such as a failed login, it throws that error once instead.
+     */
     boolean allowsRequest() {
-        boolean idle = round.isDone();
-        Request request = suspected.get();
-        wanted = true;
-        if (request != null && idle) {
+        boolean noRoundIsRunning = round.isDone();
+        Request request = lostRequestCounterpart.get();
+        requestIsWaiting = true;
+        if (request != null && noRoundIsRunning) {
+            // The field is reset before join() throws the error of the previous round, so the next call starts anew.
             CompletableFuture<?> last = round;
             round = CompletableFuture.completedFuture(true);
             last.join();
             round = new CompletableFuture<>();
-            var unused = round.completeAsync(() -> run(request), rounds);
+            var unused = round.completeAsync(() -> runRound(request), roundExecutor);
         }
         return request == null;
     }
 
-    /** Names ZooKeeper in a timeout, if a broker that responds to other requests has left the probe's unanswered. */
+    /**
+     * Replaces a timeout by one that names ZooKeeper, if requests are held back and a broker that responds to other requests has left a
+     * probe unanswered. Empty otherwise.
+     */
     Optional<KafkaException> explain(KafkaException error) {
-        if (!unanswered || suspected.get() == null || !(error instanceof TimeoutException)) {
+        if (!probeIsUnanswered || lostRequestCounterpart.get() == null || !(error instanceof TimeoutException)) {
             return Optional.empty();
         }
         return Optional.of(new TimeoutException(
                 "ZooKeeper is probably down: a broker responds, but not to a request that needs ZooKeeper. Such requests"
                         + " are held back until it does, because each would block a request handler. Check ZooKeeper."
-                        + (holding.isEmpty()
+                        + (holdingBrokers.isEmpty()
                                 ? ""
                                 : " If it is back, a later probe will notice. To end the wait now, create a topic with another tool."),
                 Deadline.caused(error) ? error.getCause() : error));
     }
 
-    /** One round. It outlasts the calls while a broker is holding, because a restart can be seen only as it happens. */
-    private boolean run(Request request) {
+    /**
+     * One round, which returns whether requests may pass again. Unless a broker is holding, it makes a single attempt. Otherwise it goes
+     * on, even without calls, until no broker is holding or the interval is over, because a broker's restart can be observed only as it
+     * happens.
+     */
+    private boolean runRound(Request request) {
         do {
-            if (wanted) {
-                if (attempt(request)) {
-                    holding.clear();
+            if (requestIsWaiting) {
+                if (probeOnceAndDisconnect(request)) {
+                    holdingBrokers.clear();
                     interval = FIRST_INTERVAL;
-                    unanswered = false;
+                    probeIsUnanswered = false;
                     release();
                     return true;
                 }
-                unanswered = !holding.isEmpty();
-                if (nextProbe.hasPassed() && holding.poll() != null) {
+                probeIsUnanswered = !holdingBrokers.isEmpty();
+                if (nextProbe.hasPassed() && holdingBrokers.poll() != null) {
+                    // The interval is over, so the broker that has been holding longest may get another probe.
                     interval = interval.multipliedBy(10);
                     nextProbe = Deadline.after(interval, time);
                 }
             }
-            Poller.pause(time, holding.isEmpty() ? PAUSE : HELD, "ZooKeeper");
-            holding.removeIf(cluster::isStopped);
-        } while (!closed && !holding.isEmpty() && !nextProbe.hasPassed());
+            Poller.pause(time, holdingBrokers.isEmpty() ? PAUSE : HELD_AFTER, "ZooKeeper");
+            holdingBrokers.removeIf(cluster::isStopped);
+        } while (!closed && !holdingBrokers.isEmpty() && !nextProbe.hasPassed());
         return false;
     }
 
-    private boolean attempt(Request request) {
+    /** Runs {@link #chooseBrokerAndProbe} and disconnects. A transient error counts as no response, and any other ends the round. */
+    private boolean probeOnceAndDisconnect(Request request) {
         try {
-            return responds(request);
+            return chooseBrokerAndProbe(request);
         } catch (KafkaException e) {
             if (!AdminErrors.isTransient(e)) {
                 throw e;
@@ -189,33 +218,46 @@ final class ZooKeeperProbe {
         }
     }
 
-    private boolean responds(Request request) {
-        if (holding.isEmpty()) {
+    /**
+     * Probes one broker that is not holding, if there is one. Returns true if requests may pass again: the probe had a response, the
+     * metadata has changed, or no broker uses ZooKeeper.
+     */
+    private boolean chooseBrokerAndProbe(Request request) {
+        if (holdingBrokers.isEmpty()) {
+            // No earlier probe is outstanding, so changes of the metadata are measured from now.
             brokers = cluster.brokers();
             topics = null;
-        } else if (metadataChanged()) {
+        } else if (pollForMetadataChange()) {
             return true;
         }
         Optional<Node> found = cluster.firstWithZooKeeper(
-                brokers.stream().filter(node -> !holding.contains(node)).toList());
+                brokers.stream().filter(node -> !holdingBrokers.contains(node)).toList());
         if (found.isEmpty()) {
-            return holding.isEmpty();
+            // If no broker is holding, all use KRaft. Otherwise only holding brokers may use ZooKeeper.
+            return holdingBrokers.isEmpty();
         }
-        // A client prefers an open connection, so this also keeps the request away from frozen brokers.
-        return cluster.isUp(found.get()) && answers(found.get(), request);
+        // The ping opens a connection to this broker. A client prefers an open connection, so that also keeps the probe
+        // away from frozen brokers.
+        return cluster.isUp(found.get()) && sendProbeAndAwait(found.get(), request);
     }
 
-    private boolean answers(Node broker, Request request) {
-        Request read = preferred;
-        unanswered = true;
+    /**
+     * Sends one probe, and waits until it ends or counts as lost. Returns true if it had a response, or if the metadata has changed
+     * meanwhile. An error is a response too, except an error of the preferred read.
+     */
+    private boolean sendProbeAndAwait(Node broker, Request request) {
+        Request read = preferredRead;
+        probeIsUnanswered = true;
         CompletableFuture<?> sent = cluster.send(broker, read == null ? request : read);
-        Deadline lost = Deadline.after(IDLE.plus(interval), time);
+        Deadline countsAsLostAt = Deadline.after(BROKER_IDLE_TIMEOUT.plus(interval), time);
         boolean held = false;
-        while (!endsWithin(sent, held ? METADATA_INTERVAL : HELD)) {
-            if ((wanted || !held) && metadataChanged()) {
+        while (!endsWithin(sent, held ? METADATA_INTERVAL : HELD_AFTER)) {
+            // The first poll makes sure that there are topics to compare with. Later polls need a waiting request.
+            if ((requestIsWaiting || !held) && pollForMetadataChange()) {
                 return true;
             }
-            if (lost.hasPassed() && !sent.isDone()) {
+            if (countsAsLostAt.hasPassed() && !sent.isDone()) {
+                // The broker should have closed the idle connection by now, so it was probably dropped without notice.
                 noteHolding(broker);
                 return false;
             }
@@ -224,21 +266,27 @@ final class ZooKeeperProbe {
         Optional<Throwable> error =
                 sent.handle((value, thrown) -> Optional.ofNullable(thrown)).join();
         if (error.filter(ZooKeeperProbe::isUnanswered).isPresent()) {
+            // The probe's connection was lost. It still blocks a handler if it had been waiting and the broker still
+            // runs.
             if (held && cluster.isUp(broker)) {
                 noteHolding(broker);
             }
             return false;
         }
         if (read != null && error.isPresent()) {
-            preferred = null; // its topic may be gone, which a broker knows without ZooKeeper
+            preferredRead = null; // its topic may be gone, which a broker knows without ZooKeeper
             return false;
         }
         return true;
     }
 
-    /** Brokers and topics come and go only while ZooKeeper works. This ends the wait for a broker that froze meanwhile. */
-    private boolean metadataChanged() {
-        wanted = false;
+    /**
+     * Whether the topics differ from those of the previous poll, or the brokers from those that were listed before the probe; false if they
+     * cannot be read. Brokers and topics come and go only while ZooKeeper works, so a change ends the wait even if the probed broker has
+     * frozen meanwhile. It stores the topics for the next poll, and clears {@code requestIsWaiting}.
+     */
+    private boolean pollForMetadataChange() {
+        requestIsWaiting = false;
         try {
             Set<String> before = topics;
             topics = cluster.topics();
@@ -249,17 +297,18 @@ final class ZooKeeperProbe {
     }
 
     private void noteHolding(Node broker) {
-        holding.add(broker);
+        holdingBrokers.add(broker);
         nextProbe = Deadline.after(interval, time);
     }
 
     private boolean endsWithin(CompletableFuture<?> sent, Duration limit) {
-        return Poller.every(TICK, time)
+        return Poller.every(POLL_INTERVAL, time)
                 .timeout(limit)
                 .until("ZooKeeper", sent::isDone, done -> done)
                 .isMet();
     }
 
+    /** Whether the error is a timeout or a lost connection, as opposed to a response of the broker. */
     static boolean isUnanswered(Throwable error) {
         Throwable cause = error instanceof CompletionException ? error.getCause() : error;
         return cause != null && AdminErrors.classify(cause) == AdminErrors.Kind.OUTCOME_UNKNOWN;

@@ -1,5 +1,130 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The only package that calls {@code Admin}. Start at {@code AdminCalls}. */
+/**
+ * The only package that calls Kafka's {@code Admin}, and that creates Kafka clients. Start at {@link AdminCalls}. This is the map; the
+ * reasons, and when each workaround can go, are in {@code docs/adr/0016-one-path-to-kafka.md}.
+ *
+ * <p>A <i>connection</i> is an {@link AdminConnection}: the {@code Admin} proxy that a caller holds, with one current Kafka <i>client</i>
+ * behind it. An <i>application's own client</i> ({@code Quorate.using(admin)}) has no connection, so nothing in part 1 applies to it. A
+ * <i>frozen</i> broker accepts sockets but never responds.
+ *
+ * <h2>1. The life of a connection</h2>
+ *
+ * <ol>
+ *   <li><b>Opened.</b> {@link ClientSettings} chooses the timeouts. {@link KafkaClients} drops the settings that belong to the
+ *       application's clients, and creates the {@link AdminConnection}.
+ *   <li><b>First client.</b> {@link AdminConnection} creates it at once. Without TLS, a {@link BootstrapCheck} of up to 0.5 s comes first.
+ *       If no address speaks Kafka, the client is a placeholder that does not connect, and counts as down from the start.
+ *   <li><b>Marked as down.</b> {@link WatchedAdmin} polls the client's metrics every 150 ms. It marks a client without an open socket as
+ *       down in three cases: its attempts to connect have failed in three polls; a login has failed, and the client is idle and uses no
+ *       OAuth token; or a login has failed, a config provider has a new value, and no earlier client is still open.
+ *   <li><b>Kept.</b> Every other client stays: one with an open socket, however slow or frozen its broker is, and a busy or OAuth client
+ *       whose login fails with unchanged settings. A client that does not rebootstrap (kafka-clients before 4.0, or
+ *       {@code metadata.recovery.strategy=none}) is not polled, so only a placeholder is ever replaced.
+ *   <li><b>Closed when down.</b> {@link WatchedAdmin} closes a client that is down as soon as it is idle: the library's calls have ended,
+ *       0.5 s have passed since the last was sent (5 s if the client replaced one that had just been refused while idle), and so has twice
+ *       the timeout of each direct call of the application. A placeholder is closed when it is replaced.
+ *   <li><b>Replaced.</b> {@link AdminConnection} replaces only a client that is down, and only because of a call. A call of the library
+ *       waits until a {@link BootstrapCheck} passes; if an address is silent, a background check of up to a minute can also do the
+ *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
+ *       protocol. Each new client asks the config providers again.
+ *   <li><b>Closed for good.</b> The owner closes the proxy, and {@link AdminConnection} closes all its clients.
+ * </ol>
+ *
+ * <p>A connection also has temporary clients: that of {@link ProbeClient} for one ZooKeeper probe, and one for each test login of
+ * {@link AdminClients}. Above a connection, {@link PollingAdmin} closes the whole connection of a monitor or broker probe when a poll has
+ * failed, the client has no open socket and every bootstrap address refuses. It opens a new one at the first poll at which an address no
+ * longer refuses.
+ *
+ * <h2>2. The path of one call</h2>
+ *
+ * <p>The <i>call timeout</i> applies to each call. The optional <i>overall deadline</i> ({@link AdminCalls#within}) applies to all calls
+ * together: nothing is sent after it, and it cuts short the waits for the connection, a response, a quota and a diagnosis. Steps marked
+ * with (c) need a connection.
+ *
+ * <h3>A read</h3>
+ *
+ * <ol>
+ *   <li>A feature asks {@link ConfigCalls}, {@link TopicCalls}, {@link GroupCalls} or the like. They describe the request and its
+ *       {@link RequiredAcl}s as a {@link Call}, for which {@link AdminCalls} creates {@link Replies}.
+ *   <li>(c) If the client has no open socket, the call waits up to 2 s for it to connect or to be marked as down. If it is down, the call
+ *       is postponed until it is awaited. It then checks the bootstrap addresses, with pauses of 200 ms, for the rest of its timeout (at
+ *       least a quarter). If none becomes usable, or a diagnosis blames a setting, it fails without a retry.
+ *   <li>The call's precheck fails the keys that must not be sent, such as partitions without a leader. The others are sent in batches (by
+ *       default 200 keys), all at once, or one after another for a sequential call.
+ *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from {@link MetadataStore}
+ *       whether the cluster may use it. If so, such batches go one at a time, each attempt for at most one {@code request.timeout.ms}.
+ *       After an attempt without a response, they are held back until {@link ZooKeeperProbe} allows them again, and are resent if their
+ *       timeout has not passed.
+ *   <li>Kafka's client retries by itself within the timeout. {@link Replies} waits for a future at most twice the timeout plus 5 s. (c) It
+ *       stops early if the client has never worked and a diagnosis blames a setting.
+ *   <li>{@link AdminErrors} classifies each error. After a transient one, {@link ReadRetry} pauses about 50 ms and repeats the failed keys
+ *       once, from the wait for a usable address on, with the rest of the timeout but at least a quarter. A call with a short first attempt
+ *       gets one more. With an application's own client that may be stuck on a frozen broker, the first call of an operation is repeated
+ *       for up to four timeouts or 40 s.
+ *   <li>If the {@link Call} asks for it, {@link Replies} halves a batch whose response cannot be parsed, and repeats in small batches the
+ *       keys that overflowed a broker's queue. Each of these requests has a whole timeout.
+ *   <li>(c) A failure to connect waits for the diagnosis of the {@link ClientContext}, up to half the timeout and at most 5 s. The feature
+ *       then gets a value or an error for each key.
+ * </ol>
+ *
+ * <h3>A write</h3>
+ *
+ * <ol>
+ *   <li>{@link AdminCalls} sends one batch at a time (at most 5,000 metadata records, unless one key has more), each by steps 2 to 5 and 8
+ *       of a read, with a whole timeout. {@link ReadRetry} repeats nothing. Within that timeout, however, Kafka's client can resend an
+ *       unanswered request, and so does {@link ZooKeeperGuard}.
+ *   <li>Keys that the controller rejects for a mutation quota are sent again after the wait that it asks for, by default for up to five
+ *       minutes for the whole write. After a batch that stays throttled or has no response, the later batches fail without being sent.
+ *   <li>An operation repeats a write only after a read has shown that it was not applied. For that it uses
+ *       {@code AdminCalls.writeAndRecheck}: after a transient error, that pauses 100 ms, asks the operation for a {@link Recheck}, writes
+ *       once more, and rechecks what fails again. (A few operations, such as a validation, answer "not applied" without a read.)
+ *   <li>If a repeated write conflicts with what may be its own first request ({@link LateWrites}), that method reads for up to 5 s, until
+ *       the brokers show the change.
+ * </ol>
+ *
+ * <p>Around both, a reassignment or upgrade has a {@link LoginWait}. After a failed login, it repeats a call of the run's gateway up to six
+ * times in five minutes. That includes some writes, without a new read (ADR 16, "The wait for a login").
+ *
+ * <h2>3. The remaining classes</h2>
+ *
+ * <ul>
+ *   <li>Protection of the application's JVM: {@link AppInfoGuard} (MBeans), {@link GuardedSslEngine} and its factory (the heap, renewed
+ *       stores), {@link ClientFailures} (secrets).
+ *   <li>Certificates: {@link BrokerCertificates} and {@link TlsGreeting} read them without a Kafka client.
+ *   <li>Requests by subject: the other {@code ...Calls} classes, and helpers that features share, such as {@link Visibility},
+ *       {@link OffsetQuery} and {@link VisibleConfigWrites}.
+ * </ul>
+ *
+ * <h2>4. What a change must not break</h2>
+ *
+ * <p>The tests marked "full" or "sweep" have that JUnit tag. Run them too after a change to part 1.
+ *
+ * <ul>
+ *   <li>A wrong password costs at most twice the failed logins of a plain {@code Admin}, clients do not pile up, and a rotated password
+ *       arrives: {@code BesideAPlainAdminIT.aWrongPasswordFailsAtMostTwiceAsOftenAndItsRotationArrives} (full).
+ *   <li>A silent token endpoint blocks no call, no cancellation and no other client of the JVM:
+ *       {@code BesideAPlainAdminIT.aSilentTokenEndpointBlocksNoCallNoCancelAndNoOtherClient} (full).
+ *   <li>A slow broker is not taken for a dead one: {@code BesideAPlainAdminIT.aSlowBrokerLeavesTheApplicationReady} and
+ *       {@code SlowBrokerIT} (both full). A slow bootstrap server is still used:
+ *       {@code PropertyEffectsIT.aStatedRequestTimeoutLetsTheCheckAndTheMonitorOutlastASlowLogin}.
+ *   <li>A port with another protocol does not exhaust the heap, and a closed port does not flood the log: {@code HostJvmTest} (sweep).
+ *   <li>An outage ends Kafka's client, and calls work again after it; losing only the bootstrap server does no harm; a wrong protocol or
+ *       password fails without waiting for the timeout; calls work with any context class loader: {@code ConnectionRoutesIT}.
+ *   <li>A client leaves a frozen bootstrap broker: {@code AdminClientsTest}.
+ *   <li>The application keeps its MBeans: {@code SharedClientIdTest} (sweep). Its group and transactional id do not reach our clients, and
+ *       its own {@code Admin} is never closed: {@code ConnectTest}.
+ *   <li>The failure to create a client quotes no secret: {@code KafkaClientsTest}.
+ *   <li>A renewed store is loaded, but only once it is whole: {@code RenewedStoresTest}. Runs outlive a certificate and an outage of their
+ *       token endpoint: {@code RenewedLoginsIT} (full).
+ *   <li>A read repeats only its failed keys, once; a denial is never repeated; a write that timed out is repeated only if a recheck says
+ *       so; nothing is sent after the overall deadline: {@code AdminCallsTest}.
+ *   <li>While ZooKeeper is down, a request is resent only after a probe has had a response, and never after its timeout:
+ *       {@code ZooKeeperGuardTest}. Probes stay few, and notice the end of even a long outage: {@code ZooKeeperProbeTest}.
+ *   <li>No gateway method is repeated after a failed login unless somebody has classified it: {@code RepeatedCallsTest}.
+ *   <li>No other package of the library calls {@code Admin}, and only {@link KafkaClients} creates clients: the ArchUnit rules in
+ *       {@code Floors}.
+ * </ul>
+ */
 @NullMarked
 package io.quorate.internal.admin;
 
