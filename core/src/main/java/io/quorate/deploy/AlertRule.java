@@ -2,19 +2,19 @@
 package io.quorate.deploy;
 
 /**
- * An alert.
+ * A Prometheus alerting rule.
  *
- * @param name what it is called
- * @param condition the expression of Prometheus that must hold
- * @param hold how long it must hold, for example {@code 2m}
- * @param severity {@code critical}: somebody gets up; {@code warning}: somebody looks today; {@code info}: for the record
- * @param text what people read
+ * @param name the name of the alert
+ * @param condition the PromQL expression that must hold
+ * @param hold how long it must hold before the alert fires, for example {@code 2m}
+ * @param severity {@code critical}: act at once; {@code warning}: act today; {@code info}: no action is needed
+ * @param text the annotations
  */
 record AlertRule(String name, String condition, String hold, String severity, Text text) {
     /**
-     * What people read.
+     * The annotations of an alert.
      *
-     * @param summary what is the matter, with values
+     * @param summary the problem, with values
      * @param action what to do
      */
     record Text(String summary, String action) {}

@@ -17,7 +17,7 @@ record BudgetManifests(ClusterTopology topology, String namespace, boolean forbi
         // It has the name of the brokers' budget, so that applying it replaces that one.
         return List.of(budget(
                 NodeRole.BROKER,
-                limit(topology.nodes().size())
+                evictionLimit(topology.nodes().size())
                         .put(
                                 "selector",
                                 YamlMap.of("matchLabels", Labels.of(topology)),
@@ -26,10 +26,10 @@ record BudgetManifests(ClusterTopology topology, String namespace, boolean forbi
     }
 
     private YamlMap ofRole(NodeRole role, int pods) {
-        return budget(role, limit(pods).put("selector", YamlMap.of("matchLabels", Labels.of(topology, role))));
+        return budget(role, evictionLimit(pods).put("selector", YamlMap.of("matchLabels", Labels.of(topology, role))));
     }
 
-    private YamlMap limit(int pods) {
+    private YamlMap evictionLimit(int pods) {
         if (forbidsEvictions) {
             // Unlike a minimum, this also holds while the pods of retiring nodes still run.
             return new YamlMap()

@@ -113,7 +113,7 @@ public final class ComposeFile {
                         "stop_grace_period",
                         GRACE,
                         "A controlled shutdown moves leaders first; the default of 10 s would cut it short.");
-        if (!hasDirOfImage(node)) {
+        if (!usesImageLogDir(node)) {
             service.put("user", "root", "New volumes belong to root; the broker itself runs as the image's user.");
         }
         List<String> ports = new HostPorts(topology).of(node);
@@ -126,26 +126,29 @@ public final class ComposeFile {
 
     private static String script(ClusterTopology topology, TopologyNode node) {
         String format = StorageFormat.of(topology, node.nodeId(), CONFIG).shell("/opt/kafka/bin/kafka-storage.sh");
-        String start = tidy(node) + format + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
-        String script = hasDirOfImage(node)
+        String start = removeNestedDirCommands(node) + format + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
+        String script = usesImageLogDir(node)
                 ? start
                 : "chown " + USER_OF_IMAGE + " "
                         + node.logDirs().stream().map(Shell::word).collect(Collectors.joining(" ")) + " && exec su "
                         + USER_OF_IMAGE + " -s /bin/sh -c " + Shell.word(start);
-        return literal(script);
+        return escapeDollars(script);
     }
 
-    /** Compose would take a dollar for a variable of its own. */
-    private static String literal(String text) {
+    /** Escapes dollar signs, because Compose would substitute variables for them. */
+    private static String escapeDollars(String text) {
         return text.replace("$", "$$");
     }
 
-    private static boolean hasDirOfImage(TopologyNode node) {
+    private static boolean usesImageLogDir(TopologyNode node) {
         return node.logDirs().equals(List.of(DIR_OF_IMAGE));
     }
 
-    /** A volume that was mounted one directory higher before has an empty directory, which no broker takes for a partition. */
-    private static String tidy(TopologyNode node) {
+    /**
+     * Returns shell commands that remove an empty subdirectory with the log dir's own name, such as {@code data/data}. A volume that was
+     * once mounted one directory higher contains one, and a broker rejects a directory that is not named like a partition.
+     */
+    private static String removeNestedDirCommands(TopologyNode node) {
         return node.logDirs().stream()
                 .map(dir -> "rmdir " + Shell.word(dir + dir.substring(dir.lastIndexOf('/'))) + " 2>/dev/null; ")
                 .collect(Collectors.joining());
@@ -155,7 +158,7 @@ public final class ComposeFile {
         List<Object> mounts = new ArrayList<>();
         mounts.add("./" + file(node) + ":" + CONFIG + ":ro");
         for (int i = 0; i < node.logDirs().size(); i++) {
-            mounts.add(volume(node, i) + ":" + literal(node.logDirs().get(i)));
+            mounts.add(volume(node, i) + ":" + escapeDollars(node.logDirs().get(i)));
         }
         return mounts;
     }
@@ -188,7 +191,7 @@ public final class ComposeFile {
     private static List<Object> mountedSecrets(ClusterTopology topology, TopologySecurity security) {
         List<Object> mounted = new ArrayList<>();
         for (String file : secretFiles(topology)) {
-            mounted.add(YamlMap.of("source", file).put("target", literal(security.secretsDirectory()) + "/" + file));
+            mounted.add(YamlMap.of("source", file).put("target", escapeDollars(security.secretsDirectory()) + "/" + file));
         }
         return mounted;
     }

@@ -7,26 +7,26 @@ import io.quorate.topology.QuorumKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Alerts for what differs from the declared cluster. */
+/** Alerts for a cluster that has fewer brokers or voters than its topology declares. */
 final class DeclaredRules {
     private DeclaredRules() {}
 
-    static List<AlertRule> of(ClusterTopology topology, Selector in) {
+    static List<AlertRule> of(ClusterTopology topology, Selector selector) {
         List<AlertRule> rules = new ArrayList<>();
-        rules.add(fewer(
+        rules.add(fewerThanDeclared(
                 "KafkaFewerBrokersThanDeclared",
-                in.series("kafka_cluster_brokers"),
+                selector.series("kafka_cluster_brokers"),
                 topology.brokers().size()));
         if (topology.quorum() != QuorumKind.ZOOKEEPER) {
-            rules.add(fewer(
+            rules.add(fewerThanDeclared(
                     "KafkaFewerVotersThanDeclared",
-                    "sum(" + in.series("kafka_quorum_voters") + ")",
+                    "sum(" + selector.series("kafka_quorum_voters") + ")",
                     topology.controllers().size()));
         }
         return rules;
     }
 
-    private static AlertRule fewer(String name, String series, int declared) {
+    private static AlertRule fewerThanDeclared(String name, String series, int declared) {
         return AlertRule.warning(
                 name,
                 series + " < " + declared,

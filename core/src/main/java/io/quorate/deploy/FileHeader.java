@@ -4,7 +4,7 @@ package io.quorate.deploy;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.QuorumKind;
 
-/** The comment with which generated properties and YAML files say what they are for. */
+/** The opening comment of generated properties and YAML files, which says whether they are for a new or an existing cluster. */
 final class FileHeader {
     private FileHeader() {}
 

@@ -4,7 +4,7 @@ package io.quorate.deploy;
 import io.quorate.deploy.AlertRule.Text;
 import java.util.List;
 
-/** Alerts for consumer groups: by what they do, since no number of offsets is too many for all. */
+/** Alerts for consumer groups. They are based on a group's behavior, because no lag threshold suits all groups. */
 final class GroupRules {
     private static final String STATUS = "kafka_group_status";
     private static final String STALLED = "KafkaGroupStalled";
@@ -12,18 +12,18 @@ final class GroupRules {
 
     private GroupRules() {}
 
-    static List<AlertRule> of(Selector in) {
+    static List<AlertRule> of(Selector selector) {
         return List.of(
                 AlertRule.warning(
                         STALLED,
-                        stuck(in, "stalled", STALLED, STOPPED),
+                        stuckCondition(selector, "stalled", STALLED, STOPPED),
                         "10m",
                         new Text(
                                 "Group {{ $labels.group }} has lag and is not committing offsets",
                                 "Look for a record that it cannot process, a processing step that hangs, or an application that keeps crashing.")),
                 AlertRule.warning(
                         STOPPED,
-                        stuck(in, "stopped", STOPPED, STALLED),
+                        stuckCondition(selector, "stopped", STOPPED, STALLED),
                         "10m",
                         new Text(
                                 "Group {{ $labels.group }} has lag, and no members that make progress",
@@ -31,14 +31,14 @@ final class GroupRules {
                                         + " A running job may have no members, and a small lag may be only transaction markers.")),
                 AlertRule.warning(
                         "KafkaGroupLosingRecords",
-                        "max_over_time(" + in.series("kafka_group_losing_records") + "[15m]) == 1",
+                        "max_over_time(" + selector.series("kafka_group_losing_records") + "[15m]) == 1",
                         "0m",
                         new Text(
                                 "Group {{ $labels.group }} lost records: they were deleted before it had consumed them",
                                 "Unless the topic was purged on purpose, raise its retention, then add consumers or make them faster.")),
                 AlertRule.info(
                         "KafkaGroupRewound",
-                        in.series(STATUS, "status=\"rewound\"") + " == 1",
+                        selector.series(STATUS, "status=\"rewound\"") + " == 1",
                         "0m",
                         new Text(
                                 "The committed offsets of group {{ $labels.group }} moved backwards",
@@ -50,10 +50,10 @@ final class GroupRules {
      * fires first stays until the group recovers, and keeps the other quiet. Six minutes are more than half the hold, so one of the two
      * fires whatever the rhythm.
      */
-    private static String stuck(Selector in, String status, String alert, String other) {
-        String stuck = in.recently(STATUS, "status=~\"stalled|stopped\"", "3m") + " unless ignoring (status) "
-                + in.series(STATUS, "status!~\"stalled|stopped|unknown\"") + " == 1";
-        String first = in.recently(STATUS, "status=\"" + status + "\"", "6m") + " unless " + in.firing(other);
-        return AlertRule.withStatus(status, "(" + stuck + ") and (" + in.firing(alert) + " or (" + first + "))");
+    private static String stuckCondition(Selector selector, String status, String alert, String other) {
+        String stuck = selector.recently(STATUS, "status=~\"stalled|stopped\"", "3m") + " unless ignoring (status) "
+                + selector.series(STATUS, "status!~\"stalled|stopped|unknown\"") + " == 1";
+        String first = selector.recently(STATUS, "status=\"" + status + "\"", "6m") + " unless " + selector.firing(other);
+        return AlertRule.withStatus(status, "(" + stuck + ") and (" + selector.firing(alert) + " or (" + first + "))");
     }
 }

@@ -22,21 +22,21 @@ record HostPorts(ClusterTopology topology) {
                 .toList();
     }
 
-    /** Says why clients on the host will not reach the cluster. */
+    /** Returns a warning for the Compose file if no port is published, or if two nodes publish the same port. */
     Optional<String> caveat() {
         if (topology.nodes().values().stream().allMatch(node -> addresses(node).isEmpty())) {
             return Optional.of(
                     "No port is published. For clients on the host, declare an internal client listener and a second one"
                             + " with inNetwork(\"host\"), and give each broker host(\"host\", \"127.0.0.1\") and its own port(listener, port).");
         }
-        List<String> shared = shared();
+        List<String> shared = portConflicts();
         return shared.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "These services cannot all start on one machine: " + String.join("; ", shared) + ". " + REMEDY);
     }
 
-    private List<String> shared() {
+    private List<String> portConflicts() {
         Map<Integer, Integer> owners = new HashMap<>();
         List<String> shared = new ArrayList<>();
         for (TopologyNode node : topology.nodes().values()) {

@@ -143,7 +143,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if the list is empty, or a pattern contains a comma, which MirrorMaker treats as a separator
          */
         public Builder topics(List<String> patterns) {
-            this.topics = patterns("topics", patterns);
+            this.topics = requirePatterns("topics", patterns);
             return this;
         }
 
@@ -156,7 +156,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if the list is empty, or a pattern contains a comma, which MirrorMaker treats as a separator
          */
         public Builder groups(List<String> patterns) {
-            this.groups = patterns("groups", patterns);
+            this.groups = requirePatterns("groups", patterns);
             return this;
         }
 
@@ -168,7 +168,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if a secret is not a config provider reference
          */
         public Builder sourceClient(Map<String, String> settings) {
-            this.sourceClient = withoutSecrets("source", settings);
+            this.sourceClient = requireNoSecrets("source", settings);
             return this;
         }
 
@@ -180,7 +180,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if a secret is not a config provider reference
          */
         public Builder targetClient(Map<String, String> settings) {
-            this.targetClient = withoutSecrets("target", settings);
+            this.targetClient = requireNoSecrets("target", settings);
             return this;
         }
 
@@ -293,7 +293,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if the interval is not a positive whole number of seconds
          */
         public Builder refresh(Duration interval) {
-            this.refresh = seconds("refresh", interval);
+            this.refresh = requireWholeSeconds("refresh", interval);
             return this;
         }
 
@@ -305,7 +305,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if the interval is not a positive whole number of seconds
          */
         public Builder checkpoints(Duration interval) {
-            this.checkpoints = seconds("checkpoints", interval);
+            this.checkpoints = requireWholeSeconds("checkpoints", interval);
             return this;
         }
 
@@ -319,7 +319,7 @@ public final class MirrorMakerProperties {
          * @throws IllegalArgumentException if a secret is not a config provider reference
          */
         public Builder property(String key, String value) {
-            withoutSecrets("properties", Map.of(key, value));
+            requireNoSecrets("properties", Map.of(key, value));
             others.put(key, value);
             return this;
         }
@@ -334,14 +334,14 @@ public final class MirrorMakerProperties {
             return new MirrorMakerProperties(this);
         }
 
-        private static List<String> patterns(String what, List<String> patterns) {
+        private static List<String> requirePatterns(String what, List<String> patterns) {
             if (patterns.isEmpty() || patterns.stream().anyMatch(one -> one.isBlank() || one.contains(","))) {
                 throw new IllegalArgumentException(what + " needs names or patterns without commas, not " + patterns);
             }
             return List.copyOf(patterns);
         }
 
-        private static Duration seconds(String what, Duration interval) {
+        private static Duration requireWholeSeconds(String what, Duration interval) {
             if (interval.toSeconds() < 1 || !interval.equals(Duration.ofSeconds(interval.toSeconds()))) {
                 throw new IllegalArgumentException(
                         what + " must be a whole number of seconds, at least 1, found " + interval);
@@ -349,7 +349,7 @@ public final class MirrorMakerProperties {
             return interval;
         }
 
-        private static Map<String, String> withoutSecrets(String where, Map<String, String> settings) {
+        private static Map<String, String> requireNoSecrets(String where, Map<String, String> settings) {
             Set<String> secrets = new TreeSet<>();
             settings.forEach((key, value) -> {
                 if (SecretKeys.isSecret(key, value) && !REFERENCE.matcher(value).find()) {

@@ -9,86 +9,86 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What MirrorMaker is told, in the order of the file. */
+/** Turns the builder's values into the entries of {@code mm2.properties}, in the order of the file. */
 final class MirrorMakerSettings {
     private static final int ENOUGH_REPLICAS = 3;
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}]+):");
 
-    private final MirrorMakerProperties.Builder of;
+    private final MirrorMakerProperties.Builder builder;
     private final String flow;
     private final Map<String, String> all = new LinkedHashMap<>();
 
-    MirrorMakerSettings(MirrorMakerProperties.Builder of) {
-        this.of = of;
-        this.flow = of.source + "->" + of.target + ".";
+    MirrorMakerSettings(MirrorMakerProperties.Builder builder) {
+        this.builder = builder;
+        this.flow = builder.source + "->" + builder.target + ".";
     }
 
     Map<String, String> ordered() {
-        put("clusters", of.source + "," + of.target);
-        providers();
-        client(of.source, of.sourceServers, of.sourceClient);
-        put(of.source + ".consumer.isolation.level", "read_committed");
-        client(of.target, of.targetServers, of.targetClient);
-        flow();
-        offsets();
-        internalTopics();
-        of.others.forEach(this::put);
-        all.putIfAbsent(of.target + ".producer.compression.type", "gzip");
+        put("clusters", builder.source + "," + builder.target);
+        putProviders();
+        putClientSettings(builder.source, builder.sourceServers, builder.sourceClient);
+        put(builder.source + ".consumer.isolation.level", "read_committed");
+        putClientSettings(builder.target, builder.targetServers, builder.targetClient);
+        putReplicationFlow();
+        putOffsetTranslation();
+        putInternalTopics();
+        builder.others.forEach(this::put);
+        all.putIfAbsent(builder.target + ".producer.compression.type", "gzip");
         refuseUnknownProviders();
         return all;
     }
 
-    private void providers() {
+    private void putProviders() {
         Set<String> names = new TreeSet<>();
-        of.providers.keySet().forEach(key -> names.add(key.substring(0, key.indexOf('.'))));
+        builder.providers.keySet().forEach(key -> names.add(key.substring(0, key.indexOf('.'))));
         if (!names.isEmpty()) {
             put("config.providers", String.join(",", names));
-            of.providers.forEach((key, value) -> put("config.providers." + key, value));
+            builder.providers.forEach((key, value) -> put("config.providers." + key, value));
         }
     }
 
-    private void client(String alias, String servers, Map<String, String> settings) {
+    private void putClientSettings(String alias, String servers, Map<String, String> settings) {
         put(alias + ".bootstrap.servers", servers);
         new TreeMap<>(settings).forEach((key, value) -> put(alias + "." + key, value));
     }
 
-    private void flow() {
+    private void putReplicationFlow() {
         put(flow + "enabled", "true");
-        put(of.target + "->" + of.source + ".enabled", "false");
-        put(flow + "topics", String.join(",", of.topics));
-        put(flow + "groups", String.join(",", of.groups));
-        put("tasks.max", String.valueOf(of.tasks));
-        if (of.naming == MirrorMakerProperties.Naming.SAME) {
+        put(builder.target + "->" + builder.source + ".enabled", "false");
+        put(flow + "topics", String.join(",", builder.topics));
+        put(flow + "groups", String.join(",", builder.groups));
+        put("tasks.max", String.valueOf(builder.tasks));
+        if (builder.naming == MirrorMakerProperties.Naming.SAME) {
             put("replication.policy.class", "org.apache.kafka.connect.mirror.IdentityReplicationPolicy");
         }
-        if (of.delivery == MirrorMakerProperties.Delivery.EXACTLY_ONCE) {
-            put(of.target + ".exactly.once.source.support", "enabled");
+        if (builder.delivery == MirrorMakerProperties.Delivery.EXACTLY_ONCE) {
+            put(builder.target + ".exactly.once.source.support", "enabled");
         }
-        put("replication.factor", replicas(of.targetBrokers));
-        put("refresh.topics.interval.seconds", seconds(of.refresh));
-        put("refresh.groups.interval.seconds", seconds(of.refresh));
+        put("replication.factor", replicas(builder.targetBrokers));
+        put("refresh.topics.interval.seconds", seconds(builder.refresh));
+        put("refresh.groups.interval.seconds", seconds(builder.refresh));
         put("sync.topic.configs.enabled", "true");
-        put("sync.topic.configs.interval.seconds", seconds(of.refresh));
+        put("sync.topic.configs.interval.seconds", seconds(builder.refresh));
         put("sync.topic.acls.enabled", "false");
         put("emit.heartbeats.enabled", "false");
     }
 
-    private void offsets() {
+    private void putOffsetTranslation() {
         put("emit.checkpoints.enabled", "true");
-        put("emit.checkpoints.interval.seconds", seconds(of.checkpoints));
+        put("emit.checkpoints.interval.seconds", seconds(builder.checkpoints));
         put("sync.group.offsets.enabled", "true");
-        put("sync.group.offsets.interval.seconds", seconds(of.checkpoints));
-        put("offset.lag.max", String.valueOf(of.offsetLagMax));
+        put("sync.group.offsets.interval.seconds", seconds(builder.checkpoints));
+        put("offset.lag.max", String.valueOf(builder.offsetLagMax));
     }
 
-    private void internalTopics() {
-        boolean onSource = of.offsetSyncs == MirrorMakerProperties.OffsetSyncs.ON_SOURCE;
+    private void putInternalTopics() {
+        boolean onSource = builder.offsetSyncs == MirrorMakerProperties.OffsetSyncs.ON_SOURCE;
         put("offset-syncs.topic.location", onSource ? "source" : "target");
-        put("offset-syncs.topic.replication.factor", replicas(onSource ? of.sourceBrokers : of.targetBrokers));
-        put("checkpoints.topic.replication.factor", replicas(of.targetBrokers));
-        put("heartbeats.topic.replication.factor", replicas(of.targetBrokers));
+        put("offset-syncs.topic.replication.factor", replicas(onSource ? builder.sourceBrokers : builder.targetBrokers));
+        put("checkpoints.topic.replication.factor", replicas(builder.targetBrokers));
+        put("heartbeats.topic.replication.factor", replicas(builder.targetBrokers));
         for (String store : new String[] {"config", "offset", "status"}) {
-            put(store + ".storage.replication.factor", replicas(of.targetBrokers));
+            put(store + ".storage.replication.factor", replicas(builder.targetBrokers));
         }
     }
 
@@ -105,7 +105,7 @@ final class MirrorMakerSettings {
         all.values().forEach(value -> {
             Matcher reference = REFERENCE.matcher(value);
             while (reference.find()) {
-                if (!of.providers.containsKey(reference.group(1) + ".class")) {
+                if (!builder.providers.containsKey(reference.group(1) + ".class")) {
                     unknown.add(reference.group(1));
                 }
             }

@@ -73,7 +73,7 @@ final class MirrorMakerText {
         StringBuilder text = new StringBuilder("# MirrorMaker 2, " + flow
                 + ": connect-mirror-maker.sh mm2.properties\n# Generated: edit the definition, not this file.\n");
         ordered.forEach((key, value) -> {
-            String why = why(key);
+            String why = commentFor(key);
             if (!why.isEmpty()) {
                 text.append("\n# ").append(why).append('\n');
             }
@@ -82,18 +82,18 @@ final class MirrorMakerText {
         return text.toString();
     }
 
-    /** The reason of a key, also of one that is said of one cluster or one direction. */
-    private static String why(String key) {
+    /** Returns the comment for a key, which may have a cluster's alias as its prefix, or an empty string if it has none. */
+    private static String commentFor(String key) {
         return WHY.entrySet().stream()
                 .filter(one ->
-                        key.equals(one.getKey()) || key.endsWith(">" + one.getKey()) || ofCluster(key, one.getKey()))
+                        key.equals(one.getKey()) || key.endsWith(">" + one.getKey()) || isAliasPrefixed(key, one.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse("");
     }
 
-    /** An alias has no dots, so what stands behind the first one is the key of the cluster. */
-    private static boolean ofCluster(String key, String known) {
+    /** Whether {@code key} is {@code <alias>.<known>}. An alias has no dots, so it ends at the first one. */
+    private static boolean isAliasPrefixed(String key, String known) {
         return !key.contains(">") && key.substring(key.indexOf('.') + 1).equals(known);
     }
 }

@@ -12,11 +12,11 @@ final class NodeRules {
 
     private NodeRules() {}
 
-    static List<AlertRule> of(Selector in) {
+    static List<AlertRule> of(Selector selector) {
         return List.of(
                 AlertRule.critical(
                         "KafkaQuorumUnavailable",
-                        in.series("kafka_quorum_available") + " == 0",
+                        selector.series("kafka_quorum_available") + " == 0",
                         "1m",
                         new Text(
                                 "The controller quorum has no leader, or is unreachable",
@@ -25,7 +25,7 @@ final class NodeRules {
                                         + " Otherwise start controllers until a majority is running.")),
                 AlertRule.warning(
                         "KafkaQuorumVoterLagging",
-                        "sum without (state) (" + in.series("kafka_quorum_voters", "state!=\"caught_up\"") + ") > 0",
+                        "sum without (state) (" + selector.series("kafka_quorum_voters", "state!=\"caught_up\"") + ") > 0",
                         "2m",
                         new Text(
                                 "{{ $value }} voters of the quorum are not caught up",
@@ -33,7 +33,7 @@ final class NodeRules {
                 AlertRule.warning(
                         "KafkaBrokerOffline",
                         // The address changes when a broker registers again, or loses its registration.
-                        "min without (host, port) (" + in.series("kafka_broker_online") + ") == 0",
+                        "min without (host, port) (" + selector.series("kafka_broker_online") + ") == 0",
                         "2m",
                         new Text(
                                 "Broker {{ $labels.broker_id }} is not online",
@@ -41,21 +41,21 @@ final class NodeRules {
                                         + " If the broker will not come back, move its replicas and unregister it.")),
                 AlertRule.warning(
                         "KafkaBrokersMissing",
-                        in.series("kafka_cluster_brokers") + " < " + in.series("kafka_cluster_brokers_expected"),
+                        selector.series("kafka_cluster_brokers") + " < " + selector.series("kafka_cluster_brokers_expected"),
                         "2m",
                         new Text(
                                 "Only {{ $value }} brokers are online",
                                 "Start the brokers that are missing. " + DiskRemedies.BEFORE_START)),
                 AlertRule.critical(
                         "KafkaLogDirFailed",
-                        in.series("kafka_log_dir_online") + " == 0",
+                        selector.series("kafka_log_dir_online") + " == 0",
                         "1m",
                         new Text(
                                 "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} failed",
                                 DiskRemedies.FAILED)),
                 AlertRule.critical(
                         "KafkaLogDirFull",
-                        in.series("kafka_log_dir_usable_ratio") + " < 0.05",
+                        selector.series("kafka_log_dir_usable_ratio") + " < 0.05",
                         "2m",
                         new Text(
                                 "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} has"
@@ -63,7 +63,7 @@ final class NodeRules {
                                 "Act now: a full log dir takes all its replicas offline. " + RELIEVE)),
                 AlertRule.warning(
                         "KafkaLogDirFilling",
-                        in.series("kafka_log_dir_usable_ratio") + " < 0.15",
+                        selector.series("kafka_log_dir_usable_ratio") + " < 0.15",
                         "10m",
                         new Text(
                                 "Log dir {{ $labels.dir }} of broker {{ $labels.broker_id }} has"

@@ -8,69 +8,69 @@ import java.util.List;
 final class Panels {
     private Panels() {}
 
-    static List<Panel> stats(Selector in) {
+    static List<Panel> stats(Selector selector) {
         return List.of(
-                Panel.stat("Status", "short", new Line(in.series("kafka_health_status") + " == 1", "{{status}}")),
+                Panel.stat("Status", "short", new Line(selector.series("kafka_health_status") + " == 1", "{{status}}")),
                 Panel.stat(
                         "Brokers",
                         "short",
-                        new Line(in.series("kafka_cluster_brokers"), "online"),
-                        new Line(in.series("kafka_cluster_brokers_expected"), "expected")),
-                Panel.stat("Offline", "short", new Line(in.total("kafka_offline_partitions"), "partitions")),
+                        new Line(selector.series("kafka_cluster_brokers"), "online"),
+                        new Line(selector.series("kafka_cluster_brokers_expected"), "expected")),
+                Panel.stat("Offline", "short", new Line(selector.total("kafka_offline_partitions"), "partitions")),
                 Panel.stat(
-                        "Under min ISR", "short", new Line(in.total("kafka_under_min_isr_partitions"), "partitions")),
+                        "Under min ISR", "short", new Line(selector.total("kafka_under_min_isr_partitions"), "partitions")),
                 Panel.stat(
                         "Under-replicated",
                         "short",
-                        new Line(in.total("kafka_under_replicated_partitions"), "partitions")),
-                Panel.stat("Snapshot age", "s", new Line(in.series("kafka_health_snapshot_age_seconds"), "snapshot")));
+                        new Line(selector.total("kafka_under_replicated_partitions"), "partitions")),
+                Panel.stat("Snapshot age", "s", new Line(selector.series("kafka_health_snapshot_age_seconds"), "snapshot")));
     }
 
-    static List<Panel> graphs(Selector in) {
+    static List<Panel> graphs(Selector selector) {
         return List.of(
                 Panel.lines(
-                        "Brokers online", "short", new Line(in.series("kafka_broker_online"), "broker {{broker_id}}")),
+                        "Brokers online", "short", new Line(selector.series("kafka_broker_online"), "broker {{broker_id}}")),
                 Panel.lines(
                         "Partitions",
                         "short",
-                        new Line(in.total("kafka_offline_partitions"), "offline"),
-                        new Line(in.total("kafka_under_min_isr_partitions"), "under min ISR"),
-                        new Line(in.total("kafka_at_min_isr_partitions"), "at min ISR"),
-                        new Line(in.total("kafka_under_replicated_partitions"), "under-replicated"),
-                        new Line(in.total("kafka_reassigning_partitions"), "reassigning")),
+                        new Line(selector.total("kafka_offline_partitions"), "offline"),
+                        new Line(selector.total("kafka_under_min_isr_partitions"), "under min ISR"),
+                        new Line(selector.total("kafka_at_min_isr_partitions"), "at min ISR"),
+                        new Line(selector.total("kafka_under_replicated_partitions"), "under-replicated"),
+                        new Line(selector.total("kafka_reassigning_partitions"), "reassigning")),
                 Panel.lines(
                         "Under-replicated partitions by topic",
                         "short",
                         new Line(
-                                "topk(10, " + in.series("kafka_under_replicated_partitions", "topic!=\"__total__\"")
+                                "topk(10, " + selector.series("kafka_under_replicated_partitions", "topic!=\"__total__\"")
                                         + ")",
                                 "{{topic}}")),
                 Panel.lines(
                         "ISR changes per second",
                         "short",
-                        new Line("rate(" + in.total("kafka_isr_shrink_events_total") + "[5m])", "shrank"),
-                        new Line("rate(" + in.total("kafka_isr_expand_events_total") + "[5m])", "expanded")),
-                Panel.lines("Quorum voters", "short", new Line(in.series("kafka_quorum_voters"), "{{state}}")),
+                        new Line("rate(" + selector.total("kafka_isr_shrink_events_total") + "[5m])", "shrank"),
+                        new Line("rate(" + selector.total("kafka_isr_expand_events_total") + "[5m])", "expanded")),
+                Panel.lines("Quorum voters", "short", new Line(selector.series("kafka_quorum_voters"), "{{state}}")),
                 Panel.lines(
                         "Time since nodes fetched metadata",
                         "s",
-                        new Line(in.series("kafka_quorum_fetch_age_seconds"), "{{role}} {{node_id}}")),
+                        new Line(selector.series("kafka_quorum_fetch_age_seconds"), "{{role}} {{node_id}}")),
                 Panel.lines(
                         "Largest group lag",
                         "short",
-                        new Line("topk(10, " + in.series("kafka_group_lag") + ")", "{{group}}")),
+                        new Line("topk(10, " + selector.series("kafka_group_lag") + ")", "{{group}}")),
                 Panel.lines(
                         "Largest group lag in seconds",
                         "s",
-                        new Line("topk(10, " + in.series("kafka_group_lag_seconds") + ")", "{{group}}")),
-                Panel.lines("Groups by status", "short", new Line(in.series("kafka_groups"), "{{status}}")),
+                        new Line("topk(10, " + selector.series("kafka_group_lag_seconds") + ")", "{{group}}")),
+                Panel.lines("Groups by status", "short", new Line(selector.series("kafka_groups"), "{{status}}")),
                 Panel.lines(
                         "Free space in log dirs",
                         "percentunit",
-                        new Line(in.series("kafka_log_dir_usable_ratio"), "{{broker_id}} {{dir}}")),
+                        new Line(selector.series("kafka_log_dir_usable_ratio"), "{{broker_id}} {{dir}}")),
                 Panel.lines(
-                        "Findings", "short", new Line(in.series("kafka_health_findings"), "{{severity}} {{finding}}")),
+                        "Findings", "short", new Line(selector.series("kafka_health_findings"), "{{severity}} {{finding}}")),
                 Panel.lines(
-                        "Time to take a snapshot", "s", new Line(in.series("kafka_health_collection_seconds"), "s")));
+                        "Time to take a snapshot", "s", new Line(selector.series("kafka_health_collection_seconds"), "s")));
     }
 }

@@ -8,11 +8,11 @@ import java.util.List;
 final class PartitionRules {
     private PartitionRules() {}
 
-    static List<AlertRule> of(Selector in) {
+    static List<AlertRule> of(Selector selector) {
         return List.of(
                 AlertRule.critical(
                         "KafkaPartitionsOffline",
-                        in.total("kafka_offline_partitions") + " > 0",
+                        selector.total("kafka_offline_partitions") + " > 0",
                         "1m",
                         new Text(
                                 "{{ $value }} partitions have no leader: they cannot be read or written",
@@ -20,7 +20,7 @@ final class PartitionRules {
                                         + " can erase the other replicas. An unclean election loses records.")),
                 AlertRule.critical(
                         "KafkaPartitionsUnderMinIsr",
-                        in.total("kafka_under_min_isr_partitions") + " > 0",
+                        selector.total("kafka_under_min_isr_partitions") + " > 0",
                         "2m",
                         new Text(
                                 "{{ $value }} partitions refuse writes with acks=all",
@@ -28,14 +28,14 @@ final class PartitionRules {
                                         + " acknowledged records.")),
                 AlertRule.warning(
                         "KafkaPartitionsAtMinIsr",
-                        in.total("kafka_at_min_isr_partitions") + " > 0",
+                        selector.total("kafka_at_min_isr_partitions") + " > 0",
                         "10m",
                         new Text(
                                 "{{ $value }} partitions will refuse writes if one more replica is lost",
                                 "Do not restart any broker. Restore the missing replicas, or reassign them.")),
                 AlertRule.warning(
                         "KafkaPartitionsUnderReplicated",
-                        in.total("kafka_under_replicated_partitions") + " > 0",
+                        selector.total("kafka_under_replicated_partitions") + " > 0",
                         "15m",
                         new Text(
                                 "{{ $value }} partitions have been under-replicated for longer than a restart takes",
@@ -43,21 +43,21 @@ final class PartitionRules {
                                         + " behind.")),
                 AlertRule.warning(
                         "KafkaIsrUnstable",
-                        "rate(" + in.series("kafka_isr_shrink_events_total", "topic=\"__total__\"") + "[10m]) > 0",
+                        "rate(" + selector.series("kafka_isr_shrink_events_total", "topic=\"__total__\"") + "[10m]) > 0",
                         "30m",
                         new Text(
                                 "ISRs have kept shrinking for half an hour",
                                 "Look for a slow disk, long JVM pauses or packet loss.")),
                 AlertRule.warning(
                         "KafkaReassignmentLasts",
-                        in.total("kafka_reassigning_partitions") + " > 0",
+                        selector.total("kafka_reassigning_partitions") + " > 0",
                         "6h",
                         new Text(
                                 "{{ $value }} partitions are still being moved",
                                 "Check whether a throttle is too low, or whether the tool that moved them has died.")),
                 AlertRule.warning(
                         "KafkaThrottleLeftBehind",
-                        in.series("kafka_health_findings", "finding=\"throttles-left-behind\"", "severity=\"warning\"")
+                        selector.series("kafka_health_findings", "finding=\"throttles-left-behind\"", "severity=\"warning\"")
                                 + " > 0",
                         "30m",
                         new Text(

@@ -128,7 +128,7 @@ final class PodManifests {
                 .put("volumes", volumes());
     }
 
-    /** One node on each machine; nodes of a rack in its zone. */
+    /** Keeps nodes of the same role on different machines, and the pods of a rack in that rack's zone. */
     private YamlMap affinity() {
         NodeRole role = first.isBroker() ? NodeRole.BROKER : NodeRole.CONTROLLER;
         YamlMap affinity = new YamlMap();
@@ -170,7 +170,7 @@ final class PodManifests {
                 .shell("/opt/kafka/bin/kafka-storage.sh")
                 // Kubernetes reduces $$ to $ and expands $(NAME).
                 .replaceAll("\\$(?=\\$|\\(\\w+\\))", "\\$\\$");
-        return image("format")
+        return baseContainer("format")
                 .put(
                         "command",
                         List.of("sh", "-c", "exec " + script),
@@ -193,7 +193,7 @@ final class PodManifests {
         String probed = ServiceManifests.portName(topology.listeners(first).get(0));
         YamlMap tcp = YamlMap.of("port", probed);
         String heap = settings.heapMebibytes() + "m";
-        return image("kafka")
+        return baseContainer("kafka")
                 .put(
                         "command",
                         List.of(
@@ -234,7 +234,7 @@ final class PodManifests {
                 .put("failureThreshold", failures);
     }
 
-    private YamlMap image(String container) {
+    private YamlMap baseContainer(String container) {
         return new YamlMap()
                 .put("name", container)
                 .put("image", settings.image())

@@ -15,7 +15,7 @@ record PodSettings(
         OptionalInt milliCpuLimit) {
     private static final int MOST_HEAP = 6144;
 
-    /** A quarter: what brokers read comes from the page cache. */
+    /** A quarter of the memory, at most 6 GiB. The rest is left for the page cache, from which brokers serve reads. */
     int heapMebibytes() {
         return Math.min(MOST_HEAP, memoryMebibytes / 4);
     }

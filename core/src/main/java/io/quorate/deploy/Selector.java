@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes selectors of series, for one cluster among several or for the only one.
+ * Writes PromQL series selectors, either restricted to one cluster or for any cluster.
  *
- * @param matcher what each selector has, for example {@code cluster="orders"}; empty for none
+ * @param matcher the label matcher that is added to every selector, for example {@code cluster="orders"}; empty for none
  */
 record Selector(String matcher) {
     static final Selector ANY_CLUSTER = new Selector("");
@@ -33,7 +33,7 @@ record Selector(String matcher) {
                 + series("ALERTS", "alertname=\"" + alert + "\"", "alertstate=\"firing\"") + ")";
     }
 
-    /** Returns what had a matching status within the range, without the label {@code status}. */
+    /** Returns an expression for the series that had a matching status within the range, without the label {@code status}. */
     String recently(String metric, String status, String range) {
         return "max without (status) (max_over_time(" + series(metric, status) + "[" + range + "])) == 1";
     }

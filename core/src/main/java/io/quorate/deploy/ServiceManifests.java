@@ -57,7 +57,7 @@ final class ServiceManifests {
         return ports;
     }
 
-    /** At most 15 letters. */
+    /** Kubernetes limits the name of a container port to 15 characters. */
     static String portName(Listener listener) {
         String name = listener.name().toLowerCase(Locale.ROOT).replace('_', '-');
         String cut = name.length() > 15 ? name.substring(0, 15) : name;

@@ -4,31 +4,31 @@ package io.quorate.deploy;
 import io.quorate.deploy.AlertRule.Text;
 import java.util.List;
 
-/** Alerts for what is not seen, and for the verdict as a whole. */
+/** Alerts for missing, stale or truncated health metrics, and for an overall status that is unknown or critical. */
 final class SightRules {
     private static final String STATUS = "kafka_health_status";
 
     private SightRules() {}
 
-    static List<AlertRule> of(Selector in) {
+    static List<AlertRule> of(Selector selector) {
         return List.of(
                 AlertRule.critical(
                         "KafkaHealthNotReported",
-                        "absent(" + in.series("kafka_health_snapshot_age_seconds") + ")",
+                        "absent(" + selector.series("kafka_health_snapshot_age_seconds") + ")",
                         "5m",
                         new Text(
                                 "No health metrics are reported for the cluster",
                                 "Check whether the application that runs the monitor is up and is scraped.")),
                 AlertRule.critical(
                         "KafkaHealthBlind",
-                        in.series("kafka_health_snapshot_age_seconds") + " > 60",
+                        selector.series("kafka_health_snapshot_age_seconds") + " > 60",
                         "1m",
                         new Text(
                                 "The monitor took its last snapshot {{ $value | humanizeDuration }} ago",
                                 "Check the log and the threads of the application that runs the monitor.")),
                 AlertRule.critical(
                         "KafkaHealthUnknown",
-                        in.series(STATUS, "status=\"unknown\"") + " == 1",
+                        selector.series(STATUS, "status=\"unknown\"") + " == 1",
                         "2m",
                         new Text(
                                 "The health of the cluster is unknown",
@@ -36,14 +36,14 @@ final class SightRules {
                                         + " permissions of the monitor's principal.")),
                 AlertRule.critical(
                         "KafkaHealthCritical",
-                        critical(in),
+                        criticalCondition(selector),
                         "5m",
                         new Text(
                                 "The cluster is in a critical state",
                                 "Read the findings of the monitor: each says what it means and what to do.")),
                 AlertRule.info(
                         "KafkaMetricsLeftOut",
-                        in.series("kafka_health_series_left_out") + " > 0",
+                        selector.series("kafka_health_series_left_out") + " > 0",
                         "1h",
                         new Text(
                                 "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown",
@@ -51,12 +51,12 @@ final class SightRules {
     }
 
     /** A failing cluster can alternate between critical and unknown. Unknown counts as critical until its own alert fires. */
-    private static String critical(Selector in) {
+    private static String criticalCondition(Selector selector) {
         String critical = "status=\"critical\"";
         return AlertRule.withStatus(
                 "critical",
-                in.series(STATUS, critical) + " == 1 or ignoring (status) (" + in.recently(STATUS, critical, "3m")
-                        + " and ignoring (status) " + in.series(STATUS, "status=\"unknown\"") + " == 1 unless "
-                        + in.firing("KafkaHealthUnknown") + ")");
+                selector.series(STATUS, critical) + " == 1 or ignoring (status) (" + selector.recently(STATUS, critical, "3m")
+                        + " and ignoring (status) " + selector.series(STATUS, "status=\"unknown\"") + " == 1 unless "
+                        + selector.firing("KafkaHealthUnknown") + ")");
     }
 }

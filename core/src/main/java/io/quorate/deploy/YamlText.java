@@ -26,8 +26,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class YamlText {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@-]*(:[A-Za-z0-9_./@-]+)*");
 
-    /** Truth to YAML 1.1, which Compose and Kubernetes still read. */
-    private static final Set<String> WORDS = Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null");
+    /** Words that need quotes, because YAML 1.1 takes them for a boolean or null. Compose and Kubernetes still read YAML 1.1. */
+    private static final Set<String> RESERVED_WORDS = Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null");
 
     private YamlText() {}
 
@@ -88,7 +88,7 @@ final class YamlText {
     private static ScalarNode text(String text) {
         ScalarStyle style = text.contains("\n")
                 ? ScalarStyle.LITERAL
-                : PLAIN.matcher(text).matches() && !WORDS.contains(text.toLowerCase(java.util.Locale.ROOT))
+                : PLAIN.matcher(text).matches() && !RESERVED_WORDS.contains(text.toLowerCase(java.util.Locale.ROOT))
                         ? ScalarStyle.PLAIN
                         : ScalarStyle.DOUBLE_QUOTED;
         return new ScalarNode(Tag.STR, text, style);

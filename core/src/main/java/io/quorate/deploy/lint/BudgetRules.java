@@ -23,8 +23,8 @@ final class BudgetRules implements Rules {
                                 ? "Add a PodDisruptionBudget with maxUnavailable: 1 for these pods"
                                 : "Add one PodDisruptionBudget for all pods that share a role, with minAvailable one below their number");
             }
-            overlap(workload, own, findings);
-            own.forEach(budget -> limit(workload, budget, cluster, findings));
+            checkOverlap(workload, own, findings);
+            own.forEach(budget -> checkEvictionLimit(workload, budget, cluster, findings));
         }
     }
 
@@ -32,7 +32,10 @@ final class BudgetRules implements Rules {
         return workload.isSelectedBy(budget.document().at("spec", "selector", "matchLabels"));
     }
 
-    /** Expressions are not evaluated. A document without a namespace is taken to be in that of the other. */
+    /**
+     * Whether the budget is known to select the workload's pods. A budget with {@code matchExpressions} is not, because they are not
+     * evaluated. If only one of the two documents names a namespace, both are assumed to be in it.
+     */
     private static boolean selects(Resource budget, Workload workload) {
         Yaml namespace = budget.document().at("metadata", "namespace");
         Yaml ofPods = workload.document().at("metadata", "namespace");
@@ -44,7 +47,7 @@ final class BudgetRules implements Rules {
                 && (namespace.isMissing() || ofPods.isMissing() || namespace.is(ofPods.textOr("")));
     }
 
-    private static void overlap(Workload workload, List<Resource> own, Findings findings) {
+    private static void checkOverlap(Workload workload, List<Resource> own, Findings findings) {
         List<String> names = own.stream()
                 .filter(budget -> selects(budget, workload))
                 .map(Resource::name)
@@ -60,7 +63,7 @@ final class BudgetRules implements Rules {
         }
     }
 
-    private static void limit(Workload workload, Resource budget, Cluster cluster, Findings findings) {
+    private static void checkEvictionLimit(Workload workload, Resource budget, Cluster cluster, Findings findings) {
         int pods = cluster.workloads().stream()
                 .filter(other -> selects(budget, other))
                 .mapToInt(Workload::replicas)
@@ -72,8 +75,10 @@ final class BudgetRules implements Rules {
                 || min.is("0")
                 || min.is("0%")
                 || min.number().orElse(pods) < pods - 1;
-        // Kubernetes finds the expected number through the owners of the pods that exist.
+        // Kubernetes derives the expected number of pods from the owners of the pods that exist. While the only pod of
+        // a workload is gone, maxUnavailable therefore does not count it as unavailable.
         boolean missesAPod = max.is("1") && workload.replicas() == 1 && pods > 1;
+        // A lax budget over a single pod cannot evict two.
         if ((isLax && pods != 1) || missesAPod) {
             findings.warning(
                     LintRule.K22,

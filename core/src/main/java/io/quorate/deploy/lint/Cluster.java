@@ -9,13 +9,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes of one cluster, and all that was read.
+ * The nodes that form one Kafka cluster in the linted files. Each {@link Rules} class is run once for each cluster.
  *
  * @param nodes its nodes
- * @param found everything, for what is around them
+ * @param found everything that was read from the files, including Services and other clusters
  * @param brokers the brokers among its nodes; kept, like the workloads, because rules ask for them once per node
  * @param workloads the Kubernetes workloads that hold no nodes of other clusters
- * @param isWhole whether the files hold all nodes: one file of properties is one node, and one Compose file may be for one machine
+ * @param isWhole whether the files are known to hold all nodes. A properties file describes only one node, and a Compose file may be for
+ *     one machine of several
  */
 record Cluster(
         List<KafkaNode> nodes, Manifests found, List<KafkaNode> brokers, List<Workload> workloads, boolean isWhole) {
@@ -27,7 +28,7 @@ record Cluster(
                 found.workloads.stream()
                         .filter(workload -> nodes.containsAll(workload.nodes()))
                         .toList(),
-                areAll(nodes, found));
+                holdsAllNodes(nodes, found));
     }
 
     List<KafkaNode> controllers() {
@@ -40,7 +41,7 @@ record Cluster(
                 .toList();
     }
 
-    /** How many brokers there are, if these are all: then advice can be given that they can bear. */
+    /** Returns the number of brokers, or empty if the files may not hold all of them. */
     OptionalInt size() {
         return isWhole() ? OptionalInt.of(brokers().size()) : OptionalInt.empty();
     }
@@ -50,7 +51,7 @@ record Cluster(
         return withPeers(nodes).distinct().toList();
     }
 
-    /** The least number of brokers. */
+    /** Returns a lower bound of the number of brokers: its own and their peers, counted by id. */
     int knownBrokers() {
         return (int) withPeers(brokers)
                 .filter(KafkaNode::isBroker)
@@ -71,7 +72,10 @@ record Cluster(
         return Stream.concat(members.stream(), peers);
     }
 
-    private static boolean areAll(List<KafkaNode> nodes, Manifests found) {
+    /**
+     * Whether every node is a container or Strimzi node with a known mode, and no Compose service is global or refers to other machines.
+     */
+    private static boolean holdsAllNodes(List<KafkaNode> nodes, Manifests found) {
         Set<String> here = nodes.stream().flatMap(each -> each.hosts.stream()).collect(Collectors.toSet());
         Set<String> ids =
                 nodes.stream().flatMap(each -> each.value("node.id").stream()).collect(Collectors.toSet());
@@ -81,11 +85,11 @@ record Cluster(
                                 && (node.isSet("process.roles") || node.isSet("zookeeper.connect")))
                 && nodes.stream()
                         .noneMatch(node ->
-                                node.service.at("deploy", "mode").is("global") || knowsOthers(node, here, ids, found));
+                                node.service.at("deploy", "mode").is("global") || refersToOtherMachines(node, here, ids, found));
     }
 
     /** Whether a node of Compose names machines that are not in the files. */
-    private static boolean knowsOthers(KafkaNode node, Set<String> here, Set<String> ids, Manifests found) {
+    private static boolean refersToOtherMachines(KafkaNode node, Set<String> here, Set<String> ids, Manifests found) {
         if (node.origin != KafkaNode.Origin.COMPOSE) {
             return false;
         }
@@ -97,7 +101,7 @@ record Cluster(
                 .anyMatch(voter -> isElsewhere(node, voter.host()));
     }
 
-    /** Whether a name leads to a machine rather than to a service of the same file. */
+    /** Whether the host name may refer to another machine rather than to a service of the same Compose file. */
     static boolean isElsewhere(KafkaNode node, String host) {
         Yaml hosts = node.service.at("extra_hosts");
         return host.contains(".")

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** The id that all nodes of a cluster share: K03. */
+/** Checks that the cluster id of containers is set, valid, not a well-known sample, and the same on all KRaft nodes: K03. */
 final class ClusterIdRules implements Rules {
     private static final String KEY = "CLUSTER_ID";
-    /** Of images, of their examples, and of tutorials. */
-    private static final Set<String> SAMPLES = Set.of(
+    /** Cluster ids that images use by default, or that appear in their examples and in tutorials. */
+    private static final Set<String> SAMPLE_IDS = Set.of(
             "5L6g3nShT-eMCtK--X86sw",
             "4L6g3nShT-eMCtK--X86sw",
             "MkU3OEVBNTcwNTJENDM2Qk",
@@ -19,7 +19,7 @@ final class ClusterIdRules implements Rules {
             "r4zt_wrqTRuT7W2NJsB_GA",
             "Some_Cluster_Id_1234567");
 
-    private static final String OWN =
+    private static final String GENERATE_ID_FIX =
             "For a new cluster, generate an id once with kafka-storage random-uuid, and set it on all nodes"
                     + Remedies.KEEP_ID;
 
@@ -34,11 +34,11 @@ final class ClusterIdRules implements Rules {
             }
             Optional<Setting> id = node.clusterId;
             if (id.isEmpty()) {
-                missing(node, cluster.nodes().size(), findings);
+                checkMissingId(node, cluster.nodes().size(), findings);
                 continue;
             }
             Optional<String> value = id.get().value();
-            value.ifPresent(text -> wrong(text, node, id.get(), findings));
+            value.ifPresent(text -> checkIdValue(text, node, id.get(), findings));
             value.ifPresent(all::add);
             if (all.size() > 1) {
                 findings.error(
@@ -52,8 +52,8 @@ final class ClusterIdRules implements Rules {
         }
     }
 
-    /** What happens without one depends on the image. */
-    private static void missing(KafkaNode node, int nodes, Findings findings) {
+    /** Reports a missing cluster id if the image's entry point then uses a default id, or generates one for each node. */
+    private static void checkMissingId(KafkaNode node, int nodes, Findings findings) {
         if (!node.stockEntryPoint || !node.isComplete) {
             return;
         }
@@ -64,18 +64,18 @@ final class ClusterIdRules implements Rules {
                     node.place,
                     KEY
                             + " is not set: the image uses a well-known default, so a node can join the wrong cluster unnoticed",
-                    OWN);
+                    GENERATE_ID_FIX);
         } else if (node.image.isBitnami() && nodes > 1) {
             findings.error(
                     LintRule.K03,
                     node,
                     node.place,
                     "KAFKA_KRAFT_CLUSTER_ID is not set: each node generates its own, and the nodes reject each other",
-                    OWN);
+                    GENERATE_ID_FIX);
         }
     }
 
-    private static void wrong(String value, KafkaNode node, Setting setting, Findings findings) {
+    private static void checkIdValue(String value, KafkaNode node, Setting setting, Findings findings) {
         if (value.contains("random-uuid")) {
             findings.error(
                     LintRule.K03,
@@ -83,25 +83,25 @@ final class ClusterIdRules implements Rules {
                     setting.place(),
                     "a new cluster id is generated on every start: nodes get different ids, and a formatted node"
                             + " rejects its own storage",
-                    OWN);
-        } else if (SAMPLES.contains(value)) {
+                    GENERATE_ID_FIX);
+        } else if (SAMPLE_IDS.contains(value)) {
             findings.warning(
                     LintRule.K03,
                     node,
                     setting.place(),
                     setting.key() + "=" + value
                             + " is a sample id that many clusters use: a node can join the wrong cluster unnoticed",
-                    OWN);
+                    GENERATE_ID_FIX);
         } else if (!isUuid(value)) {
             // StorageTool of 3.8.1 refuses it, that of 3.9.2 does not.
             boolean isRefused =
                     node.image.kafka().filter(kafka -> kafka.isBefore(3, 9)).isPresent();
             String what = setting.key() + "=" + value + " is not a valid Kafka UUID";
             if (isRefused) {
-                findings.error(LintRule.K03, node, setting.place(), what + ": the node does not start with it", OWN);
+                findings.error(LintRule.K03, node, setting.place(), what + ": the node does not start with it", GENERATE_ID_FIX);
             } else {
                 findings.warning(
-                        LintRule.K03, node, setting.place(), what + ": releases before 3.9 do not start with it", OWN);
+                        LintRule.K03, node, setting.place(), what + ": releases before 3.9 do not start with it", GENERATE_ID_FIX);
             }
         }
     }

@@ -12,40 +12,40 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Tells which nodes belong together: those that one tool starts at once, and all, in whichever file, that name the same voters or
- * the same ZooKeeper.
+ * Groups the nodes of all files into clusters. Nodes belong together if one tool starts them together, or if they name the same voters or
+ * the same ZooKeeper ensemble, in whichever file. Each such fact is a string key, and nodes that share a key are merged.
  */
 final class Clusters {
     private Clusters() {}
 
-    private record Group(Set<String> signs, Set<KafkaNode> nodes) {}
+    private record Group(Set<String> keys, Set<KafkaNode> nodes) {}
 
     static List<Cluster> of(Manifests found) {
-        Map<KafkaNode, String> ofCompose = new HashMap<>();
+        Map<KafkaNode, String> composeCluster = new HashMap<>();
         found.nodes.stream()
                 .filter(node -> node.origin == KafkaNode.Origin.COMPOSE)
                 .collect(Collectors.groupingBy(node -> node.project))
                 .values()
-                .forEach(nodes -> ofCompose.putAll(ComposeClusters.of(nodes, found)));
+                .forEach(nodes -> composeCluster.putAll(ComposeClusters.of(nodes, found)));
         Map<String, Set<String>> projectHosts = new HashMap<>();
-        ofCompose.keySet().forEach(node -> projectHosts
+        composeCluster.keySet().forEach(node -> projectHosts
                 .computeIfAbsent(node.project, any -> new HashSet<>())
                 .addAll(node.hosts));
-        return joined(found.nodes, node -> signs(node, ofCompose.getOrDefault(node, ""), projectHosts, found)).stream()
+        return joined(found.nodes, node -> groupingKeys(node, composeCluster.getOrDefault(node, ""), projectHosts, found)).stream()
                 .map(group ->
                         new Cluster(found.nodes.stream().filter(group::contains).toList(), found))
                 .toList();
     }
 
-    /** Puts nodes together that share a sign, directly or by others. */
-    static List<Set<KafkaNode>> joined(List<KafkaNode> nodes, Function<KafkaNode, Set<String>> signs) {
+    /** Groups nodes that share a key, directly or through other nodes. */
+    static List<Set<KafkaNode>> joined(List<KafkaNode> nodes, Function<KafkaNode, Set<String>> keysOf) {
         List<Group> groups = new ArrayList<>();
         for (KafkaNode node : nodes) {
-            Group joined = new Group(new HashSet<>(signs.apply(node)), new HashSet<>(Set.of(node)));
+            Group joined = new Group(new HashSet<>(keysOf.apply(node)), new HashSet<>(Set.of(node)));
             for (Group other : List.copyOf(groups)) {
-                if (!Collections.disjoint(other.signs(), joined.signs())) {
+                if (!Collections.disjoint(other.keys(), joined.keys())) {
                     groups.remove(other);
-                    other.signs().addAll(joined.signs());
+                    other.keys().addAll(joined.keys());
                     other.nodes().addAll(joined.nodes());
                     joined = other;
                 }
@@ -55,18 +55,18 @@ final class Clusters {
         return groups.stream().map(Group::nodes).toList();
     }
 
-    private static Set<String> signs(
-            KafkaNode node, String ofCompose, Map<String, Set<String>> projectHosts, Manifests found) {
-        Set<String> signs = new HashSet<>();
-        signs.add(
+    private static Set<String> groupingKeys(
+            KafkaNode node, String composeCluster, Map<String, Set<String>> projectHosts, Manifests found) {
+        Set<String> keys = new HashSet<>();
+        keys.add(
                 switch (node.origin) {
-                    case COMPOSE -> "file " + node.project + " " + ofCompose;
+                    case COMPOSE -> "file " + node.project + " " + composeCluster;
                     case FILE -> "file " + node.place.file();
                     case KUBERNETES -> "Kubernetes " + environment(node, found);
                     case STRIMZI -> "Strimzi " + node.cluster;
                 });
         if (node.origin == KafkaNode.Origin.KUBERNETES || node.origin == KafkaNode.Origin.STRIMZI) {
-            return signs; // names of pods mean something inside one Kubernetes only
+            return keys; // names of pods mean something inside one Kubernetes only
         }
         Set<String> hosts = Voter.of(node).stream()
                 .map(Voter::host)
@@ -78,19 +78,22 @@ final class Clusters {
                         .count()
                 > 1;
         if ((hosts.size() > 1 && !isCopy) || (hosts.size() == 1 && node.origin == KafkaNode.Origin.FILE)) {
-            signs.add(
+            keys.add(
                     "voters " + Voter.of(node).stream().map(Voter::id).sorted().toList() + " "
                             + hosts.stream().sorted().toList());
         }
         if (node.usesZooKeeper()
                 && !ZooKeepers.areAmong(node, found)
                 && !node.value("zookeeper.connect").orElse("localhost").contains("localhost")) {
-            signs.add("ZooKeeper " + node.value("zookeeper.connect").orElse(""));
+            keys.add("ZooKeeper " + node.value("zookeeper.connect").orElse(""));
         }
-        return signs;
+        return keys;
     }
 
-    /** Sets of the same name in two directories are the same cluster in two environments. */
+    /**
+     * Returns the node's directory if another directory has a node of the same name, and otherwise an empty string. Such nodes are copies
+     * for different environments, and must not be checked as one cluster.
+     */
     private static String environment(KafkaNode node, Manifests found) {
         boolean twice = found.nodes.stream()
                 .anyMatch(other -> other.name.equals(node.name)

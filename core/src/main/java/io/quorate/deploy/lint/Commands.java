@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What can be told from the command of a container. */
+/** Extracts settings and other facts from a container's command line, with regular expressions instead of a shell parser. */
 final class Commands {
     private static final Pattern CLUSTER_ID = Pattern.compile("(?:--cluster-id|-t)[ =]+[\"']?([^\\s\"';&]+)");
     private static final Pattern ORDINAL = Pattern.compile(
@@ -29,8 +29,8 @@ final class Commands {
     private Commands() {}
 
     /** Whether it edits a file or sources another script, either of which can set any property. */
-    static boolean editsSettings(String words) {
-        return EDIT.matcher(words).find();
+    static boolean editsSettings(String command) {
+        return EDIT.matcher(command).find();
     }
 
     /** The text, unless a shell substitutes a variable or a command in it. */
@@ -38,26 +38,26 @@ final class Commands {
         return text.contains("$") || text.contains("`") ? Optional.empty() : Optional.of(text);
     }
 
-    static Optional<String> clusterId(String words) {
-        Matcher matcher = CLUSTER_ID.matcher(words);
+    static Optional<String> clusterId(String command) {
+        Matcher matcher = CLUSTER_ID.matcher(command);
         return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    static boolean makesClusterId(String words) {
-        return words.contains("random-uuid");
+    static boolean makesClusterId(String command) {
+        return command.contains("random-uuid");
     }
 
-    static boolean startsKafka(String words) {
-        return words.contains("kafka-server-start");
+    static boolean startsKafka(String command) {
+        return command.contains("kafka-server-start");
     }
 
     /** The folder, if any, of the sample file that Kafka is started with; empty if it is started with another one. */
-    static Optional<String> sample(String words) {
-        Matcher matcher = SAMPLE.matcher(words);
+    static Optional<String> sample(String command) {
+        Matcher matcher = SAMPLE.matcher(command);
         return matcher.find() ? Optional.of(matcher.group(1) == null ? "" : matcher.group(1)) : Optional.empty();
     }
 
-    /** What a shell makes of a text; empty if it has more in it than variables of the container. */
+    /** Substitutes the container's variables as a shell would. Empty if a variable is unknown, or if another substitution remains. */
     static Optional<String> expanded(String text, Map<String, Setting> variables) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();
@@ -74,33 +74,33 @@ final class Commands {
     }
 
     /** Whether the image's own start script is called by name. */
-    static boolean runsEntryPoint(String words) {
-        return ENTRY_POINT.matcher(words).find();
+    static boolean runsEntryPoint(String command) {
+        return ENTRY_POINT.matcher(command).find();
     }
 
-    /** Properties that stand in the command that starts Kafka. */
-    static Map<String, String> overrides(String words) {
+    /** Returns the properties that the command passes with {@code --override}. */
+    static Map<String, String> overrides(String command) {
         Map<String, String> found = new LinkedHashMap<>();
-        Matcher matcher = OVERRIDE.matcher(words);
+        Matcher matcher = OVERRIDE.matcher(command);
         while (matcher.find()) {
             found.put(matcher.group(1), matcher.group(2).replaceAll("^[\"']|[\"']$", ""));
         }
         return found;
     }
 
-    /** All variables that a shell sets. */
-    static Map<String, String> exported(String words) {
+    /** Returns the {@code KAFKA_*} variables and the {@code CLUSTER_ID} that the command assigns. */
+    static Map<String, String> exported(String command) {
         Map<String, String> found = new LinkedHashMap<>();
-        Matcher matcher = EXPORT.matcher(words);
+        Matcher matcher = EXPORT.matcher(command);
         while (matcher.find()) {
             found.put(matcher.group(1), matcher.group(2).replaceAll("^[\"']|[\"']$", ""));
         }
         return found;
     }
 
-    /** The property that a shell makes of the number of the pod, with what it adds to it. */
-    static Optional<Map.Entry<String, Integer>> ordinalOffset(String words) {
-        Matcher matcher = ORDINAL.matcher(words);
+    /** If the command derives the node's id from the pod's ordinal, returns the id's key and the number added to the ordinal. */
+    static Optional<Map.Entry<String, Integer>> ordinalOffset(String command) {
+        Matcher matcher = ORDINAL.matcher(command);
         if (!matcher.find()) {
             return Optional.empty();
         }
@@ -109,14 +109,14 @@ final class Commands {
         return Optional.of(Map.entry(key, added == null ? 0 : Integer.parseInt(added)));
     }
 
-    /** A shell around Kafka does not pass signals on, unless Kafka takes its place. */
-    static boolean wrapsWithoutExec(String words) {
-        int start = words.indexOf("kafka-server-start");
+    /** Whether a shell starts Kafka without {@code exec}. Such a shell does not forward signals to Kafka. */
+    static boolean wrapsWithoutExec(String command) {
+        int start = command.indexOf("kafka-server-start");
         if (start < 0) {
-            start = words.indexOf("/etc/kafka/docker/run");
+            start = command.indexOf("/etc/kafka/docker/run");
         }
         return start >= 0
-                && SHELL.matcher(words).find()
-                && !words.substring(0, start).matches("(?s).*\\bexec\\s+\\S*");
+                && SHELL.matcher(command).find()
+                && !command.substring(0, start).matches("(?s).*\\bexec\\s+\\S*");
     }
 }

@@ -8,12 +8,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells the clusters of one Compose file apart. Nodes belong together that name the same controller or ZooKeeper, or one that names
- * another; so three brokers that each name only themselves are three clusters to Kafka. That may be a mistake, so they are only taken
- * for what they are if nothing in them expects more brokers.
+ * Splits the nodes of one Compose project into clusters, for {@link Clusters}. Nodes are grouped by the controllers or the ZooKeeper
+ * ensemble that they name, so three nodes that each name only themselves form three groups.
+ *
+ * <p>Such a split may come from a mistake in a voter list. The groups therefore count as separate clusters only if every node names its
+ * quorum, every group has one, and either each group has its own cluster id or none needs more brokers than it has. Otherwise all nodes are
+ * checked as one cluster.
  */
 final class ComposeClusters {
-    private static final List<String> EXPECT_OTHERS = List.of(
+    private static final List<String> REPLICA_COUNT_KEYS = List.of(
             "default.replication.factor",
             "offsets.topic.replication.factor",
             "transaction.state.log.replication.factor",
@@ -29,14 +32,14 @@ final class ComposeClusters {
      */
     static Map<KafkaNode, String> of(List<KafkaNode> nodes, Manifests found) {
         Map<KafkaNode, Set<String>> links = new HashMap<>();
-        nodes.forEach(node -> links.put(node, links(node, found)));
+        nodes.forEach(node -> links.put(node, groupingKeys(node, found)));
         List<Set<KafkaNode>> clusters = Clusters.joined(nodes, links::get);
-        boolean apart = nodes.stream().allMatch(ComposeClusters::namesItsQuorum)
+        boolean areSeparate = nodes.stream().allMatch(ComposeClusters::namesItsQuorum)
                 && clusters.stream().allMatch(ComposeClusters::hasItsQuorum)
-                && (haveIdsOfTheirOwn(clusters) || clusters.stream().allMatch(ComposeClusters::isComplete));
+                && (haveIdsOfTheirOwn(clusters) || clusters.stream().allMatch(ComposeClusters::hasEnoughBrokers));
         Map<KafkaNode, String> names = new HashMap<>();
         for (int i = 0; i < clusters.size(); i++) {
-            String name = apart ? "cluster " + i : "";
+            String name = areSeparate ? "cluster " + i : "";
             clusters.get(i).forEach(node -> names.put(node, name));
         }
         return names;
@@ -46,12 +49,15 @@ final class ComposeClusters {
         return node.usesZooKeeper() || !Voter.hosts(node).isEmpty();
     }
 
-    /** Brokers alone are no cluster: one that looks for the controller at localhost belongs to the others. */
+    /**
+     * A group of brokers without a controller or ZooKeeper is not a cluster. For example, a broker that lists localhost as its controller
+     * by mistake belongs to the other nodes.
+     */
     private static boolean hasItsQuorum(Set<KafkaNode> cluster) {
         return cluster.stream().anyMatch(node -> node.usesZooKeeper() || node.isController());
     }
 
-    private static Set<String> links(KafkaNode node, Manifests found) {
+    private static Set<String> groupingKeys(KafkaNode node, Manifests found) {
         if (node.usesZooKeeper()) {
             return ZooKeepers.ensemble(node, found);
         }
@@ -75,11 +81,12 @@ final class ComposeClusters {
         return true;
     }
 
-    private static boolean isComplete(Set<KafkaNode> cluster) {
+    /** Whether every node sets {@code offsets.topic.replication.factor}, and no replication factor or min ISR exceeds the brokers. */
+    private static boolean hasEnoughBrokers(Set<KafkaNode> cluster) {
         long brokers = cluster.stream().filter(KafkaNode::isBroker).count();
         return cluster.stream()
-                .allMatch(node -> node.isSet(EXPECT_OTHERS.get(1))
-                        && EXPECT_OTHERS.stream()
+                .allMatch(node -> node.isSet(REPLICA_COUNT_KEYS.get(1))
+                        && REPLICA_COUNT_KEYS.stream()
                                 .noneMatch(key -> node.number(key).orElse(0) > brokers));
     }
 }

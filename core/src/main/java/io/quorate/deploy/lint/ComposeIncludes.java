@@ -12,11 +12,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Files that another Compose file names under {@code include}: what they start is started with it. */
+/** Resolves the {@code include} entries of Compose files, so that included services belong to the including project. */
 final class ComposeIncludes {
     private ComposeIncludes() {}
 
-    /** Moves what is included to the file that includes it, and names what is not among the files. */
+    /** Moves the documents of each included file in {@code parts} to the including file, and reports includes that were not passed. */
     static void join(Map<String, List<Yaml>> parts, Manifests found) {
         Map<String, Set<String>> joined = new HashMap<>();
         for (String file : List.copyOf(parts.keySet())) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Puts one service of Compose over another, by the rules of Compose: maps are merged, lists get longer, commands are replaced. */
+/** Merges an overriding Compose service into its base as Compose does: maps are merged, lists appended, and commands replaced. */
 final class ComposeMerge {
     private static final Set<String> REPLACED = Set.of("command", "entrypoint", "test");
     private static final Set<String> PAIRS = Set.of("environment", "labels", "extra_hosts");
@@ -16,20 +16,20 @@ final class ComposeMerge {
 
     static Yaml over(Yaml base, Yaml change) {
         if (base.entries().isEmpty() || change.entries().isEmpty()) {
-            return change.isMissing() || isNothing(change) ? base : change;
+            return change.isMissing() || isEmpty(change) ? base : change;
         }
         Map<String, Yaml> merged = new LinkedHashMap<>(base.entries());
-        change.entries().forEach((key, value) -> merged.merge(key, value, (old, own) -> one(key, old, own)));
+        change.entries().forEach((key, value) -> merged.merge(key, value, (old, own) -> mergeValue(key, old, own)));
         return Yaml.mapping(base.place(), merged);
     }
 
-    private static boolean isNothing(Yaml value) {
+    private static boolean isEmpty(Yaml value) {
         return value.entries().isEmpty()
                 && value.items().isEmpty()
                 && value.textOr("").isEmpty();
     }
 
-    private static Yaml one(String key, Yaml base, Yaml change) {
+    private static Yaml mergeValue(String key, Yaml base, Yaml change) {
         if (REPLACED.contains(key)) {
             return change;
         }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What Compose starts together: a file, and those that change it.
+ * The services that Compose starts together: those of a base file, merged with its includes and overrides.
  *
- * @param file the file's name
+ * @param file the name of the base file
  * @param services all services, merged
  */
 record ComposeProject(String file, Map<String, Yaml> services) {
@@ -23,27 +23,27 @@ record ComposeProject(String file, Map<String, Yaml> services) {
     }
 
     /**
-     * Puts together what belongs together: an override file, or another one that only changes services, goes to the file beside
-     * it; an included file to the one that includes it.
+     * Groups Compose files into projects. An included file joins the file that includes it, and an override joins the base file in its
+     * directory whose services it changes. An override with no base, or with an ambiguous one, is reported as not read.
      */
     static List<ComposeProject> of(Map<String, Yaml> documents, Manifests found) {
         Map<String, Yaml> whole = new LinkedHashMap<>();
         Map<String, Yaml> changes = new LinkedHashMap<>();
-        documents.forEach((file, document) -> (isChange(file, document) ? changes : whole).put(file, document));
+        documents.forEach((file, document) -> (isOverrideFile(file, document) ? changes : whole).put(file, document));
         Map<String, List<Yaml>> parts = new LinkedHashMap<>();
         whole.forEach((file, document) -> parts.put(file, new ArrayList<>(List.of(document))));
         ComposeIncludes.join(parts, found);
         changes.forEach((file, document) -> {
             List<String> bases = whole.keySet().stream()
                     .filter(base -> PathNames.directory(base).equals(PathNames.directory(file)))
-                    .filter(base -> changes(document, whole.get(base)))
+                    .filter(base -> overridesServiceOf(document, whole.get(base)))
                     .toList();
             if (bases.isEmpty()) {
                 found.notRead(
                         document.place(),
                         "it only overrides services of another Compose file, which is not among the files. Add"
                                 + " that file, too");
-            } else if (bases.size() > 1 || changesOf(parts, bases.get(0), file) > 1) {
+            } else if (bases.size() > 1 || competingDocumentCount(parts, bases.get(0), file) > 1) {
                 found.notRead(
                         document.place(),
                         "it is one of several possible overrides of " + bases.get(0)
@@ -57,14 +57,15 @@ record ComposeProject(String file, Map<String, Yaml> services) {
                 .toList();
     }
 
-    private static int changesOf(Map<String, List<Yaml>> parts, String base, String file) {
+    /** Returns how many documents the base has so far, or 0 for the standard override file, which is never an alternative to others. */
+    private static int competingDocumentCount(Map<String, List<Yaml>> parts, String base, String file) {
         return OVERRIDE.matcher(PathNames.last(file)).matches()
                 ? 0
                 : parts.getOrDefault(base, List.of()).size();
     }
 
-    /** No service in it can start alone. */
-    private static boolean isChange(String file, Yaml document) {
+    /** Whether the file is named like an override, or includes nothing and has no service that could start on its own. */
+    private static boolean isOverrideFile(String file, Yaml document) {
         if (OVERRIDE.matcher(PathNames.last(file)).matches()) {
             return true;
         }
@@ -75,7 +76,7 @@ record ComposeProject(String file, Map<String, Yaml> services) {
                                 || !service.at("extends").isMissing());
     }
 
-    private static boolean changes(Yaml change, @org.jspecify.annotations.Nullable Yaml base) {
+    private static boolean overridesServiceOf(Yaml change, @org.jspecify.annotations.Nullable Yaml base) {
         return base != null
                 && change.at("services").entries().keySet().stream()
                         .anyMatch(base.at("services").entries()::containsKey);

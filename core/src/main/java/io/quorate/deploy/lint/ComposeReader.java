@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Recovers nodes from what Compose starts, with the files of properties and variables that it refers to. */
+/** Adds the Kafka nodes of one Compose project to {@link Manifests}, with the properties and env files that its services refer to. */
 final class ComposeReader {
     private static final int MOST_EXTENDS = 100;
 
@@ -25,22 +25,22 @@ final class ComposeReader {
 
     void read() {
         found.projects.add(project);
-        project.services().forEach((name, service) -> service(name, extended(name, service, new HashSet<>())));
+        project.services().forEach((name, service) -> readService(name, resolveExtends(name, service, new HashSet<>())));
     }
 
-    private void service(String name, Yaml service) {
+    private void readService(String name, Yaml service) {
         KafkaImage image = KafkaImage.of(variables.known(service.at("image").textOr("")));
         Map<String, Setting> own = variables.of(service);
-        String words = (service.at("entrypoint").words() + " "
+        String command = (service.at("entrypoint").words() + " "
                         + service.at("command").words())
                 .replace("$$", "$")
                 .strip();
-        switch (Containers.kind(name, image, own.keySet(), words)) {
+        switch (Containers.kind(name, image, own.keySet(), command)) {
             case NODE -> {
                 if (found.room(service, 1) == 0) {
                     return;
                 }
-                KafkaNode node = node(name, service, image, own, words);
+                KafkaNode node = node(name, service, image, own, command);
                 found.expansion.node(node, service.place());
                 found.nodes.add(node);
                 if (node.needsUnknownImage()) {
@@ -52,8 +52,8 @@ final class ComposeReader {
         }
     }
 
-    /** What a service takes over from another one. */
-    private Yaml extended(String name, Yaml service, Set<Yaml> seen) {
+    /** Returns the service merged with the chain of services that it {@code extends}. A base that cannot be found is reported. */
+    private Yaml resolveExtends(String name, Yaml service, Set<Yaml> seen) {
         Yaml base = service.at("extends");
         if (base.isMissing() || !seen.add(service)) {
             return service;
@@ -78,10 +78,10 @@ final class ComposeReader {
             return service;
         }
         found.expansion.value(other.get(), base.place());
-        return ComposeMerge.over(extended(wanted, other.get(), seen), service);
+        return ComposeMerge.over(resolveExtends(wanted, other.get(), seen), service);
     }
 
-    private KafkaNode node(String name, Yaml service, KafkaImage image, Map<String, Setting> own, String words) {
+    private KafkaNode node(String name, Yaml service, KafkaImage image, Map<String, Setting> own, String command) {
         Place place = service.place();
         KafkaNode node = new KafkaNode(name, place, image);
         node.origin = KafkaNode.Origin.COMPOSE;
@@ -97,13 +97,16 @@ final class ComposeReader {
         }
         node.variables.putAll(own);
         node.hasAllVariables = variables.hasAll(service);
-        NodeSettings.fill(node, words, mountedProperties(service));
-        found.unknown.addAll(NodeSettings.hiddenByScript(node, words, name));
-        node.clusterId = NodeSettings.clusterId(node, words, place);
+        NodeSettings.fill(node, command, mountedProperties(service));
+        found.unknown.addAll(NodeSettings.hiddenByScript(node, command, name));
+        node.clusterId = NodeSettings.clusterId(node, command, place);
         return node;
     }
 
-    /** Those of the files that are mounted and can be for a broker; empty if none is, or if it is not given. */
+    /**
+     * Returns the first mounted properties file that was passed to the linter, other than a log4j file. A file before it that was not
+     * passed is recorded as unknown.
+     */
     private Optional<Map<String, Setting>> mountedProperties(Yaml service) {
         for (Yaml volume : service.at("volumes").items()) {
             String source = volume.text()

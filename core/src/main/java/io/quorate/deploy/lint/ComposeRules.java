@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What services of Compose do to each other: K26, K28. */
+/** Checks Compose services for port conflicts, {@code depends_on}, replicas and a missing stop grace period: K26, K28. */
 final class ComposeRules implements Rules {
     @Override
     public void check(Cluster cluster, Findings findings) {
         Map<String, String> ports = new HashMap<>();
         Set<String> names = cluster.ofCompose().stream().map(node -> node.name).collect(Collectors.toSet());
         for (KafkaNode node : cluster.ofCompose()) {
-            ports(node, ports, findings);
+            checkPortConflicts(node, ports, findings);
             Yaml depends = node.service.at("depends_on");
             boolean onKafka = depends.items().stream().anyMatch(name -> names.contains(name.textOr("")));
             if (onKafka) {
@@ -46,7 +46,7 @@ final class ComposeRules implements Rules {
         }
     }
 
-    private static void ports(KafkaNode node, Map<String, String> taken, Findings findings) {
+    private static void checkPortConflicts(KafkaNode node, Map<String, String> taken, Findings findings) {
         for (Yaml port : node.service.at("ports").items()) {
             String published = port.text()
                     .filter(text -> text.contains(":"))

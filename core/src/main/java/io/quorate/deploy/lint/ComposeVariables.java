@@ -39,10 +39,10 @@ final class ComposeVariables {
         });
     }
 
-    /** By name, as they are in the container. */
+    /** Returns the container's variables by name: those of {@code env_file}, overridden by {@code environment}. */
     Map<String, Setting> of(Yaml service) {
         Map<String, Setting> all = new LinkedHashMap<>();
-        envFiles(service).forEach(name -> ofFile(name.textOr(""), name.place(), all));
+        envFiles(service).forEach(name -> addEnvFile(name.textOr(""), name.place(), all));
         ComposeMerge.pairs(service.at("environment"))
                 .entries()
                 .forEach((key, value) -> all.put(key, new Setting(key, interpolate(value.textOr("")), value.place())));
@@ -61,7 +61,7 @@ final class ComposeVariables {
                 .filter(name -> name.text().isPresent());
     }
 
-    private void ofFile(String name, Place from, Map<String, Setting> all) {
+    private void addEnvFile(String name, Place from, Map<String, Setting> all) {
         Optional<List<Setting>> known = file(name, from);
         known.ifPresent(settings -> found.expansion.settings(settings, place));
         known.ifPresent(settings -> settings.forEach(setting -> all.put(setting.key(), setting)));
@@ -76,7 +76,7 @@ final class ComposeVariables {
         return file.map(files::get);
     }
 
-    /** What Compose makes of a text; empty if a variable has no value here. */
+    /** Substitutes variables as Compose does. If a variable has no value in the files, records it as unknown and returns empty. */
     Optional<String> interpolate(String text) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();
@@ -100,7 +100,7 @@ final class ComposeVariables {
         return Optional.of(out.toString());
     }
 
-    /** The same for a part of a text, such as the tag of an image: what has no value stays as it is. */
+    /** Like {@link #interpolate}, but leaves a variable without a value in place, so that an image with an unknown tag is recognized. */
     String known(String text) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();

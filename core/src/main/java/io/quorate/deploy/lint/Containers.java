@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /** Tells which containers run a node of Kafka. */
 final class Containers {
-    /** Only a broker or controller is told such things. */
-    private static final Pattern MARK = Pattern.compile(
+    /** Variables that are set only for a broker or controller. */
+    private static final Pattern NODE_VARIABLE = Pattern.compile(
             "KAFKA_(CFG_.+|PROCESS_ROLES|CONTROLLER_QUORUM_VOTERS|ZOOKEEPER_CONNECT|ADVERTISED_LISTENERS|ADVERTISED_HOST_NAME"
                     + "|LISTENER_SECURITY_PROTOCOL_MAP|INTER_BROKER_LISTENER_NAME|NODE_ID|BROKER_ID)");
 
@@ -26,39 +26,39 @@ final class Containers {
     /** What a container is. */
     enum Kind {
         NODE,
-        /** Its name says Kafka, and nothing says more. */
+        /** Its name or image suggests Kafka, but it cannot be checked, so it is reported as not read. */
         UNCLEAR,
         OTHER
     }
 
     /**
-     * Judges by what a container is told, and by its image only if that is known.
+     * Classifies a container by its command first, then by its variables, and last by its image and name.
      *
-     * @param name of the service or container
-     * @param image empty if it is built
-     * @param variables names of its variables
-     * @param words its command, or empty for that of the image
+     * @param name the name of the service or container
+     * @param image its image, whose name is empty if the image is built locally
+     * @param variables the names of its variables
+     * @param command its command, or empty for that of the image
      */
-    static Kind kind(String name, KafkaImage image, Set<String> variables, String words) {
-        if (Commands.startsKafka(words)) {
+    static Kind kind(String name, KafkaImage image, Set<String> variables, String command) {
+        if (Commands.startsKafka(command)) {
             return Kind.NODE;
         }
         if (image.isOther()) {
             return Kind.UNCLEAR;
         }
-        if (TOOL.matcher(words).find() && !Commands.runsEntryPoint(words)) {
+        if (TOOL.matcher(command).find() && !Commands.runsEntryPoint(command)) {
             return Kind.OTHER;
         }
-        boolean marked =
-                variables.stream().anyMatch(variable -> MARK.matcher(variable).matches());
-        boolean starts = image.isKnown() && !image.name.isMissing() && !image.facts.isTrue("idle");
-        if (marked) {
+        boolean hasNodeVariable =
+                variables.stream().anyMatch(variable -> NODE_VARIABLE.matcher(variable).matches());
+        boolean imageStartsKafka = image.isKnown() && !image.name.isMissing() && !image.facts.isTrue("idle");
+        if (hasNodeVariable) {
             return Kind.NODE;
         }
-        if (starts) {
-            return words.isEmpty()
-                            || Commands.runsEntryPoint(words)
-                            || START.matcher(words).find()
+        if (imageStartsKafka) {
+            return command.isEmpty()
+                            || Commands.runsEntryPoint(command)
+                            || START.matcher(command).find()
                     ? Kind.NODE
                     : Kind.OTHER; // a container for tools, such as one that waits with tail -f
         }
@@ -69,7 +69,7 @@ final class Containers {
         return unclear ? Kind.UNCLEAR : Kind.OTHER;
     }
 
-    /** Says why a container was not looked at. */
+    /** Returns the reason why a container of kind {@code UNCLEAR} was not checked. */
     static String unclear(String name, KafkaImage image) {
         if (image.isOther()) {
             return name + " runs " + image.name.repository()
@@ -79,7 +79,7 @@ final class Containers {
         return name + " may be a Kafka node, but its properties cannot be determined: " + unknownImage(name, image);
     }
 
-    /** Says what is not known of an image. */
+    /** Returns the reason why the defaults of an image are unknown, with a remedy. */
     static String unknownImage(String name, KafkaImage image) {
         if (image.name.isMissing()) {
             return name

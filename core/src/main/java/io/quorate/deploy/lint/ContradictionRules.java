@@ -10,51 +10,51 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Listeners with which Kafka refuses to start: K10. */
+/** Checks for listener settings with which Kafka refuses to start: K10, and K34 for the case of the inter-broker protocol. */
 final class ContradictionRules implements Rules {
     private static final Set<String> SECURE = Set.of("SSL", "SASL_SSL", "SASL_PLAINTEXT");
-    private static final String CONTROLLERS = "controller.listener.names";
+    private static final String CONTROLLER_LISTENERS = "controller.listener.names";
     private static final String ADVERTISED = "advertised.listeners";
     private static final String MAP = "listener.security.protocol.map";
-    private static final String BETWEEN = "inter.broker.listener.name";
+    private static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
     private static final String PROTOCOL = "security.inter.broker.protocol";
     private static final String MECHANISM = "sasl.mechanism.inter.broker.protocol";
     private static final String ENABLED = "sasl.enabled.mechanisms";
-    private static final String USUAL_MECHANISM = "GSSAPI";
+    private static final String DEFAULT_MECHANISM = "GSSAPI";
 
     @Override
     public void check(Cluster cluster, Findings findings) {
         for (KafkaNode node : cluster.nodes()) {
-            listeners(node, findings);
-            ofControllers(node, findings);
-            interBrokerProtocol(node, findings);
+            checkPortsAndProtocolMap(node, findings);
+            checkControllerListeners(node, findings);
+            checkInterBrokerProtocolCase(node, findings);
             // Kafka checks the mechanism on a dedicated controller too, but an image may set one there.
             if (node.isBroker() || node.origin == KafkaNode.Origin.FILE) {
-                mechanism(node, findings);
+                checkInterBrokerMechanism(node, findings);
             }
             if (node.isController() && !node.isBroker()) {
-                ofDedicatedController(node, findings);
+                checkDedicatedControllerListeners(node, findings);
             }
             // Some releases of Bitnami's image remove the protocol if the listener is named.
-            if (node.getsAsWritten(BETWEEN, PROTOCOL) && !(node.stockEntryPoint && node.image.isBitnami())) {
+            if (node.getsAsWritten(INTER_BROKER_LISTENER, PROTOCOL) && !(node.stockEntryPoint && node.image.isBitnami())) {
                 findings.error(
                         LintRule.K10,
                         node,
                         PROTOCOL,
-                        BETWEEN + " and " + PROTOCOL + " are both set: Kafka does not start",
+                        INTER_BROKER_LISTENER + " and " + PROTOCOL + " are both set: Kafka does not start",
                         "Remove one of them; in an existing cluster, keep the one that selects the listener that the brokers already use");
             }
-            if (node.value(BETWEEN).isPresent() && node.list(CONTROLLERS).contains(node.interBrokerListener())) {
-                betweenControllers(node, findings);
+            if (node.value(INTER_BROKER_LISTENER).isPresent() && node.list(CONTROLLER_LISTENERS).contains(node.interBrokerListener())) {
+                reportInterBrokerOnControllerListener(node, findings);
             }
         }
     }
 
     /** Unlike a protocol in the map, this one must be in upper case. Release 3.1 still takes any case, and 3.5 no longer does. */
-    private static void interBrokerProtocol(KafkaNode node, Findings findings) {
+    private static void checkInterBrokerProtocolCase(KafkaNode node, Findings findings) {
         String protocol = node.value(PROTOCOL).orElse("").strip();
         if (node.getsAsWritten(PROTOCOL)
-                && !node.isSet(BETWEEN)
+                && !node.isSet(INTER_BROKER_LISTENER)
                 && !protocol.equals(node.interBrokerListener())
                 && node.image.kafka().filter(kafka -> kafka.isBefore(3, 5)).isEmpty()) {
             findings.error(
@@ -67,23 +67,23 @@ final class ContradictionRules implements Rules {
     }
 
     /** Before release 4.0, a dedicated controller accepts its own listener as that of the brokers. */
-    private static void betweenControllers(KafkaNode node, Findings findings) {
-        String breaks = BETWEEN + " is a controller listener: Kafka does not start";
+    private static void reportInterBrokerOnControllerListener(KafkaNode node, Findings findings) {
+        String breaks = INTER_BROKER_LISTENER + " is a controller listener: Kafka does not start";
         String fix = "Use a separate listener for inter-broker traffic";
         if (node.isBroker()
                 || node.image.kafka().filter(kafka -> !kafka.isBefore(4, 0)).isPresent()) {
-            findings.error(LintRule.K10, node, BETWEEN, breaks, fix);
+            findings.error(LintRule.K10, node, INTER_BROKER_LISTENER, breaks, fix);
         } else {
             findings.warning(
-                    LintRule.K10, node, BETWEEN, breaks + " from release 4.0 on", "Remove it from this controller");
+                    LintRule.K10, node, INTER_BROKER_LISTENER, breaks + " from release 4.0 on", "Remove it from this controller");
         }
     }
 
-    private static void listeners(KafkaNode node, Findings findings) {
+    private static void checkPortsAndProtocolMap(KafkaNode node, Findings findings) {
         Map<String, Address> listeners = node.listeners("listeners");
         Set<String> ports = new HashSet<>();
         listeners.forEach((name, address) -> {
-            if (!ports.add(address.port()) && !mayShare(address.port(), node)) {
+            if (!ports.add(address.port()) && !maySharePort(address.port(), node)) {
                 findings.error(
                         LintRule.K10,
                         node,
@@ -106,7 +106,7 @@ final class ContradictionRules implements Rules {
     }
 
     /** Port 0 stands for any free port. Since release 3.6, one IPv4 and one IPv6 address may have the same port. */
-    private static boolean mayShare(String port, KafkaNode node) {
+    private static boolean maySharePort(String port, KafkaNode node) {
         List<String> hosts = node.listeners("listeners").values().stream()
                 .filter(address -> address.port().equals(port))
                 .map(Address::host)
@@ -121,9 +121,12 @@ final class ContradictionRules implements Rules {
                                 .isEmpty());
     }
 
-    /** A controller listens on all of its listeners, a mere broker on none of them; clients never see them. */
-    private static void ofControllers(KafkaNode node, Findings findings) {
-        List<String> names = node.list(CONTROLLERS);
+    /**
+     * Checks {@code controller.listener.names}. A controller must have all of these in {@code listeners}, and a broker-only node none of
+     * them. Before release 3.9, a broker must not advertise them.
+     */
+    private static void checkControllerListeners(KafkaNode node, Findings findings) {
+        List<String> names = node.list(CONTROLLER_LISTENERS);
         boolean known = node.value("listeners").isPresent() || node.leavesOut("listeners");
         if (node.list("process.roles").isEmpty() || !known || node.origin == KafkaNode.Origin.STRIMZI) {
             return;
@@ -139,16 +142,16 @@ final class ContradictionRules implements Rules {
             findings.error(
                     LintRule.K10,
                     node,
-                    CONTROLLERS,
-                    CONTROLLERS + " contains " + String.join(" and ", missing)
+                    CONTROLLER_LISTENERS,
+                    CONTROLLER_LISTENERS + " contains " + String.join(" and ", missing)
                             + ", but only a name in upper case matches a listener: Kafka does not start",
-                    "Set " + CONTROLLERS + "=" + String.join(",", inUpperCase));
+                    "Set " + CONTROLLER_LISTENERS + "=" + String.join(",", inUpperCase));
         } else if (node.isController() && !missing.isEmpty()) {
             findings.error(
                     LintRule.K10,
                     node,
-                    node.isSet("listeners") ? "listeners" : CONTROLLERS,
-                    CONTROLLERS + " contains " + String.join(" and ", missing) + ", but listeners "
+                    node.isSet("listeners") ? "listeners" : CONTROLLER_LISTENERS,
+                    CONTROLLER_LISTENERS + " contains " + String.join(" and ", missing) + ", but listeners "
                             + (node.isSet("listeners") ? "does not" : "is not set") + ": Kafka does not start",
                     "Add " + missing.get(0) + "://:9093 to listeners");
         } else if (!node.isController() && missing.size() < names.size()) {
@@ -157,7 +160,7 @@ final class ContradictionRules implements Rules {
                     node,
                     "listeners",
                     "a broker-only node has the controller listener in listeners: Kafka does not start",
-                    "Remove it from listeners, but keep it in " + CONTROLLERS);
+                    "Remove it from listeners, but keep it in " + CONTROLLER_LISTENERS);
         }
         boolean advertised = node.listeners(ADVERTISED).keySet().stream().anyMatch(names::contains);
         if (node.isBroker()
@@ -172,24 +175,24 @@ final class ContradictionRules implements Rules {
         }
     }
 
-    private static void ofDedicatedController(KafkaNode node, Findings findings) {
+    private static void checkDedicatedControllerListeners(KafkaNode node, Findings findings) {
         List<String> ofBrokers = node.listeners("listeners").keySet().stream()
-                .filter(name -> node.list(CONTROLLERS).stream().noneMatch(name::equalsIgnoreCase))
+                .filter(name -> node.list(CONTROLLER_LISTENERS).stream().noneMatch(name::equalsIgnoreCase))
                 .toList();
-        if (!ofBrokers.isEmpty() && node.getsAsWritten("process.roles", "listeners", CONTROLLERS)) {
+        if (!ofBrokers.isEmpty() && node.getsAsWritten("process.roles", "listeners", CONTROLLER_LISTENERS)) {
             findings.error(
                     LintRule.K10,
                     node,
                     "listeners",
                     "a controller-only node has " + String.join(" and ", ofBrokers) + " in listeners, but not in "
-                            + CONTROLLERS + ": Kafka does not start",
+                            + CONTROLLER_LISTENERS + ": Kafka does not start",
                     "If the node still holds partitions, set process.roles=broker,controller; otherwise remove "
                             + String.join(" and ", ofBrokers) + " from listeners");
         }
     }
 
-    /** Brokers log in at each other with one mechanism, which must be among those that they take. */
-    private static void mechanism(KafkaNode node, Findings findings) {
+    /** The SASL mechanism with which brokers authenticate to each other must be enabled on the inter-broker listener. */
+    private static void checkInterBrokerMechanism(KafkaNode node, Findings findings) {
         if (!node.protocol(node.interBrokerListener()).startsWith("SASL_")) {
             return;
         }
@@ -197,8 +200,8 @@ final class ContradictionRules implements Rules {
         String key = node.isSet(listener) ? listener : ENABLED;
         boolean known = (node.value(MECHANISM).isPresent() || node.leavesOut(MECHANISM))
                 && (node.value(key).isPresent() || node.leavesOut(key));
-        String used = node.value(MECHANISM).orElse(USUAL_MECHANISM);
-        List<String> enabled = node.isSet(key) ? node.list(key) : List.of(USUAL_MECHANISM);
+        String used = node.value(MECHANISM).orElse(DEFAULT_MECHANISM);
+        List<String> enabled = node.isSet(key) ? node.list(key) : List.of(DEFAULT_MECHANISM);
         if (known && !enabled.contains(used)) {
             findings.error(
                     LintRule.K10,
@@ -217,7 +220,7 @@ final class ContradictionRules implements Rules {
      * of another protocol (Kafka's {@code effectiveListenerSecurityProtocolMap}).
      */
     private static boolean isMappedByDefault(String name, KafkaNode node) {
-        List<String> controllers = node.list(CONTROLLERS);
+        List<String> controllers = node.list(CONTROLLER_LISTENERS);
         boolean plain = Stream.concat(controllers.stream(), node.listeners("listeners").keySet().stream())
                 .noneMatch(SECURE::contains);
         return SecurityProtocol.names().contains(name) || (plain && controllers.contains(name));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** How many controllers there are, and where: K08. */
+/** Checks that there is an odd number of controllers, at least three, and that they are not all in one zone: K08. */
 final class ControllerRules implements Rules {
     private static final String ROLES = "process.roles";
     private static final String ZONE = "topology.kubernetes.io/zone";
@@ -18,7 +18,7 @@ final class ControllerRules implements Rules {
         }
         int count = controllers.size();
         if (count == 1) {
-            one(cluster, findings);
+            reportSingleController(cluster, findings);
         } else if (count == 2) {
             findings.error(
                     LintRule.K08,
@@ -32,11 +32,11 @@ final class ControllerRules implements Rules {
                     count + " controllers tolerate no more failures than " + (count - 1),
                     Remedies.ofQuorum("run " + (count - 1) + " controllers, or " + (count + 1)));
         } else {
-            zones(controllers, findings);
+            checkZones(controllers, findings);
         }
     }
 
-    private static void one(Cluster cluster, Findings findings) {
+    private static void reportSingleController(Cluster cluster, Findings findings) {
         boolean alone = cluster.nodes().size() == 1;
         findings.warning(
                 LintRule.K08,
@@ -52,7 +52,7 @@ final class ControllerRules implements Rules {
                                 : "run three or five controllers"));
     }
 
-    private static void zones(List<KafkaNode> controllers, Findings findings) {
+    private static void checkZones(List<KafkaNode> controllers, Findings findings) {
         Set<String> zones = new TreeSet<>();
         controllers.forEach(controller ->
                 zones.add(controller.workload.map(ControllerRules::zone).orElse("")));

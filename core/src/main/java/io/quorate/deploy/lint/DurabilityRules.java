@@ -4,7 +4,10 @@ package io.quorate.deploy.lint;
 import io.quorate.internal.text.Text;
 import java.util.OptionalInt;
 
-/** How many brokers have a record: K11, K12, K16, K32. What to write depends on how many brokers there are. */
+/**
+ * Checks the default replication factor, the min ISR and unclean leader election: K11, K12, K16, K32. The suggested values depend on the
+ * number of brokers.
+ */
 final class DurabilityRules implements Rules {
     static final int USUAL = 3;
     private static final String REPLICAS = "default.replication.factor";
@@ -25,19 +28,20 @@ final class DurabilityRules implements Rules {
                                 + " records that it lacks",
                         "Set " + UNCLEAN + "=false");
             }
-            if (tooMany(node, brokers, findings)) {
+            if (reportIfReplicasExceedBrokers(node, brokers, findings)) {
                 continue;
             }
             if (brokers.orElse(0) == 1) {
-                alone(node, cluster, findings);
+                reportSingleBroker(node, cluster, findings);
             } else {
-                replicas(node, brokers, findings);
+                checkReplicationFactor(node, brokers, findings);
             }
-            minIsr(node, brokers, findings);
+            checkMinIsr(node, brokers, findings);
         }
     }
 
-    private static boolean tooMany(KafkaNode node, OptionalInt brokers, Findings findings) {
+    /** Reports a default replication factor above the number of brokers, and returns whether it did. */
+    private static boolean reportIfReplicasExceedBrokers(KafkaNode node, OptionalInt brokers, Findings findings) {
         int replicas = node.number(REPLICAS).orElse(1);
         if (brokers.isEmpty() || replicas <= brokers.getAsInt()) {
             return false;
@@ -55,8 +59,8 @@ final class DurabilityRules implements Rules {
         return true;
     }
 
-    /** With KRaft and one controller, K08 has said it. */
-    private static void alone(KafkaNode node, Cluster cluster, Findings findings) {
+    /** Stays silent if there is exactly one controller, because {@link ControllerRules} then warns already (K08). */
+    private static void reportSingleBroker(KafkaNode node, Cluster cluster, Findings findings) {
         if (cluster.controllers().size() != 1) {
             findings.warning(
                     LintRule.K12,
@@ -68,7 +72,7 @@ final class DurabilityRules implements Rules {
         }
     }
 
-    private static void replicas(KafkaNode node, OptionalInt brokers, Findings findings) {
+    private static void checkReplicationFactor(KafkaNode node, OptionalInt brokers, Findings findings) {
         int wanted = Math.min(USUAL, brokers.orElse(USUAL));
         OptionalInt replicas = node.number(REPLICAS, 1);
         if (replicas.orElse(wanted) < wanted) {
@@ -83,24 +87,24 @@ final class DurabilityRules implements Rules {
         }
     }
 
-    private static void minIsr(KafkaNode node, OptionalInt brokers, Findings findings) {
+    private static void checkMinIsr(KafkaNode node, OptionalInt brokers, Findings findings) {
         OptionalInt minIsr = node.number(MIN_ISR, 1);
         OptionalInt replicas = node.number(REPLICAS, 1);
         if (minIsr.isEmpty() || replicas.isEmpty()) {
             return;
         }
-        int most = replicas.getAsInt() > 1 ? replicas.getAsInt() : Math.min(USUAL, brokers.orElse(USUAL));
-        if (minIsr.getAsInt() > 1 && minIsr.getAsInt() >= most) {
+        int effectiveReplicas = replicas.getAsInt() > 1 ? replicas.getAsInt() : Math.min(USUAL, brokers.orElse(USUAL));
+        if (minIsr.getAsInt() > 1 && minIsr.getAsInt() >= effectiveReplicas) {
             findings.error(
                     LintRule.K11,
                     node,
                     MIN_ISR,
                     MIN_ISR + " is " + minIsr.getAsInt()
-                            + (most == 1
+                            + (effectiveReplicas == 1
                                     ? ", but there is one broker: writes with acks=all fail up to Kafka 3.6, and later it has"
                                             + " no effect"
-                                    : " of " + most + " replicas: every broker restart stops writes with acks=all"),
-                    "Set " + MIN_ISR + "=" + Math.max(1, most - 1) + Remedies.STORED_MIN_ISR);
+                                    : " of " + effectiveReplicas + " replicas: every broker restart stops writes with acks=all"),
+                    "Set " + MIN_ISR + "=" + Math.max(1, effectiveReplicas - 1) + Remedies.STORED_MIN_ISR);
         } else if (minIsr.getAsInt() < 2 && brokers.orElse(USUAL) >= USUAL) {
             findings.warning(
                     LintRule.K12,

@@ -4,7 +4,10 @@ package io.quorate.deploy.lint;
 import io.quorate.deploy.lint.LintFinding.Place;
 import java.util.Collection;
 
-/** Limits what variables, replicas and {@code extends} make of the files: each of them multiplies, so a small file can fill any heap. */
+/**
+ * Counts the data that variables, replicas and {@code extends} generate, and throws {@link TooLarge} above a limit. Each of them multiplies
+ * its input, so a small file could otherwise fill any heap.
+ */
 final class Expansion {
     private static final long MOST_BYTES = 64L << 20;
     private static final int MOST_SETTINGS = 10_000;

@@ -12,11 +12,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Where rules put what they find. What is said of several nodes in the same words stands once, with their names. */
+/**
+ * Collects the findings of the rules. Equal findings about several nodes are merged into one that lists the nodes, and has the place of the
+ * first. In the fix of a node's finding, properties are written as variables if the node's image takes them so.
+ */
 final class Findings {
 
     private final List<KafkaNode> nodes;
-    private final Map<String, Long> namesakes;
+    private final Map<String, Long> nodeCountByName;
     private final List<LintFinding> ofPlaces = new ArrayList<>();
     private final Map<Said, Subjects> ofNodes = new LinkedHashMap<>();
 
@@ -25,13 +28,13 @@ final class Findings {
     private record Subjects(Place first, Set<String> names) {}
 
     /**
-     * Begins with nothing.
+     * Creates an empty collector.
      *
-     * @param nodes all nodes that may be named; one alone needs no name
+     * @param nodes the nodes of the cluster; if there is only one, findings do not name it
      */
     Findings(List<KafkaNode> nodes) {
         this.nodes = nodes;
-        this.namesakes = nodes.stream().collect(Collectors.groupingBy(node -> node.name, Collectors.counting()));
+        this.nodeCountByName = nodes.stream().collect(Collectors.groupingBy(node -> node.name, Collectors.counting()));
     }
 
     void error(LintRule rule, Place place, String breaks, String fix) {
@@ -42,7 +45,7 @@ final class Findings {
         ofPlaces.add(new LintFinding(rule, Severity.WARNING, place, breaks, fix));
     }
 
-    /** Says something of a node, at the place of a property. */
+    /** Adds an error about a node, at the line that sets the property {@code key}, or else at the node's own line. */
     void error(LintRule rule, KafkaNode node, String key, String breaks, String fix) {
         add(new Said(rule, Severity.ERROR, breaks, fix), node, node.placeOf(key));
     }
@@ -59,25 +62,25 @@ final class Findings {
         add(new Said(rule, Severity.WARNING, breaks, fix), node, place);
     }
 
-    private void add(Said said, KafkaNode node, Place place) {
-        Said inItsWords = new Said(said.rule(), said.severity(), said.breaks(), node.written(said.fix()));
-        ofNodes.computeIfAbsent(inItsWords, any -> new Subjects(place, new LinkedHashSet<>()))
+    private void add(Said message, KafkaNode node, Place place) {
+        Said inNodeSyntax = new Said(message.rule(), message.severity(), message.breaks(), node.written(message.fix()));
+        ofNodes.computeIfAbsent(inNodeSyntax, any -> new Subjects(place, new LinkedHashSet<>()))
                 .names()
                 .add(name(node));
     }
 
     private String name(KafkaNode node) {
-        return namesakes.getOrDefault(node.name, 0L) > 1 ? node.name + " of " + node.place.file() : node.name;
+        return nodeCountByName.getOrDefault(node.name, 0L) > 1 ? node.name + " of " + node.place.file() : node.name;
     }
 
     List<LintFinding> all() {
         List<LintFinding> all = new ArrayList<>(ofPlaces);
-        ofNodes.forEach((said, subjects) -> all.add(new LintFinding(
-                said.rule(),
-                said.severity(),
+        ofNodes.forEach((message, subjects) -> all.add(new LintFinding(
+                message.rule(),
+                message.severity(),
                 subjects.first(),
-                nodes.size() < 2 ? said.breaks() : said.breaks() + " (" + names(subjects.names()) + ")",
-                said.fix())));
+                nodes.size() < 2 ? message.breaks() : message.breaks() + " (" + names(subjects.names()) + ")",
+                message.fix())));
         return all;
     }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Who a node is: K01, K31, and what a node needs to start at all, K04. */
+/** Checks that node ids are numeric, consistent and unique (K01, K31), and that containers have the settings required to start (K04). */
 final class IdentityRules implements Rules {
     private static final List<String> NEEDED = List.of("node.id", "controller.listener.names");
 
@@ -16,23 +16,23 @@ final class IdentityRules implements Rules {
     public void check(Cluster cluster, Findings findings) {
         Map<String, KafkaNode> seen = new HashMap<>();
         for (KafkaNode node : cluster.nodes()) {
-            id(node, seen, findings);
-            differentIds(node, findings);
+            checkIdIsNumericAndUnique(node, seen, findings);
+            checkNodeIdMatchesBrokerId(node, findings);
             boolean inContainer = node.origin == KafkaNode.Origin.COMPOSE || node.origin == KafkaNode.Origin.KUBERNETES;
             if (inContainer) {
-                needed(node, findings);
+                checkRequiredSettings(node, findings);
             }
         }
     }
 
-    private static void id(KafkaNode node, Map<String, KafkaNode> seen, Findings findings) {
+    private static void checkIdIsNumericAndUnique(KafkaNode node, Map<String, KafkaNode> seen, Findings findings) {
         String key = node.isSet("node.id") ? "node.id" : "broker.id";
         Optional<String> id = node.value(key);
         if (id.isEmpty() || id.get().equals("-1")) { // with ZooKeeper, -1 lets the broker choose
             return;
         }
         if (!id.get().matches("\\d{1,9}")) {
-            if (!id.get().contains("$")) { // else K02 has said it
+            if (!id.get().contains("$")) { // K02 reports an unexpanded variable
                 findings.error(
                         LintRule.K01,
                         node.placeOf(key),
@@ -66,7 +66,7 @@ final class IdentityRules implements Rules {
         }
     }
 
-    private static void differentIds(KafkaNode node, Findings findings) {
+    private static void checkNodeIdMatchesBrokerId(KafkaNode node, Findings findings) {
         OptionalInt nodeId = node.number("node.id");
         OptionalInt brokerId = node.number("broker.id");
         // Kafka compares them since release 3.1, and some images take an id from a command instead of its variable.
@@ -84,8 +84,8 @@ final class IdentityRules implements Rules {
         }
     }
 
-    private static void needed(KafkaNode node, Findings findings) {
-        boolean replaced = node.stockEntryPoint && node.image.name.isOf("apache/kafka");
+    private static void checkRequiredSettings(KafkaNode node, Findings findings) {
+        boolean variablesReplaceDefaults = node.stockEntryPoint && node.image.name.isOf("apache/kafka");
         if (node.isSet("process.roles")) {
             List<String> missing = NEEDED.stream()
                     .filter(node::leavesOut)
@@ -98,12 +98,12 @@ final class IdentityRules implements Rules {
                         "process.roles",
                         String.join(" and ", missing) + Text.plural(missing.size(), " is", " are")
                                 + " not set: Kafka does not" + " start"
-                                + (replaced
+                                + (variablesReplaceDefaults
                                         ? ", because variables replace the image's entire default configuration"
                                         : ""),
                         "Set " + String.join(" and ", missing));
             }
-        } else if (replaced && !node.usesZooKeeper() && node.leavesOut("process.roles")) {
+        } else if (variablesReplaceDefaults && !node.usesZooKeeper() && node.leavesOut("process.roles")) {
             findings.error(
                     LintRule.K04,
                     node,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One section of {@code images.properties}: what one image does, by the names that stand at the head of that file. */
+/** One section of {@code images.properties}, which describes how an image behaves. The head of that file explains each key. */
 record ImageFacts(Map<String, String> all) {
     private static final Map<String, String> FILE = DataFile.read(ImageFacts.class, "images.properties");
 
@@ -27,7 +27,7 @@ record ImageFacts(Map<String, String> all) {
         return text(name).equals("true");
     }
 
-    /** All facts below a name, such as {@code told}, by what follows it. */
+    /** Returns the facts whose keys start with {@code name} and a dot, with that prefix removed. */
     Map<String, String> below(String name) {
         return below(all, name);
     }

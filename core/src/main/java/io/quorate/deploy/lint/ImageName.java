@@ -28,17 +28,17 @@ record ImageName(String text, String registry, String repository, String tag) {
         return text.isEmpty();
     }
 
-    /** The name without whose it is. */
+    /** Returns the last segment of the repository, such as {@code kafka} for {@code apache/kafka}. */
     String last() {
         return repository.substring(repository.lastIndexOf('/') + 1);
     }
 
-    /** A mirror keeps the name and puts something before it. */
+    /** Whether this is the given repository, or a mirror of it, which adds a prefix to the name. */
     boolean isOf(String known) {
         return repository.equals(known) || repository.endsWith("/" + known);
     }
 
-    /** The tag from where it tells the release: some begin with that of something else, as in 0.39.0-kafka-3.6.1. */
+    /** Returns the tag without a prefix that ends in {@code kafka-}: {@code 3.6.1} for {@code 0.39.0-kafka-3.6.1}. */
     String release() {
         return tag.replaceFirst("^.*kafka-(?=\\d)", "");
     }

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Whether an image does what it is told: K04, K25. */
+/**
+ * Checks that a node's image is available and pinned, supports the node's mode, reads the variables that are set, and gets those that it
+ * requires: K03, K04, K25.
+ */
 final class ImageRules implements Rules {
     static final List<String> OF_ZOOKEEPER =
             List.of("zookeeper.connect", "inter.broker.protocol.version", "log.message.format.version");
-    private static final KafkaImage OTHERS = KafkaImage.of("apache/kafka");
+    private static final KafkaImage OFFICIAL_IMAGE = KafkaImage.of("apache/kafka");
     private static final Set<String> PLAIN = Set.of("KAFKA_CONTROLLER_LISTENER_NAMES", "KAFKA_MIN_INSYNC_REPLICAS");
 
     @Override
@@ -23,16 +26,16 @@ final class ImageRules implements Rules {
             if (node.image.name.isMissing()) {
                 continue;
             }
-            image(node, findings);
-            leftFromZooKeeper(node, findings);
-            variables(node, findings);
+            checkImageReference(node, findings);
+            checkLeftoverZooKeeperSettings(node, findings);
+            checkIgnoredVariables(node, findings);
             if (node.stockEntryPoint && node.image.isKnown()) {
-                needs(node, findings);
+                checkRequiredAndRefusedVariables(node, findings);
             }
         }
     }
 
-    private static void image(KafkaNode node, Findings findings) {
+    private static void checkImageReference(KafkaNode node, Findings findings) {
         Yaml image = node.workload
                 .map(workload -> workload.container().at("image"))
                 .orElseGet(() -> node.service.at("image"));
@@ -47,7 +50,7 @@ final class ImageRules implements Rules {
                     "Use " + facts.text("instead")
                             + "; an existing node must keep its release, log.dirs and cluster id");
         } else if (node.image.lacksZooKeeper() && node.usesZooKeeper() && node.stockEntryPoint) {
-            zooKeeper(node, findings);
+            reportZooKeeperUnsupported(node, findings);
         } else if (name.isWhateverIsNewest() && !name.text().contains("$")) {
             findings.warning(
                     LintRule.K25,
@@ -59,7 +62,7 @@ final class ImageRules implements Rules {
         }
     }
 
-    private static void zooKeeper(KafkaNode node, Findings findings) {
+    private static void reportZooKeeperUnsupported(KafkaNode node, Findings findings) {
         findings.error(
                 LintRule.K25,
                 node,
@@ -74,7 +77,7 @@ final class ImageRules implements Rules {
                                 : ""));
     }
 
-    private static void leftFromZooKeeper(KafkaNode node, Findings findings) {
+    private static void checkLeftoverZooKeeperSettings(KafkaNode node, Findings findings) {
         if (node.isSet("process.roles") && node.image.lacksZooKeeper()) {
             OF_ZOOKEEPER.stream()
                     .filter(node::isSet)
@@ -88,19 +91,19 @@ final class ImageRules implements Rules {
         }
     }
 
-    private static void variables(KafkaNode node, Findings findings) {
+    private static void checkIgnoredVariables(KafkaNode node, Findings findings) {
         List<Setting> variables = List.copyOf(node.variables.values());
         if (node.image.isBitnami()) {
-            renamed(
+            reportWrongPrefix(
                     node,
                     variables.stream()
-                            .filter(variable -> isIgnored(node, variable.key()))
+                            .filter(variable -> isIgnoredByBitnami(node, variable.key()))
                             .toList(),
                     new Renaming("ignored by Bitnami's image", "KAFKA_", "KAFKA_CFG_"),
                     findings);
         } else if (node.image.isKnown()) {
-            overwritten(node, findings);
-            renamed(
+            checkOverwrittenVariables(node, findings);
+            reportWrongPrefix(
                     node,
                     variables.stream()
                             .filter(variable -> variable.key().startsWith("KAFKA_CFG_"))
@@ -110,11 +113,14 @@ final class ImageRules implements Rules {
         }
     }
 
-    /** Variables that the image sets itself, or never looks at; no harm is done if they say what it has anyway. */
-    private static void overwritten(KafkaNode node, Findings findings) {
+    /**
+     * Reports variables that the image overwrites, unless the property has that value anyway. If the image reads only a file, also reports
+     * all variables that name a broker property.
+     */
+    private static void checkOverwrittenVariables(KafkaNode node, Findings findings) {
         node.image.facts.below("ignores").forEach((name, instead) -> {
             Setting variable = node.variables.get(name);
-            if (variable != null && !node.has(OTHERS.property(name).orElse(name), variable.value())) {
+            if (variable != null && !node.has(OFFICIAL_IMAGE.property(name).orElse(name), variable.value())) {
                 findings.error(
                         LintRule.K25,
                         node,
@@ -124,25 +130,25 @@ final class ImageRules implements Rules {
             }
         });
         String file = node.image.facts.text("file");
-        Set<String> deaf = new LinkedHashSet<>();
+        Set<String> ignored = new LinkedHashSet<>();
         node.variables.values().stream()
                 .filter(variable -> !file.isEmpty() && isProperty(variable.key()))
-                .forEach(variable -> deaf.add(variable.key()));
-        if (!deaf.isEmpty()) {
+                .forEach(variable -> ignored.add(variable.key()));
+        if (!ignored.isEmpty()) {
             findings.error(
                     LintRule.K25,
                     node,
                     node.place,
-                    Findings.names(deaf) + Text.plural(deaf.size(), " is", " are") + " ignored: the image reads only "
+                    Findings.names(ignored) + Text.plural(ignored.size(), " is", " are") + " ignored: the image reads only "
                             + file,
-                    "Mount an edited copy of that file at the same path. " + Remedies.checkValues(deaf.toString()));
+                    "Mount an edited copy of that file at the same path. " + Remedies.checkValues(ignored.toString()));
         }
     }
 
-    /** What is wrong with a name, and how it begins here and should begin. */
+    /** Why variables with the wrong prefix have no effect, that prefix, and the correct one. */
     private record Renaming(String wrong, String begins, String should) {}
 
-    private static void renamed(KafkaNode node, List<Setting> variables, Renaming renaming, Findings findings) {
+    private static void reportWrongPrefix(KafkaNode node, List<Setting> variables, Renaming renaming, Findings findings) {
         if (variables.isEmpty()) {
             return;
         }
@@ -159,31 +165,31 @@ final class ImageRules implements Rules {
                         + ". " + Remedies.checkValues(names.toString()));
     }
 
-    /** It is a property, but not one that Bitnami's image takes without CFG. */
-    private static boolean isIgnored(KafkaNode node, String variable) {
+    /** Whether the variable names a broker property, but Bitnami's image ignores it because it lacks the prefix {@code KAFKA_CFG_}. */
+    private static boolean isIgnoredByBitnami(KafkaNode node, String variable) {
         if (!variable.startsWith("KAFKA_") || node.image.property(variable).isPresent()) {
             return false;
         }
         return PLAIN.contains(variable) || isProperty(variable);
     }
 
-    /** Whether other images make a property of it that brokers know. */
+    /** Whether the official image would turn the variable into a known broker property. */
     private static boolean isProperty(String variable) {
-        return OTHERS.property(variable)
+        return OFFICIAL_IMAGE.property(variable)
                 .filter(key -> BrokerKeys.isKnown(key, 3, 9))
                 .isPresent();
     }
 
-    /** What the entry point stops without, and with. */
-    private static void needs(KafkaNode node, Findings findings) {
+    /** Reports variables that make the image's entry point exit, because they are missing or because they are set. */
+    private static void checkRequiredAndRefusedVariables(KafkaNode node, Findings findings) {
         List<String> needs = new ArrayList<>(node.image.facts.words("needs"));
         if (node.isBroker()) {
             needs.addAll(node.image.facts.words("needs.broker"));
         }
-        boolean since = Release.in(node.image.facts.text("since.kraft"))
+        boolean kraftNeedsApply = Release.in(node.image.facts.text("since.kraft"))
                 .flatMap(first -> node.image.release().map(own -> own.compareTo(first) >= 0))
                 .orElse(true);
-        if (node.isSet("process.roles") && since) {
+        if (node.isSet("process.roles") && kraftNeedsApply) {
             needs.addAll(node.image.facts.words("needs.kraft"));
         }
         String advertised = node.value("advertised.listeners").orElse("");

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Topics that Kafka makes for itself: K13, K14; and topics that appear by mistake, K15. */
+/** Checks the replication factor and min ISR of Kafka's internal topics (K13, K14), and automatic topic creation (K15). */
 final class InternalTopicRules implements Rules {
     private static final String AUTO_CREATE = "auto.create.topics.enable";
-    private static final int USUAL_REPLICAS = 3;
-    private static final int USUAL_MIN_ISR = 2;
+    private static final int DEFAULT_REPLICAS = 3;
+    private static final int DEFAULT_MIN_ISR = 2;
 
     private static final List<InternalTopic> TOPICS = List.of(
             new InternalTopic(
@@ -31,14 +31,17 @@ final class InternalTopicRules implements Rules {
                     "share groups",
                     new Release(4, 2)));
 
-    /** A topic, the properties for its replicas, who needs it, and since which release of Kafka everybody has it. */
+    /**
+     * An internal topic: its name, the keys of its replication factor and min ISR (empty if it has none), the feature that needs it, and
+     * the release from which that feature is on by default.
+     */
     private record InternalTopic(String name, String replicas, String minIsr, String users, Release since) {
-        /** Few use it yet, so most clusters work without. */
+        /** Whether the topic belongs to a new feature, without which most clusters work. */
         boolean isRare() {
             return since.major() > 0;
         }
 
-        boolean isThere(KafkaNode node) {
+        boolean appliesTo(KafkaNode node) {
             return !isRare()
                     || node.isSet(replicas)
                     || node.image
@@ -48,16 +51,16 @@ final class InternalTopicRules implements Rules {
         }
 
         OptionalInt minIsr(KafkaNode node) {
-            return minIsr.isEmpty() ? OptionalInt.empty() : node.number(minIsr, USUAL_MIN_ISR);
+            return minIsr.isEmpty() ? OptionalInt.empty() : node.number(minIsr, DEFAULT_MIN_ISR);
         }
 
-        boolean hasOne(KafkaNode node) {
-            return node.number(replicas, USUAL_REPLICAS).orElse(USUAL_REPLICAS) == 1;
+        boolean hasOneReplica(KafkaNode node) {
+            return node.number(replicas, DEFAULT_REPLICAS).orElse(DEFAULT_REPLICAS) == 1;
         }
 
-        /** The property that makes it weak. */
-        String weak(KafkaNode node) {
-            return hasOne(node) ? replicas : minIsr;
+        /** Returns the key to report for too little redundancy: that of the replication factor if it is 1, and otherwise of the min ISR. */
+        String keyToReport(KafkaNode node) {
+            return hasOneReplica(node) ? replicas : minIsr;
         }
     }
 
@@ -74,24 +77,30 @@ final class InternalTopicRules implements Rules {
                                 + ": a misspelled name creates a new topic",
                         "Set " + AUTO_CREATE + "=false, once no application relies on it");
             }
-            topics(node, brokers, cluster.isWhole(), findings);
+            checkInternalTopics(node, brokers, cluster.isWhole(), findings);
         }
     }
 
-    /** What several topics have in common stands once: none of their properties is set, and one default is wrong for all. */
-    private static void topics(KafkaNode node, int brokers, boolean isWhole, Findings findings) {
+    /**
+     * Reports each internal topic that has more replicas than there are brokers, a min ISR above its replication factor, or too little
+     * redundancy. Topics whose values come from the same defaults share one finding.
+     *
+     * <p>{@code targetReplicas} is 3 if three brokers are known, and 1 for a whole cluster with fewer, which is not asked for more. For a
+     * partial cluster, it is the number of brokers that the node's settings imply, up to 3.
+     */
+    private static void checkInternalTopics(KafkaNode node, int brokers, boolean isWhole, Findings findings) {
         Map<String, List<InternalTopic>> tooMany = new LinkedHashMap<>();
         Map<String, List<InternalTopic>> tooFew = new LinkedHashMap<>();
-        boolean isCertain = brokers >= USUAL_REPLICAS;
-        int wanted = isCertain ? USUAL_REPLICAS : isWhole ? 1 : Math.min(USUAL_REPLICAS, impliedBrokers(node));
+        boolean hasThreeBrokers = brokers >= DEFAULT_REPLICAS;
+        int targetReplicas = hasThreeBrokers ? DEFAULT_REPLICAS : isWhole ? 1 : Math.min(DEFAULT_REPLICAS, impliedBrokers(node));
         for (InternalTopic topic : TOPICS) {
-            OptionalInt replicas = node.number(topic.replicas(), USUAL_REPLICAS);
-            if (!topic.isThere(node) || replicas.isEmpty()) {
+            OptionalInt replicas = node.number(topic.replicas(), DEFAULT_REPLICAS);
+            if (!topic.appliesTo(node) || replicas.isEmpty()) {
                 continue;
             }
             OptionalInt minIsr = topic.minIsr(node);
             if (isWhole && replicas.getAsInt() > brokers) {
-                tooMany.computeIfAbsent(origin(node, topic.replicas()), any -> new ArrayList<>())
+                tooMany.computeIfAbsent(valueSource(node, topic.replicas()), any -> new ArrayList<>())
                         .add(topic);
             } else if (isWhole
                     && minIsr.orElse(1) > replicas.getAsInt()
@@ -99,15 +108,15 @@ final class InternalTopicRules implements Rules {
                             .kafka()
                             .filter(kafka -> !kafka.isBefore(3, 7))
                             .isPresent()) {
-                stuck(node, topic, replicas.getAsInt(), findings);
-            } else if ((wanted > 1 && replicas.getAsInt() == 1)
-                    || (wanted == USUAL_REPLICAS && minIsr.orElse(2) == 1)) {
-                tooFew.computeIfAbsent(origin(node, topic.weak(node)), any -> new ArrayList<>())
+                reportMinIsrAboveReplicas(node, topic, replicas.getAsInt(), findings);
+            } else if ((targetReplicas > 1 && replicas.getAsInt() == 1)
+                    || (targetReplicas == DEFAULT_REPLICAS && minIsr.orElse(2) == 1)) {
+                tooFew.computeIfAbsent(valueSource(node, topic.keyToReport(node)), any -> new ArrayList<>())
                         .add(topic);
             }
         }
-        tooMany.values().forEach(topics -> tooMany(node, topics, brokers, findings));
-        tooFew.values().forEach(topics -> tooFew(node, topics, wanted, isCertain, findings));
+        tooMany.values().forEach(topics -> reportTooManyReplicas(node, topics, brokers, findings));
+        tooFew.values().forEach(topics -> reportTooLittleRedundancy(node, topics, targetReplicas, hasThreeBrokers, findings));
     }
 
     /** How many brokers a node's own settings suggest: by the replicas that it asks for, or by the peers of a combined node. */
@@ -118,23 +127,23 @@ final class InternalTopicRules implements Rules {
                 .reduce(node.isController() ? Voter.hosts(node).size() : 1, Math::max);
     }
 
-    /** Defaults of Kafka or of the image are one cause; what somebody has set is one each. */
-    private static String origin(KafkaNode node, String key) {
+    /** Returns the key by which findings are grouped: one for Kafka's defaults, one for the image's, and one for each explicit setting. */
+    private static String valueSource(KafkaNode node, String key) {
         Setting setting = node.settings.get(key);
         return setting == null ? "Kafka" : setting.ofImage() ? "image" : key;
     }
 
-    private static String says(KafkaNode node, List<String> keys) {
-        return node.says(keys, node.number(keys.get(0)).orElse(USUAL_REPLICAS));
+    private static String describeValues(KafkaNode node, List<String> keys) {
+        return node.says(keys, node.number(keys.get(0)).orElse(DEFAULT_REPLICAS));
     }
 
-    private static String users(List<InternalTopic> topics) {
+    private static String dependentFeatures(List<InternalTopic> topics) {
         return Text.and(topics.stream().map(InternalTopic::users).toList());
     }
 
-    private static void tooMany(KafkaNode node, List<InternalTopic> topics, int brokers, Findings findings) {
+    private static void reportTooManyReplicas(KafkaNode node, List<InternalTopic> topics, int brokers, Findings findings) {
         List<String> keys = topics.stream().map(InternalTopic::replicas).toList();
-        int replicas = node.number(keys.get(0)).orElse(USUAL_REPLICAS);
+        int replicas = node.number(keys.get(0)).orElse(DEFAULT_REPLICAS);
         int enough = Math.max(1, brokers - 1);
         List<String> fixes = new ArrayList<>();
         for (InternalTopic topic : topics) {
@@ -143,8 +152,8 @@ final class InternalTopicRules implements Rules {
                 fixes.add(topic.minIsr() + "=" + enough);
             }
         }
-        String breaks = says(node, keys) + ", but the cluster has " + Text.count(brokers, "broker") + ": "
-                + users(topics) + " cannot work";
+        String breaks = describeValues(node, keys) + ", but the cluster has " + Text.count(brokers, "broker") + ": "
+                + dependentFeatures(topics) + " cannot work";
         String fix = "Set " + Text.and(fixes) + ", or run " + replicas + " brokers";
         if (topics.stream().allMatch(topic -> topic.isRare() && !node.isSet(topic.replicas()))) {
             findings.warning(LintRule.K14, node, keys.get(0), breaks, fix);
@@ -153,44 +162,44 @@ final class InternalTopicRules implements Rules {
         }
     }
 
-    private static void stuck(KafkaNode node, InternalTopic topic, int replicas, Findings findings) {
+    private static void reportMinIsrAboveReplicas(KafkaNode node, InternalTopic topic, int replicas, Findings findings) {
         findings.error(
                 LintRule.K14,
                 node,
                 topic.minIsr(),
-                node.says(topic.minIsr(), topic.minIsr(node).orElse(USUAL_MIN_ISR)) + ", but the topic has "
+                node.says(topic.minIsr(), topic.minIsr(node).orElse(DEFAULT_MIN_ISR)) + ", but the topic has "
                         + Text.count(replicas, "replica") + ": " + topic.users() + " cannot work before Kafka 3.7",
-                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1) + alsoInTopics(List.of(topic.name())));
+                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1) + existingTopicsAdvice(List.of(topic.name())));
     }
 
     /** Examples for one broker set these to 1, and so do some images. */
-    private static void tooFew(
-            KafkaNode node, List<InternalTopic> topics, int wanted, boolean isCertain, Findings findings) {
-        List<String> keys = topics.stream().map(topic -> topic.weak(node)).toList();
+    private static void reportTooLittleRedundancy(
+            KafkaNode node, List<InternalTopic> topics, int targetReplicas, boolean hasThreeBrokers, Findings findings) {
+        List<String> keys = topics.stream().map(topic -> topic.keyToReport(node)).toList();
         List<String> fixes = new ArrayList<>();
         List<String> altered = new ArrayList<>();
         for (InternalTopic topic : topics) {
-            if (node.number(topic.replicas()).orElse(wanted) < wanted) {
-                fixes.add(topic.replicas() + "=" + wanted);
+            if (node.number(topic.replicas()).orElse(targetReplicas) < targetReplicas) {
+                fixes.add(topic.replicas() + "=" + targetReplicas);
             }
-            if (wanted == USUAL_REPLICAS && topic.minIsr(node).orElse(USUAL_MIN_ISR) == 1) {
-                fixes.add(topic.minIsr() + "=" + USUAL_MIN_ISR);
+            if (targetReplicas == DEFAULT_REPLICAS && topic.minIsr(node).orElse(DEFAULT_MIN_ISR) == 1) {
+                fixes.add(topic.minIsr() + "=" + DEFAULT_MIN_ISR);
                 altered.add(topic.name());
             }
         }
-        String breaks = says(node, keys) + ": the loss of one broker breaks " + users(topics);
-        String fix = Text.and(fixes) + "; if an existing topic has fewer than " + wanted
-                + " replicas, add them with a reassignment" + alsoInTopics(altered);
-        if (isCertain) {
+        String breaks = describeValues(node, keys) + ": the loss of one broker breaks " + dependentFeatures(topics);
+        String fix = Text.and(fixes) + "; if an existing topic has fewer than " + targetReplicas
+                + " replicas, add them with a reassignment" + existingTopicsAdvice(altered);
+        if (hasThreeBrokers) {
             findings.error(LintRule.K13, node, keys.get(0), breaks, "Set " + fix);
         } else {
             findings.warning(
-                    LintRule.K13, node, keys.get(0), breaks, "If there are " + wanted + " brokers or more, set " + fix);
+                    LintRule.K13, node, keys.get(0), breaks, "If there are " + targetReplicas + " brokers or more, set " + fix);
         }
     }
 
     /** Kafka copies the min ISR into an internal topic when it creates it. */
-    private static String alsoInTopics(List<String> names) {
+    private static String existingTopicsAdvice(List<String> names) {
         return names.isEmpty()
                 ? ""
                 : "; then also set min.insync.replicas on " + Text.and(names)

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** An image that a file names, and what it does with what it is told, as far as {@code images.properties} knows it. */
+/** A container image, and how it turns variables into Kafka properties, as far as {@code images.properties} describes it. */
 final class KafkaImage {
     /** For a file of properties, which Kafka reads itself. */
     static final KafkaImage NONE = new KafkaImage(ImageName.of(""), new ImageFacts(Map.of()), true);
@@ -47,12 +47,12 @@ final class KafkaImage {
                 .orElseGet(() -> new KafkaImage(name, new ImageFacts(Map.of("prefix", "KAFKA_")), false));
     }
 
-    /** Whether its behaviour is known, and so what holds where a file says nothing. */
+    /** Whether {@code images.properties} describes the image, so that its defaults are known. */
     boolean isKnown() {
         return known;
     }
 
-    /** Whether it speaks Kafka's protocol and is another program. */
+    /** Whether the image holds a different product that implements Kafka's protocol. */
     boolean isOther() {
         return OTHERS.words("images").stream().anyMatch(name::isOf);
     }
@@ -96,7 +96,7 @@ final class KafkaImage {
                                 .isPresent());
     }
 
-    /** The property that it makes of a variable. */
+    /** Returns the Kafka property that the image derives from the variable, or empty if it derives none. */
     Optional<String> property(String variable) {
         String named = alias(variable);
         if (prefix().isEmpty() || !named.startsWith(prefix()) || (!isBitnami() && named.startsWith("KAFKA_CFG_"))) {
@@ -113,7 +113,7 @@ final class KafkaImage {
         return Optional.of(dotted.replace("...", "-").replace("..", "_"));
     }
 
-    /** The variable that it turns into a property. */
+    /** Returns the variable that sets the property in this image. */
     String variable(String property) {
         String name =
                 facts.isTrue("plain") ? property : property.replace("_", "__").replace("-", "___");

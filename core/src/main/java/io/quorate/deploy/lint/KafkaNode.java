@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One Kafka process, as far as the files tell. */
+/** One broker or controller, as far as the linted files describe it. The readers fill in its fields, and the rules read them. */
 final class KafkaNode {
     private static final Pattern PROPERTY = Pattern.compile("(?<![\\w.-])([a-z]+(?:[.-][a-z]+)+)=");
 
@@ -25,18 +25,18 @@ final class KafkaNode {
     final KafkaImage image;
     final Map<String, Setting> settings = new LinkedHashMap<>();
     final Map<String, Setting> variables = new LinkedHashMap<>();
-    /** Under which others reach it. */
+    /** The host names under which other nodes reach this node. */
     final Set<String> hosts = new TreeSet<>();
 
     Origin origin = Origin.FILE;
-    /** Its name, if the files give it one. */
+    /** The name of its Strimzi {@code Kafka} resource; empty for other origins. */
     String cluster = "";
 
     Optional<Workload> workload = Optional.empty();
     Yaml service = Yaml.MISSING;
-    /** The Compose file that it is started with, which may include the one that it stands in. */
+    /** The base file of its Compose project. Its service may be defined in a file that this one includes. */
     String project = "";
-    /** Of Strimzi. */
+    /** The {@code storage} section of its Strimzi resource. */
     Yaml storage = Yaml.MISSING;
 
     Optional<Setting> clusterId = Optional.empty();
@@ -75,7 +75,7 @@ final class KafkaNode {
         return settings.containsKey(key);
     }
 
-    /** Whether a property is known to have a value. */
+    /** Whether the property is known to have the given value. */
     boolean has(String key, Optional<String> value) {
         return value.isPresent() && value(key).equals(value);
     }
@@ -91,15 +91,15 @@ final class KafkaNode {
                 .orElse(OptionalInt.empty());
     }
 
-    /** The number that counts: the one that is set, or Kafka's default; empty if the files do not tell. */
-    OptionalInt number(String key, int usual) {
+    /** Returns the effective number: the one that is set, or else the given default of Kafka. Empty if the files do not tell. */
+    OptionalInt number(String key, int kafkaDefault) {
         if (isSet(key)) {
             return number(key);
         }
-        return isComplete ? OptionalInt.of(usual) : OptionalInt.empty();
+        return isComplete ? OptionalInt.of(kafkaDefault) : OptionalInt.empty();
     }
 
-    /** Whether a property is known to be set by nobody. */
+    /** Whether the property is known to be unset, as opposed to possibly set in something that was not read. */
     boolean leavesOut(String key) {
         return isComplete && !isSet(key);
     }
@@ -130,7 +130,7 @@ final class KafkaNode {
         return variables.keySet().stream().map(image::property).anyMatch(Optional.of(key)::equals);
     }
 
-    /** How a number that counts came to be, for example "x is not set, so 3". */
+    /** Describes a value and its source for a finding, for example "min.insync.replicas is 1 by default". */
     String says(String key, int number) {
         return says(List.of(key), number);
     }
@@ -207,7 +207,7 @@ final class KafkaNode {
         return protocols().getOrDefault(listener, listener);
     }
 
-    /** The listener of other brokers: the one that is named, or that of the protocol, which is PLAINTEXT. */
+    /** Returns the name of the inter-broker listener. If none is set, it is the inter-broker protocol, by default PLAINTEXT. */
     String interBrokerListener() {
         return value("inter.broker.listener.name")
                 .or(() -> value("security.inter.broker.protocol"))
@@ -215,7 +215,7 @@ final class KafkaNode {
                 .orElse("PLAINTEXT");
     }
 
-    /** Turns the properties of an advice into what stands in the file: variables, where the image makes properties of them. */
+    /** Rewrites each {@code key=} in a fix as the variable that sets it, if the node's image derives properties from variables. */
     String written(String advice) {
         if (!stockEntryPoint || !image.isKnown() || image.prefix().isEmpty()) {
             return advice;
@@ -239,7 +239,7 @@ final class KafkaNode {
 
     record Address(String host, String port) {}
 
-    /** A command that starts Kafka itself, from a file that was read, takes no property from the image. */
+    /** Whether the node's properties depend on an unknown image. They do not if its command starts Kafka from a file that was read. */
     boolean needsUnknownImage() {
         return !image.isKnown() && (stockEntryPoint || !isComplete);
     }

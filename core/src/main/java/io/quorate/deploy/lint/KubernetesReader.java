@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Recovers nodes from StatefulSets and Deployments, with the ConfigMaps that they refer to. */
+/** Adds a Kafka node to {@link Manifests} for each pod of a StatefulSet or Deployment that runs Kafka, using its ConfigMaps. */
 final class KubernetesReader {
     private static final Set<String> KINDS = Set.of("StatefulSet", "Deployment");
-    /** They run to an end, so nothing in them is a node. */
+    /** Jobs run to completion, so their containers are never Kafka nodes. */
     private static final Set<String> JOBS = Set.of("Job", "CronJob");
 
     private final Manifests found;
@@ -25,28 +25,28 @@ final class KubernetesReader {
         this.found = found;
     }
 
-    /** Once all resources are known. */
+    /** Must be called after all resources were added, because workloads refer to ConfigMaps. */
     void read() {
         for (Resource resource : found.resources) {
             if (KINDS.contains(resource.kind())) {
-                workload(resource);
+                readWorkload(resource);
             } else if (!JOBS.contains(resource.kind()) && !StrimziReader.reads(resource)) {
-                other(resource);
+                reportUnsupportedKind(resource);
             }
         }
     }
 
-    private void workload(Resource resource) {
+    private void readWorkload(Resource resource) {
         for (Yaml container :
                 resource.document().at("spec", "template", "spec", "containers").items()) {
             KafkaImage image = KafkaImage.of(container.at("image").textOr(""));
             if (image.name.isMissing()) {
-                patch(resource, container, image);
+                reportPatch(resource, container, image);
                 continue;
             }
             switch (kind(container, image)) {
                 case NODE -> {
-                    nodes(resource, container, image);
+                    addNodes(resource, container, image);
                     return;
                 }
                 case UNCLEAR ->
@@ -59,8 +59,8 @@ final class KubernetesReader {
         }
     }
 
-    /** Kustomize changes a part of what stands elsewhere. */
-    private void patch(Resource resource, Yaml container, KafkaImage image) {
+    /** Reports a possible Kafka container without an image. It is probably a Kustomize patch, which holds only part of a definition. */
+    private void reportPatch(Resource resource, Yaml container, KafkaImage image) {
         if (kind(container, image) != Containers.Kind.OTHER) {
             found.notRead(
                     container.place(),
@@ -74,14 +74,14 @@ final class KubernetesReader {
         Set<String> variables = container.at("env").items().stream()
                 .map(variable -> variable.at("name").textOr(""))
                 .collect(Collectors.toSet());
-        return Containers.kind(container.at("name").textOr(""), image, variables, words(container));
+        return Containers.kind(container.at("name").textOr(""), image, variables, commandLine(container));
     }
 
-    private static String words(Yaml container) {
+    private static String commandLine(Yaml container) {
         return (container.at("command").words() + " " + container.at("args").words()).strip();
     }
 
-    private void nodes(Resource resource, Yaml container, KafkaImage image) {
+    private void addNodes(Resource resource, Yaml container, KafkaImage image) {
         List<KafkaNode> nodes = new ArrayList<>();
         Workload workload = new Workload(resource.document(), container, nodes);
         int replicas = found.room(workload.spec().at("replicas"), workload.replicas());
@@ -95,8 +95,8 @@ final class KubernetesReader {
         }
     }
 
-    /** Names a resource that can hold a node, and is of a kind that nobody here knows. */
-    private void other(Resource resource) {
+    /** Reports a resource of an unsupported kind as not read, if it may run Kafka or is a Kafka operator's cluster resource. */
+    private void reportUnsupportedKind(Resource resource) {
         List<Yaml> pods = List.of(
                 resource.document().at("spec", "containers"),
                 resource.document().at("spec", "template", "spec", "containers"));
@@ -124,29 +124,29 @@ final class KubernetesReader {
         node.origin = KafkaNode.Origin.KUBERNETES;
         node.workload = Optional.of(workload);
         if (workload.kind().equals("StatefulSet")) {
-            workload.spec().at("serviceName").text().ifPresent(service -> hosts(node, name, service, workload));
+            workload.spec().at("serviceName").text().ifPresent(service -> addPodHosts(node, name, service, workload));
         }
-        String words = found.expansion.text(words(container), container.place());
+        String command = found.expansion.text(commandLine(container), container.place());
         PodVariables variables = new PodVariables(found, workload, name, ordinal);
         variables.read().forEach(node.variables::put);
-        NodeSettings.fill(node, words, properties(workload, name));
+        NodeSettings.fill(node, command, mountedProperties(workload, name));
         found.expansion.node(node, container.place());
         node.isComplete &= variables.hasAll;
         node.hasAllVariables = variables.hasAll;
-        node.isEditedByScript |= Commands.editsSettings(initWords(workload));
-        Commands.ordinalOffset(words)
+        node.isEditedByScript |= Commands.editsSettings(initCommandLines(workload));
+        Commands.ordinalOffset(command)
                 .ifPresent(id -> node.settings.put(
                         id.getKey(),
                         Setting.of(
                                 id.getKey(),
                                 String.valueOf(ordinal + id.getValue()),
                                 workload.place(container.at("command")))));
-        found.unknown.addAll(NodeSettings.hiddenByScript(node, words, workload.name()));
-        node.clusterId = NodeSettings.clusterId(node, words + initWords(workload), workload.place(container));
+        found.unknown.addAll(NodeSettings.hiddenByScript(node, command, workload.name()));
+        node.clusterId = NodeSettings.clusterId(node, command + initCommandLines(workload), workload.place(container));
         return node;
     }
 
-    private static void hosts(KafkaNode node, String pod, String service, Workload workload) {
+    private static void addPodHosts(KafkaNode node, String pod, String service, Workload workload) {
         String namespace = workload.document().at("metadata", "namespace").textOr("default");
         node.hosts.add(pod + "." + service);
         node.hosts.add(pod + "." + service + "." + namespace);
@@ -154,15 +154,18 @@ final class KubernetesReader {
         node.hosts.add(pod + "." + service + "." + namespace + ".svc.cluster.local");
     }
 
-    private static String initWords(Workload workload) {
+    private static String initCommandLines(Workload workload) {
         StringBuilder all = new StringBuilder();
         workload.pod().at("initContainers").items().forEach(init -> all.append(' ')
-                .append(words(init)));
+                .append(commandLine(init)));
         return all.toString();
     }
 
-    /** Of a ConfigMap that is mounted: the file named as the pod, or else the only one that is for a broker. */
-    private Optional<Map<String, Setting>> properties(Workload workload, String pod) {
+    /**
+     * Returns the broker properties in the pod's ConfigMap volumes: the file named after the pod, or else the only such file. A ConfigMap
+     * that was not passed is recorded as unknown.
+     */
+    private Optional<Map<String, Setting>> mountedProperties(Workload workload, String pod) {
         Map<String, List<Setting>> files = new TreeMap<>();
         for (Yaml volume : workload.pod().at("volumes").items()) {
             String name = volume.at("configMap", "name").textOr("");
@@ -189,7 +192,7 @@ final class KubernetesReader {
         return Optional.of(settings);
     }
 
-    /** Said for each pod of a set; the report tells it once. */
+    /** Adds finding K02. It is called for each pod of a workload, but equal findings are kept only once. */
     static void undefined(Manifests found, Place place, String variable, String text) {
         found.whileReading.add(new LintFinding(
                 LintRule.K02,

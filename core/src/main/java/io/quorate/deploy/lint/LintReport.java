@@ -93,7 +93,7 @@ public record LintReport(
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    /** On one line: a file may use more variables than a screen has lines. */
+    /** Lists the unknown values on one shortened line, because there can be more of them than fit on a screen. */
     private Stream<String> unknownInShort() {
         return unknown.isEmpty() ? Stream.of() : Stream.of("unknown: " + Text.list(unknown));
     }

@@ -52,10 +52,10 @@ import java.util.OptionalInt;
  * publishes the port.
  */
 public final class ManifestLint {
-    /** Some editors put it before a text, and some readers leave it there. */
-    private static final String MARK = "\uFEFF";
-    /** What readers put in the place of bytes that mean nothing in the encoding of the file. */
-    private static final char LOST = '\uFFFD';
+    /** Some editors write a byte order mark, and some decoders leave it in the text. */
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    /** What decoders substitute for bytes that are invalid in the file's encoding. */
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private static final List<Rules> RULES = List.of(
             new IdentityRules(),
@@ -99,8 +99,8 @@ public final class ManifestLint {
         Map<String, List<Yaml>> documents = new LinkedHashMap<>();
         for (ManifestFile file : files) {
             try {
-                read(file, texts, documents);
-                encoding(file, found);
+                parseFile(file, texts, documents);
+                checkEncoding(file, found);
             } catch (UnreadableFile e) {
                 found.notRead(new Place(file.name(), e.line()), e.reason());
             }
@@ -117,7 +117,7 @@ public final class ManifestLint {
             RULES.forEach(rules -> rules.check(cluster, sink));
             findings.addAll(sink.all());
         }
-        findings.addAll(topics(found));
+        findings.addAll(checkTopicsWithoutCluster(found));
         return new LintReport(
                 findings.stream()
                         .distinct()
@@ -131,8 +131,8 @@ public final class ManifestLint {
                 List.copyOf(found.unknown));
     }
 
-    /** Topics of Strimzi whose cluster is not among the files. */
-    private static List<LintFinding> topics(Manifests found) {
+    /** Checks Strimzi topics whose cluster is not among the files, and records that their number of brokers is unknown. */
+    private static List<LintFinding> checkTopicsWithoutCluster(Manifests found) {
         Findings sink = new Findings(List.of());
         for (Manifests.Resource topic : StrimziReader.resources(found, "KafkaTopic")) {
             String cluster = StrimziReader.clusterOf(topic);
@@ -145,9 +145,9 @@ public final class ManifestLint {
         return sink.all();
     }
 
-    /** Docker Compose and kubectl refuse such a file, even if it is in a comment. */
-    private static void encoding(ManifestFile file, Manifests found) {
-        int lost = file.content().indexOf(LOST);
+    /** Reports a YAML or JSON file with invalid UTF-8. Docker Compose and kubectl reject it, even if the bytes are in a comment. */
+    private static void checkEncoding(ManifestFile file, Manifests found) {
+        int lost = file.content().indexOf(REPLACEMENT_CHARACTER);
         if (lost >= 0 && isYaml(file.name())) {
             int line = (int) file.content().substring(0, lost).lines().count();
             found.notRead(
@@ -161,9 +161,9 @@ public final class ManifestLint {
         return name.endsWith(".yaml") || name.endsWith(".yml") || name.endsWith(".json");
     }
 
-    private static void read(ManifestFile file, Map<String, List<Setting>> texts, Map<String, List<Yaml>> documents) {
+    private static void parseFile(ManifestFile file, Map<String, List<Setting>> texts, Map<String, List<Yaml>> documents) {
         String name = file.name();
-        String text = file.content().startsWith(MARK) ? file.content().substring(1) : file.content();
+        String text = file.content().startsWith(BYTE_ORDER_MARK) ? file.content().substring(1) : file.content();
         TextFile.tooLarge(text).ifPresent(why -> {
             throw new UnreadableFile(1, why);
         });

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Recovers all nodes from files that were read, each kind of file by its own reader. */
+/**
+ * Fills {@link Manifests} from the parsed files, before any rule runs. Compose, Kubernetes and Strimzi have their own readers. A properties
+ * or env file that no Compose service uses may then become a node of its own.
+ */
 final class ManifestReader {
     private final Manifests found;
     private final Map<String, List<Setting>> texts;
@@ -24,7 +27,7 @@ final class ManifestReader {
             if (ComposeProject.isCompose(document)) {
                 found.composeFiles.merge(file, document, ComposeMerge::over);
             } else {
-                resource(document);
+                addResource(document);
             }
         }));
         for (ComposeProject project : ComposeProject.of(found.composeFiles, found)) {
@@ -34,38 +37,38 @@ final class ManifestReader {
         new StrimziReader(found).read();
         texts.forEach((file, settings) -> {
             if (!found.used.contains(file)) {
-                plain(file, settings).ifPresent(node -> {
+                standaloneNode(file, settings).ifPresent(node -> {
                     found.expansion.node(node, new Place(file, 1));
                     found.nodes.add(node);
                 });
             }
         });
-        if (found.nodes.isEmpty() && found.notRead.isEmpty() && !onlyTopics()) {
-            nothing();
+        if (found.nodes.isEmpty() && found.notRead.isEmpty() && !hasStrimziTopics()) {
+            reportNoNodes();
         }
     }
 
-    private void resource(Yaml document) {
+    private void addResource(Yaml document) {
         if (document.at("kind").is("List")) {
-            document.at("items").items().forEach(this::resource);
+            document.at("items").items().forEach(this::addResource);
         } else if (!document.at("kind").isMissing()) {
             found.resources.add(new Manifests.Resource(document));
         }
     }
 
-    private boolean onlyTopics() {
+    private boolean hasStrimziTopics() {
         return !StrimziReader.resources(found, "KafkaTopic").isEmpty();
     }
 
-    /** Silence would be taken for praise. */
-    private void nothing() {
+    /** Reports every file as not read, because an empty report would suggest that the files are correct. */
+    private void reportNoNodes() {
         String reason = "it contains no Kafka node, so nothing was checked";
         documents.keySet().forEach(file -> found.notRead(new Place(file, 1), reason));
         texts.keySet().forEach(file -> found.notRead(new Place(file, 1), reason));
     }
 
-    /** A file of properties is a node if it is for a broker; so is one of variables that an image would turn into properties. */
-    private Optional<KafkaNode> plain(String file, List<Setting> settings) {
+    /** Returns the node that a properties or env file describes on its own, or empty if it sets no typical broker property. */
+    private Optional<KafkaNode> standaloneNode(String file, List<Setting> settings) {
         boolean variables = file.endsWith(".env");
         boolean bitnami = settings.stream().anyMatch(setting -> setting.key().startsWith("KAFKA_CFG_"));
         KafkaImage image = KafkaImage.of(bitnami ? "bitnamilegacy/kafka" : "apache/kafka");

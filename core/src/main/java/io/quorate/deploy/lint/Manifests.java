@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Everything that was recovered from the files. */
+/** Everything that the readers found in the files of one lint run, including what they could not read or determine. */
 final class Manifests {
     private static final int MOST_NODES = 1_000;
 
@@ -45,12 +45,15 @@ final class Manifests {
         }
     }
 
-    /** Names what was not looked at, so that nobody takes silence for praise. */
+    /** Records input that was not checked, so that the lack of findings is not mistaken for a clean result. */
     void notRead(Place place, String reason) {
         notRead.add(new Unreadable(place, reason));
     }
 
-    /** How many nodes of so many are looked at: no cluster has thousands, and a typing mistake may ask for millions. */
+    /**
+     * Returns how many of the wanted nodes fit below the limit, and reports the rest as not read. No cluster has thousands of nodes, but a
+     * typo may ask for millions.
+     */
     int room(Yaml replicas, int wanted) {
         int room = Math.max(0, Math.min(wanted, MOST_NODES - nodes.size()));
         if (room < wanted) {

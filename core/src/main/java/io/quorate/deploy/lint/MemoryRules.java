@@ -12,7 +12,7 @@ final class MemoryRules implements Rules {
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)\\s*([kmgt]?)(i?)b?");
     private static final int MOST_HEAP_PERCENT = 75;
     /** What kafka-server-start sets if nobody does. */
-    private static final long USUAL_HEAP = 1L << 30;
+    private static final long DEFAULT_HEAP = 1L << 30;
 
     @Override
     public void check(Cluster cluster, Findings findings) {
@@ -28,11 +28,11 @@ final class MemoryRules implements Rules {
             }
             workload.nodes().stream()
                     .findFirst()
-                    .ifPresent(node -> heap(node, resources.at("limits", "memory"), true, findings));
+                    .ifPresent(node -> checkHeap(node, resources.at("limits", "memory"), true, findings));
         }
         for (KafkaNode node : cluster.ofCompose()) {
             Yaml limit = node.service.at("mem_limit");
-            heap(
+            checkHeap(
                     node,
                     limit.isMissing() ? node.service.at("deploy", "resources", "limits", "memory") : limit,
                     false,
@@ -40,15 +40,15 @@ final class MemoryRules implements Rules {
         }
     }
 
-    private static void heap(KafkaNode node, Yaml limit, boolean kubernetes, Findings findings) {
+    private static void checkHeap(KafkaNode node, Yaml limit, boolean kubernetes, Findings findings) {
         Optional<Long> memory = quantity(limit.textOr(""), kubernetes);
         Setting options = node.variables.get("KAFKA_HEAP_OPTS");
         if (memory.isEmpty() || (options != null && options.value().isEmpty()) || !node.isComplete) {
             return;
         }
         Optional<Long> set =
-                options == null ? Optional.empty() : heap(options.value().orElse(""));
-        long heap = set.orElse(USUAL_HEAP);
+                options == null ? Optional.empty() : parseMaxHeap(options.value().orElse(""));
+        long heap = set.orElse(DEFAULT_HEAP);
         if (options != null && set.isEmpty()) {
             return; // a percentage, for example
         }
@@ -75,7 +75,7 @@ final class MemoryRules implements Rules {
         }
     }
 
-    private static Optional<Long> heap(String options) {
+    private static Optional<Long> parseMaxHeap(String options) {
         Matcher matcher = HEAP.matcher(options);
         return matcher.find()
                 ? Optional.of(Long.parseLong(matcher.group(1)) << shift(matcher.group(2)))
@@ -92,7 +92,7 @@ final class MemoryRules implements Rules {
         };
     }
 
-    /** Without an i, units of Kubernetes count by thousands, and those of Compose do not. */
+    /** Parses a memory size into bytes. Without an {@code i}, Kubernetes units are powers of 1000; Compose units are powers of 1024. */
     private static Optional<Long> quantity(String text, boolean kubernetes) {
         Matcher matcher = QUANTITY.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!matcher.matches() || (kubernetes && text.strip().endsWith("m"))) {

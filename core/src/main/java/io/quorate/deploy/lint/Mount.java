@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A directory of a container that is kept outside of it.
+ * A volume, directory or file that is mounted into a node's container.
  *
- * @param path in the container
- * @param kind how it is kept
+ * @param path the path in the container
+ * @param kind the kind of storage
  * @param source the volume or directory, or empty if it has no name
- * @param place where the file says so
+ * @param place where the mount is declared
  */
 record Mount(String path, Kind kind, String source, LintFinding.Place place) {
     private static final Pattern SETTINGS =
@@ -22,7 +22,7 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
     /** How long it stays, and what is in it. */
     enum Kind {
         VOLUME,
-        /** One for each pod, with a file system of its own. */
+        /** The root of a pod's own volume claim, which has its own file system. With a {@code subPath}, it counts as a volume. */
         CLAIM,
         /** Gone with the container or the pod. */
         TEMPORARY,
@@ -35,7 +35,7 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         return kind != Kind.FILE && (dir.equals(own) || dir.equals(path) || dir.startsWith(own + "/"));
     }
 
-    /** Whether records could be put there: it stays, and is not where programs and their settings are. */
+    /** Whether the mount could hold a log dir: it is persistent, and its path does not look like one for programs or configuration. */
     boolean isForRecords() {
         return (kind == Kind.VOLUME || kind == Kind.CLAIM)
                 && !SETTINGS.matcher(path).find();

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The other services beside a node, as far as they connect to Kafka. */
+/** Finds other Compose services or Kubernetes resources that connect to a Kafka node by name, for {@link ListenerLint}. */
 final class Neighbours {
     private static final String DNS = "(?:\\.[a-z0-9-]+(?:\\.svc(?:\\.cluster\\.local)?)?)?";
 

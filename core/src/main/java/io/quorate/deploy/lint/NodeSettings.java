@@ -16,71 +16,77 @@ final class NodeSettings {
     private NodeSettings() {}
 
     /**
-     * Fills the settings of a node whose variables are known.
+     * Fills in the settings of a node whose variables were read, and its flags {@code stockEntryPoint}, {@code isEditedByScript} and
+     * {@code isComplete}. In order of precedence, settings come from {@code --override}, variables, the mounted file, the image's defaults,
+     * and Kafka's sample file.
      *
-     * @param words the command, or empty for that of the image
+     * @param command the command, or empty for that of the image
      * @param mounted the properties of a file that is mounted, if there is one and it is known
      */
-    static void fill(KafkaNode node, String words, Optional<Map<String, Setting>> mounted) {
-        node.stockEntryPoint = !Commands.startsKafka(words);
-        node.isEditedByScript = Commands.editsSettings(words) || words.contains("unset ");
-        Commands.exported(words)
+    static void fill(KafkaNode node, String command, Optional<Map<String, Setting>> mounted) {
+        node.stockEntryPoint = !Commands.startsKafka(command);
+        node.isEditedByScript = Commands.editsSettings(command) || command.contains("unset ");
+        Commands.exported(command)
                 .forEach((name, value) ->
                         node.variables.put(name, new Setting(name, Commands.literal(value), node.place)));
-        boolean fileAlone = mounted.isPresent() && node.image.facts.isTrue("file.alone");
-        if (node.stockEntryPoint && !fileAlone) {
+        boolean fileReplacesVariables = mounted.isPresent() && node.image.facts.isTrue("file.alone");
+        if (node.stockEntryPoint && !fileReplacesVariables) {
             node.variables.values().forEach(variable -> node.image
                     .property(variable.key())
                     .ifPresent(key -> node.settings.put(key, variable.named(key))));
-            ofOtherVariables(node);
+            applySpecialVariables(node);
         }
-        Commands.overrides(words)
+        Commands.overrides(command)
                 .forEach((key, value) ->
                         node.settings.put(key, new Setting(key, Commands.expanded(value, node.variables), node.place)));
-        boolean told = !node.settings.isEmpty() || mounted.isPresent();
+        boolean isConfigured = !node.settings.isEmpty() || mounted.isPresent();
         mounted.ifPresent(file -> file.forEach(node.settings::putIfAbsent));
-        if (node.stockEntryPoint && !fileAlone) {
-            if (!told) {
-                ofImage(node, node.image.facts.below("untold"));
+        if (node.stockEntryPoint && !fileReplacesVariables) {
+            if (!isConfigured) {
+                addImageDefaults(node, node.image.facts.below("untold"));
             }
-            ofImage(node, node.image.facts.below("told"));
+            addImageDefaults(node, node.image.facts.below("told"));
         }
-        Optional<String> sample = mounted.isPresent() ? Optional.empty() : sample(node, words);
-        sample.ifPresent(mode -> ofImage(node, SAMPLE.below(mode)));
+        Optional<String> sample = mounted.isPresent() ? Optional.empty() : sampleConfigMode(node, command);
+        sample.ifPresent(mode -> addImageDefaults(node, SAMPLE.below(mode)));
         node.isComplete = node.stockEntryPoint
-                ? node.image.isKnown() && !isOwnScript(words)
+                ? node.image.isKnown() && !isOwnScript(command)
                 : mounted.isPresent() || sample.isPresent();
     }
 
-    /** What the start script of a filled node keeps the rules from seeing. {@code owner} is its service or workload. */
-    static List<String> hiddenByScript(KafkaNode node, String words, String owner) {
+    /**
+     * Describes the properties that are unknown because the start script computes or may change them. Call it after {@link #fill}.
+     * {@code owner} is the name of the node's service or workload.
+     */
+    static List<String> hiddenByScript(KafkaNode node, String command, String owner) {
         String script = "the start script of " + owner;
         Stream<String> exported =
-                Commands.exported(words).keySet().stream().flatMap(name -> node.image.property(name).stream());
-        Stream<String> computed = Stream.concat(exported, Commands.overrides(words).keySet().stream())
+                Commands.exported(command).keySet().stream().flatMap(name -> node.image.property(name).stream());
+        Stream<String> computed = Stream.concat(exported, Commands.overrides(command).keySet().stream())
                 .filter(key -> node.isSet(key) && node.value(key).isEmpty())
                 .map(key -> key + ", which " + script + " computes");
-        boolean isOpaque = Commands.editsSettings(words) || (node.stockEntryPoint && isOwnScript(words));
+        boolean isOpaque = Commands.editsSettings(command) || (node.stockEntryPoint && isOwnScript(command));
         return Stream.concat(
                         computed, isOpaque ? Stream.of("any property that " + script + " changes") : Stream.empty())
                 .toList();
     }
 
-    private static boolean isOwnScript(String words) {
-        return !words.isEmpty() && !Commands.runsEntryPoint(words);
+    private static boolean isOwnScript(String command) {
+        return !command.isEmpty() && !Commands.runsEntryPoint(command);
     }
 
-    /** Which of Kafka's sample files it starts from, by its mode. */
-    private static Optional<String> sample(KafkaNode node, String words) {
+    /** Returns {@code kraft} or {@code zookeeper} if the node starts from Kafka's sample file for that mode. */
+    private static Optional<String> sampleConfigMode(KafkaNode node, String command) {
         if (!node.image.facts.isTrue("sample")) {
             return Optional.empty();
         }
-        Optional<String> folder = node.stockEntryPoint ? Optional.of("") : Commands.sample(words);
+        Optional<String> folder = node.stockEntryPoint ? Optional.of("") : Commands.sample(command);
         boolean withId = node.stockEntryPoint && node.variables.containsKey("CLUSTER_ID");
         return folder.map(name -> !name.isEmpty() || withId || node.image.lacksZooKeeper() ? "kraft" : "zookeeper");
     }
 
-    private static void ofOtherVariables(KafkaNode node) {
+    /** Sets the properties that the image derives from specially named variables ({@code as.VARIABLE} in {@code images.properties}). */
+    private static void applySpecialVariables(KafkaNode node) {
         node.image.facts.below("as").forEach((name, form) -> {
             Setting variable = node.variables.get(name);
             if (variable != null) {
@@ -93,7 +99,7 @@ final class NodeSettings {
         });
     }
 
-    private static void ofImage(KafkaNode node, Map<String, String> properties) {
+    private static void addImageDefaults(KafkaNode node, Map<String, String> properties) {
         String id = node.value("node.id").or(() -> node.value("broker.id")).orElse("1");
         properties.forEach((key, value) -> node.settings.putIfAbsent(
                 key,
@@ -104,8 +110,8 @@ final class NodeSettings {
                         true)));
     }
 
-    static Optional<Setting> clusterId(KafkaNode node, String words, Place place) {
-        if (Commands.makesClusterId(words)) {
+    static Optional<Setting> clusterId(KafkaNode node, String command, Place place) {
+        if (Commands.makesClusterId(command)) {
             return Optional.of(Setting.of("CLUSTER_ID", "$(random-uuid)", place));
         }
         for (String key : CLUSTER_ID) {
@@ -114,6 +120,6 @@ final class NodeSettings {
                 return Optional.of(variable);
             }
         }
-        return Commands.clusterId(words).map(id -> new Setting("CLUSTER_ID", Commands.literal(id), place));
+        return Commands.clusterId(command).map(id -> new Setting("CLUSTER_ID", Commands.literal(id), place));
     }
 }

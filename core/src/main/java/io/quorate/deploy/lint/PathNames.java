@@ -11,7 +11,7 @@ final class PathNames {
 
     private PathNames() {}
 
-    /** The normalized name of what a file refers to. */
+    /** Resolves a reference against the directory of the file that contains it, and normalizes the result. */
     static String beside(String file, String reference) {
         return normalize(ABSOLUTE.matcher(reference).lookingAt() ? reference : directory(file) + reference);
     }

@@ -7,24 +7,27 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** How pods run: K21, K23, K26. */
+/** Checks pods for harmful service link variables (K21), missing anti-affinity (K23), and being killed during shutdown (K26). */
 final class PodRules implements Rules {
-    private static final int LEAST_GRACE = 31;
-    private static final int USUAL_GRACE = 30;
+    private static final int MIN_GRACE_SECONDS = 31;
+    private static final int DEFAULT_GRACE_SECONDS = 30;
     private static final String IF_ROOM =
             "If each pod can have its own machine, and reach its volume from there (otherwise it stays Pending), ";
 
     @Override
     public void check(Cluster cluster, Findings findings) {
         for (Workload workload : cluster.workloads()) {
-            links(workload, cluster, findings);
-            spread(workload, cluster, findings);
-            end(workload, findings);
+            checkServiceLinks(workload, cluster, findings);
+            checkAntiAffinity(workload, cluster, findings);
+            checkShutdown(workload, findings);
         }
     }
 
-    /** Kubernetes gives each pod variables for each service: KAFKA_PORT=tcp://… for one called kafka. */
-    private static void links(Workload workload, Cluster cluster, Findings findings) {
+    /**
+     * Kubernetes gives each pod variables for each Service, such as {@code KAFKA_PORT=tcp://...} for one called kafka. An image's entry
+     * point can mistake them for Kafka settings.
+     */
+    private static void checkServiceLinks(Workload workload, Cluster cluster, Findings findings) {
         Optional<KafkaNode> stock =
                 workload.nodes().stream().filter(node -> node.stockEntryPoint).findFirst();
         if (workload.pod().at("enableServiceLinks").isFalse() || stock.isEmpty()) {
@@ -34,7 +37,7 @@ final class PodRules implements Rules {
         for (Manifests.Resource service : cluster.resources("Service")) {
             String port = service.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_PORT";
             boolean headless = service.document().at("spec", "clusterIP").is("None");
-            String harm = headless ? "" : harm(stock.get(), port);
+            String harm = headless ? "" : describeHarm(stock.get(), port);
             if (!harm.isEmpty()) {
                 findings.error(
                         LintRule.K21,
@@ -60,7 +63,7 @@ final class PodRules implements Rules {
     }
 
     /** What a variable like KAFKA_PORT does to an image; empty if Kafka starts in spite of it. */
-    private static String harm(KafkaNode node, String port) {
+    private static String describeHarm(KafkaNode node, String port) {
         if (node.image.facts.words("refuses").contains(port)) {
             return "which makes image " + node.image.name.text() + " exit at startup";
         }
@@ -70,13 +73,13 @@ final class PodRules implements Rules {
         if (number) {
             return "which is not a number, so Kafka does not start";
         }
-        boolean untold = property.isPresent()
+        boolean dropsImageDefaults = property.isPresent()
                 && !node.image.facts.below("untold").isEmpty()
                 && node.settings.values().stream().allMatch(Setting::ofImage);
-        return untold ? "which makes the image drop its default configuration" : "";
+        return dropsImageDefaults ? "which makes the image drop its default configuration" : "";
     }
 
-    private static void spread(Workload workload, Cluster cluster, Findings findings) {
+    private static void checkAntiAffinity(Workload workload, Cluster cluster, Findings findings) {
         if (workload.replicas() < 2 && cluster.workloads().size() < 2) {
             return;
         }
@@ -112,10 +115,10 @@ final class PodRules implements Rules {
         }
     }
 
-    private static void end(Workload workload, Findings findings) {
+    private static void checkShutdown(Workload workload, Findings findings) {
         Yaml grace = workload.pod().at("terminationGracePeriodSeconds");
-        int seconds = grace.number().orElse(USUAL_GRACE);
-        if (seconds < LEAST_GRACE) {
+        int seconds = grace.number().orElse(DEFAULT_GRACE_SECONDS);
+        if (seconds < MIN_GRACE_SECONDS) {
             findings.warning(
                     LintRule.K26,
                     workload.place(grace.isMissing() ? workload.pod() : grace),

@@ -19,7 +19,7 @@ final class PodVariables {
     private final String pod;
     private final int ordinal;
     private final Map<String, Setting> all = new LinkedHashMap<>();
-    /** Whether no variable may come from elsewhere. */
+    /** Whether every {@code envFrom} source was among the files. It is valid after {@link #read}. */
     boolean hasAll = true;
 
     PodVariables(Manifests found, Workload workload, String pod, int ordinal) {
@@ -47,7 +47,7 @@ final class PodVariables {
             String name = variable.at("name").textOr("");
             Place place = variable.place();
             Optional<String> value = variable.at("value").isMissing()
-                    ? reference(variable.at("valueFrom"))
+                    ? resolveValueFrom(variable.at("valueFrom"))
                     : expand(variable.at("value").textOr(""), place);
             all.put(name, new Setting(name, value, place));
         }
@@ -55,7 +55,7 @@ final class PodVariables {
         return all;
     }
 
-    private Optional<String> reference(Yaml from) {
+    private Optional<String> resolveValueFrom(Yaml from) {
         String field = from.at("fieldRef", "fieldPath").textOr("");
         if (field.equals("metadata.name")) {
             return Optional.of(pod);

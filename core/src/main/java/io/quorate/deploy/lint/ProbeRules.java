@@ -10,9 +10,9 @@ final class ProbeRules implements Rules {
     public void check(Cluster cluster, Findings findings) {
         for (Workload workload : cluster.workloads()) {
             Yaml container = workload.container();
-            liveness(workload, container.at("livenessProbe"), findings);
-            startup(workload, container.at("startupProbe"), findings);
-            readiness(workload, container.at("readinessProbe"), findings);
+            checkLivenessProbe(workload, container.at("livenessProbe"), findings);
+            checkStartupProbe(workload, container.at("startupProbe"), findings);
+            checkReadinessProbe(workload, container.at("readinessProbe"), findings);
         }
     }
 
@@ -21,21 +21,21 @@ final class ProbeRules implements Rules {
     }
 
     /** Kubernetes waits one second for the answer of a probe unless it is told otherwise. */
-    private static boolean isTooQuick(Yaml probe) {
+    private static boolean timesOutStartingJvm(Yaml probe) {
         return startsJvm(probe) && probe.at("timeoutSeconds").number().orElse(1) < LEAST_SECONDS;
     }
 
-    private static String seconds(Yaml probe) {
+    private static String describeTimeout(Yaml probe) {
         Yaml timeout = probe.at("timeoutSeconds");
         return "timeoutSeconds is " + (timeout.isMissing() ? "1 by default" : timeout.textOr(""));
     }
 
-    private static void liveness(Workload workload, Yaml probe, Findings findings) {
-        if (isTooQuick(probe)) {
+    private static void checkLivenessProbe(Workload workload, Yaml probe, Findings findings) {
+        if (timesOutStartingJvm(probe)) {
             findings.error(
                     LintRule.K19,
                     workload.place(probe),
-                    "the liveness probe of " + workload.name() + " starts a JVM, and " + seconds(probe)
+                    "the liveness probe of " + workload.name() + " starts a JVM, and " + describeTimeout(probe)
                             + ": it always times out, so the pod is killed repeatedly",
                     "Remove it, or check the process instead, for example with pgrep java");
         } else if (!probe.at("tcpSocket").isMissing()
@@ -51,24 +51,24 @@ final class ProbeRules implements Rules {
         }
     }
 
-    private static void startup(Workload workload, Yaml probe, Findings findings) {
-        if (isTooQuick(probe)) {
+    private static void checkStartupProbe(Workload workload, Yaml probe, Findings findings) {
+        if (timesOutStartingJvm(probe)) {
             findings.error(
                     LintRule.K19,
                     workload.place(probe),
-                    "the startup probe of " + workload.name() + " starts a JVM, and " + seconds(probe)
+                    "the startup probe of " + workload.name() + " starts a JVM, and " + describeTimeout(probe)
                             + ": it always times out, so the pod is killed repeatedly",
                     "Use tcpSocket on the client listener");
         }
     }
 
-    private static void readiness(Workload workload, Yaml probe, Findings findings) {
+    private static void checkReadinessProbe(Workload workload, Yaml probe, Findings findings) {
         String fix = "Use tcpSocket on the client listener";
-        if (isTooQuick(probe)) {
+        if (timesOutStartingJvm(probe)) {
             findings.error(
                     LintRule.K19,
                     workload.place(probe),
-                    "the readiness probe of " + workload.name() + " starts a JVM, and " + seconds(probe)
+                    "the readiness probe of " + workload.name() + " starts a JVM, and " + describeTimeout(probe)
                             + ": it always times out, so Services never route to the pod",
                     fix);
         } else if (startsJvm(probe)) {

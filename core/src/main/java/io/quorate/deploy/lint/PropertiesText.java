@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Reads properties as Java does, and files of variables as Compose does, with lines. */
+/** Parses properties files as Java does, and env files as Compose does. Each setting keeps its line number. */
 final class PropertiesText {
     private static final Set<String> OF_BROKERS = Set.of(
             "process.roles",
@@ -38,13 +38,13 @@ final class PropertiesText {
                 i++;
                 whole.append('\n').append(lines[i]);
             }
-            one(whole.toString(), line)
+            parseEntry(whole.toString(), line)
                     .forEach((key, value) -> settings.add(Setting.of(key, value.stripTrailing(), places.apply(line))));
         }
         return settings;
     }
 
-    /** A value of a ConfigMap, which may as well be a script or a file of another program. */
+    /** Parses a value of a ConfigMap. It may be a script or another program's file, so it is skipped unless it mentions a broker key. */
     static List<Setting> ofConfigMap(Yaml value, Manifests found) {
         String text = value.textOr("");
         if (OF_BROKERS.stream().noneMatch(text::contains)) {
@@ -64,7 +64,7 @@ final class PropertiesText {
         }
     }
 
-    /** An odd number of backslashes at its end. */
+    /** Whether the line ends with an odd number of backslashes, which continues it on the next line. */
     private static boolean isContinued(CharSequence line) {
         int count = 0;
         while (count < line.length() && line.charAt(line.length() - 1 - count) == '\\') {
@@ -73,7 +73,7 @@ final class PropertiesText {
         return count % 2 == 1;
     }
 
-    private static Map<String, String> one(String line, int number) {
+    private static Map<String, String> parseEntry(String line, int number) {
         try {
             return DataFile.parse(line);
         } catch (IllegalArgumentException e) {
@@ -104,7 +104,7 @@ final class PropertiesText {
         return settings;
     }
 
-    /** A file for a broker: {@code server.properties}, also by another name. */
+    /** Whether the settings contain a key that is typical of {@code server.properties}. */
     static boolean isOfKafka(List<Setting> settings) {
         return settings.stream().map(Setting::key).anyMatch(OF_BROKERS::contains);
     }

@@ -9,10 +9,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Who votes: K05 to K07, and the host of a voter in Compose, K28. */
+/**
+ * Checks the voter list and the controller bootstrap servers against the controllers in the files: K05 to K07, and K28 for a voter's host
+ * in Compose.
+ */
 final class QuorumRules implements Rules {
     static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
-    private static final Set<String> ITSELF = Set.of("localhost", "127.0.0.1", "::1");
+    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
 
     /** The controllers by id, and the ids of those that count themselves as voters. */
     private record Controllers(Map<String, KafkaNode> byId, Set<String> voting) {
@@ -23,7 +26,7 @@ final class QuorumRules implements Rules {
                     .forEach(each ->
                             each.value("node.id").filter(QuorumRules::isNumber).ifPresent(id -> byId.put(id, each)));
             Set<String> voting = byId.entrySet().stream()
-                    .filter(each -> votes(each.getValue(), each.getKey()))
+                    .filter(each -> listsItselfAsVoter(each.getValue(), each.getKey()))
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toSet());
             return cluster.isWhole() && byId.size() == cluster.controllers().size()
@@ -37,13 +40,14 @@ final class QuorumRules implements Rules {
         Optional<Controllers> controllers = Controllers.of(cluster);
         for (KafkaNode node : cluster.nodes()) {
             if (node.isSet(Voter.KEY)) {
-                voters(node, cluster, controllers, findings);
+                checkVoterList(node, cluster, controllers, findings);
             }
-            bootstrap(node, findings);
+            checkBootstrapServers(node, findings);
         }
     }
 
-    private static boolean canBeRead(KafkaNode node, Findings findings) {
+    /** Reports malformed voters, and returns whether all entries are well-formed and free of variables. */
+    private static boolean checkVoterSyntax(KafkaNode node, Findings findings) {
         boolean all = true;
         for (String text : node.list(Voter.KEY)) {
             if (!text.contains("$") && Voter.parse(text).isEmpty()) {
@@ -60,8 +64,8 @@ final class QuorumRules implements Rules {
         return all;
     }
 
-    private static void voters(KafkaNode node, Cluster cluster, Optional<Controllers> known, Findings findings) {
-        boolean complete = canBeRead(node, findings);
+    private static void checkVoterList(KafkaNode node, Cluster cluster, Optional<Controllers> known, Findings findings) {
+        boolean complete = checkVoterSyntax(node, findings);
         List<Voter> voters = Voter.of(node);
         Set<String> ids = voters.stream().map(Voter::id).collect(Collectors.toCollection(TreeSet::new));
         // Kafka takes broker.id if there is no node.id.
@@ -81,10 +85,11 @@ final class QuorumRules implements Rules {
             return;
         }
         Map<String, KafkaNode> controllers = known.get().byId();
-        boolean strangers = !controllers.keySet().containsAll(ids);
-        boolean missing = !ids.containsAll(controllers.keySet());
-        boolean apart = !ids.containsAll(known.get().voting());
-        if (strangers || apart || (missing && !node.isController())) {
+        boolean listsNonController = !controllers.keySet().containsAll(ids);
+        boolean omitsController = !ids.containsAll(controllers.keySet());
+        boolean omitsVotingController = !ids.containsAll(known.get().voting());
+        // On a controller, a list that omits only controllers that do not list themselves is not reported.
+        if (listsNonController || omitsVotingController || (omitsController && !node.isController())) {
             findings.error(
                     LintRule.K05,
                     node,
@@ -94,18 +99,21 @@ final class QuorumRules implements Rules {
                     "For a new cluster, list exactly the controllers, the same on every node" + Remedies.KEEP_VOTERS);
             return;
         }
-        if (haveNames(cluster)) {
-            voters.forEach(voter -> address(node, voter, cluster, controllers, findings));
+        if (podsHaveDnsNames(cluster)) {
+            voters.forEach(voter -> checkVoterAddress(node, voter, cluster, controllers, findings));
         }
     }
 
-    /** Whether it is among the voters that it names itself: else it does not start, and that has been said. */
-    private static boolean votes(KafkaNode controller, String id) {
+    /** Whether the controller is in its own voter list. One that is missing from its list does not start, which is reported separately. */
+    private static boolean listsItselfAsVoter(KafkaNode controller, String id) {
         return Voter.of(controller).stream().anyMatch(voter -> voter.id().equals(id));
     }
 
-    /** Without its service, a pod has no name at all: K20 has said it. */
-    private static boolean haveNames(Cluster cluster) {
+    /**
+     * Whether each workload's {@code serviceName} exists, or the files hold no Services at all. Without that Service, pods have no DNS
+     * names, which {@link ServiceRules} reports (K20).
+     */
+    private static boolean podsHaveDnsNames(Cluster cluster) {
         return cluster.resources("Service").isEmpty()
                 || cluster.workloads().stream()
                         .map(workload -> workload.spec().at("serviceName").textOr(""))
@@ -117,7 +125,7 @@ final class QuorumRules implements Rules {
         return text.matches("\\d{1,9}");
     }
 
-    private static void address(
+    private static void checkVoterAddress(
             KafkaNode node, Voter voter, Cluster cluster, Map<String, KafkaNode> controllers, Findings findings) {
         KafkaNode controller = controllers.get(voter.id());
         if (controller == null) {
@@ -137,10 +145,10 @@ final class QuorumRules implements Rules {
                             + " has its controller listener on " + String.join(" and ", ports),
                     "Use the port of the controller listener");
         }
-        boolean aloneWithItself = cluster.nodes().size() == 1 && ITSELF.contains(voter.host());
+        boolean aloneWithItself = cluster.nodes().size() == 1 && LOOPBACK.contains(voter.host());
         boolean compose = controller.origin == KafkaNode.Origin.COMPOSE;
-        boolean machine = compose && !ITSELF.contains(voter.host()) && Cluster.isElsewhere(node, voter.host());
-        if (aloneWithItself || controller.hosts.contains(voter.host()) || machine) {
+        boolean mayBeOtherMachine = compose && !LOOPBACK.contains(voter.host()) && Cluster.isElsewhere(node, voter.host());
+        if (aloneWithItself || controller.hosts.contains(voter.host()) || mayBeOtherMachine) {
             return;
         }
         Optional<Manifests.Resource> service = VoterServices.leadingOnlyTo(controller, voter.host(), node, cluster);
@@ -157,7 +165,7 @@ final class QuorumRules implements Rules {
                 compose ? "Use the name of the service" : "Use <pod>.<headless service>");
     }
 
-    private static void bootstrap(KafkaNode node, Findings findings) {
+    private static void checkBootstrapServers(KafkaNode node, Findings findings) {
         if (!node.isSet(BOOTSTRAP)) {
             return;
         }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Where brokers stand: K24. */
+/** If any broker has a {@code broker.rack}, checks that all have one, and that it is neither empty nor the same on all: K24. */
 final class RackRules implements Rules {
     private static final String RACK = "broker.rack";
     private static final String FIX = "Set broker.rack on every broker to its rack or zone" + Remedies.REASSIGN;
@@ -15,31 +15,31 @@ final class RackRules implements Rules {
     @Override
     public void check(Cluster cluster, Findings findings) {
         List<KafkaNode> brokers = cluster.brokers();
-        List<KafkaNode> with = brokers.stream().filter(node -> node.isSet(RACK)).toList();
-        if (with.isEmpty() || !cluster.isWhole()) {
+        List<KafkaNode> withRack = brokers.stream().filter(node -> node.isSet(RACK)).toList();
+        if (withRack.isEmpty() || !cluster.isWhole()) {
             return;
         }
         Set<String> racks =
-                with.stream().flatMap(node -> node.value(RACK).stream()).collect(Collectors.toCollection(TreeSet::new));
-        boolean known = with.stream().allMatch(node -> node.value(RACK).isPresent());
-        if (with.size() < brokers.size()) {
+                withRack.stream().flatMap(node -> node.value(RACK).stream()).collect(Collectors.toCollection(TreeSet::new));
+        boolean known = withRack.stream().allMatch(node -> node.value(RACK).isPresent());
+        if (withRack.size() < brokers.size()) {
             warn(
-                    with,
-                    "only " + with.size() + " of " + brokers.size() + " brokers "
-                            + Text.plural(with.size(), "has", "have")
+                    withRack,
+                    "only " + withRack.size() + " of " + brokers.size() + " brokers "
+                            + Text.plural(withRack.size(), "has", "have")
                             + " a broker.rack: replicas of a partition can share a rack",
                     findings);
         } else if (racks.contains("")) {
-            warn(with, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);
+            warn(withRack, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);
         } else if (racks.size() == 1 && brokers.size() >= DurabilityRules.USUAL && known) {
             warn(
-                    with,
+                    withRack,
                     "broker.rack is " + racks.iterator().next() + " on every broker: replicas are not spread",
                     findings);
         }
     }
 
-    private static void warn(List<KafkaNode> with, String breaks, Findings findings) {
-        findings.warning(LintRule.K24, with.get(0).placeOf(RACK), breaks, FIX);
+    private static void warn(List<KafkaNode> withRack, String breaks, Findings findings) {
+        findings.warning(LintRule.K24, withRack.get(0).placeOf(RACK), breaks, FIX);
     }
 }

@@ -24,14 +24,14 @@ final class Remedies {
                 + ", which can stop every node, but follow docs/one-to-three.md";
     }
 
-    /** For data that outlives the process. */
+    /** Adds the advice to stop an existing node and move its files, for data that survives the stop. */
     static String afterMove(String fix) {
         return "For a new node, " + fix
                 + "; an existing node would start empty, so first stop it and move all its files"
                 + " to the new place, before any change or command removes its container (docs/manifest-lint.md#moving-data)";
     }
 
-    /** For data that may be deleted when the node stops. */
+    /** Adds the advice to copy an existing node's data while it runs, for data that may be deleted when the node stops. */
     static String afterDrain(String fix) {
         return "For a new node, " + fix
                 + "; an existing node would start empty, so copy its data to other nodes while it"

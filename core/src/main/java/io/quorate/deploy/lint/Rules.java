@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-/** Some rules about one matter. */
+/** A group of related lint checks. {@link ManifestLint} runs each group once for each cluster that it finds in the files. */
 interface Rules {
     void check(Cluster cluster, Findings findings);
 }

@@ -16,7 +16,7 @@ final class SecretRules implements Rules {
     public void check(Cluster cluster, Findings findings) {
         for (KafkaNode node : cluster.nodes()) {
             List<Setting> open =
-                    node.variables.values().stream().filter(SecretRules::isOpen).toList();
+                    node.variables.values().stream().filter(SecretRules::isPlaintextSecret).toList();
             List<Setting> passwords =
                     open.stream().filter(SecretRules::isPassword).toList();
             List<Setting> others =
@@ -37,7 +37,7 @@ final class SecretRules implements Rules {
                 + Text.plural(names.size(), " is", " are") + " stored in the file as plaintext";
     }
 
-    private static boolean isOpen(Setting variable) {
+    private static boolean isPlaintextSecret(Setting variable) {
         String value = variable.value().orElse(""); // that of a Secret is unknown
         return !value.startsWith("$") && SecretKeys.isSecret(property(variable), value);
     }

@@ -6,28 +6,28 @@ import io.quorate.deploy.lint.Manifests.Resource;
 import java.util.List;
 import java.util.Optional;
 
-/** Services around the pods: K20, K27. */
+/** Checks that Kubernetes Services let the pods find each other at startup (K20), and expose no unprotected listener (K27). */
 final class ServiceRules implements Rules {
-    private static final List<String> OPEN = List.of("PLAINTEXT", "SASL_PLAINTEXT");
+    private static final List<String> UNENCRYPTED = List.of("PLAINTEXT", "SASL_PLAINTEXT");
 
     @Override
     public void check(Cluster cluster, Findings findings) {
         for (Workload workload : cluster.workloads()) {
-            if (workload.kind().equals("StatefulSet") && needsNames(workload)) {
-                start(workload, cluster, findings);
+            if (workload.kind().equals("StatefulSet") && needsPodDnsNames(workload)) {
+                checkStartup(workload, cluster, findings);
             }
-            cluster.resources("Service").forEach(service -> exposed(workload, service, findings));
+            cluster.resources("Service").forEach(service -> checkExposedListeners(workload, service, findings));
         }
     }
 
-    /** One pod that nobody calls by its own name can do without one. */
-    private static boolean needsNames(Workload workload) {
+    /** Whether the pods need their own DNS names. A single pod does only if it advertises its DNS name. */
+    private static boolean needsPodDnsNames(Workload workload) {
         return workload.replicas() > 1
                 || workload.nodes().stream().anyMatch(node -> node.listeners("advertised.listeners").values().stream()
                         .anyMatch(address -> address.host().contains(".") && node.hosts.contains(address.host())));
     }
 
-    private static void start(Workload workload, Cluster cluster, Findings findings) {
+    private static void checkStartup(Workload workload, Cluster cluster, Findings findings) {
         Yaml name = workload.spec().at("serviceName");
         List<Resource> services = cluster.resources("Service");
         Optional<Resource> service = cluster.resource("Service", name.textOr(""));
@@ -43,10 +43,10 @@ final class ServiceRules implements Rules {
                             ? "Add a headless Service, and name it in serviceName" + Remedies.RECREATE
                             : "Add a headless Service named " + name.textOr(""));
         }
-        service.ifPresent(found -> headless(workload, found, findings));
-        boolean wait = !workload.spec().at("podManagementPolicy").is("Parallel");
-        if (wait && workload.replicas() > 1 && workload.hasControllers()) {
-            deadlock(
+        service.ifPresent(found -> checkHeadlessService(workload, found, findings));
+        boolean startsInOrder = !workload.spec().at("podManagementPolicy").is("Parallel");
+        if (startsInOrder && workload.replicas() > 1 && workload.hasControllers()) {
+            reportStartupDeadlock(
                     workload,
                     findings,
                     workload.place(workload.spec()),
@@ -57,7 +57,7 @@ final class ServiceRules implements Rules {
         }
     }
 
-    private static void headless(Workload workload, Resource service, Findings findings) {
+    private static void checkHeadlessService(Workload workload, Resource service, Findings findings) {
         Yaml spec = service.document().at("spec");
         if (!spec.at("clusterIP").is("None")) {
             findings.error(
@@ -69,7 +69,7 @@ final class ServiceRules implements Rules {
         } else if (!spec.at("publishNotReadyAddresses").isTrue()
                 && workload.replicas() > 1
                 && workload.hasControllers()) {
-            deadlock(
+            reportStartupDeadlock(
                     workload,
                     findings,
                     service.place(spec),
@@ -88,7 +88,7 @@ final class ServiceRules implements Rules {
         }
     }
 
-    private static void deadlock(Workload workload, Findings findings, Place place, String breaks, String fix) {
+    private static void reportStartupDeadlock(Workload workload, Findings findings, Place place, String breaks, String fix) {
         if (workload.isProbed()) {
             findings.error(LintRule.K20, place, breaks, fix);
         } else {
@@ -96,7 +96,7 @@ final class ServiceRules implements Rules {
         }
     }
 
-    private static void exposed(Workload workload, Resource service, Findings findings) {
+    private static void checkExposedListeners(Workload workload, Resource service, Findings findings) {
         Yaml spec = service.document().at("spec");
         String type = spec.at("type").textOr("");
         boolean outside = type.equals("LoadBalancer") || type.equals("NodePort");
@@ -111,8 +111,8 @@ final class ServiceRules implements Rules {
                     workload, port.at("targetPort").textOr(port.at("port").textOr("")));
             node.listeners("listeners").forEach((name, address) -> {
                 boolean controller = node.list("controller.listener.names").contains(name);
-                if (address.port().equals(target) && (OPEN.contains(node.protocol(name)) || controller)) {
-                    open(
+                if (address.port().equals(target) && (UNENCRYPTED.contains(node.protocol(name)) || controller)) {
+                    reportExposedListener(
                             service,
                             port,
                             type,
@@ -123,8 +123,8 @@ final class ServiceRules implements Rules {
         }
     }
 
-    /** Ports of the machines are often behind a firewall, which no file tells. */
-    private static void open(Resource service, Yaml port, String type, String listener, Findings findings) {
+    /** A NodePort is only a warning, because the machines are often behind a firewall that the files do not show. */
+    private static void reportExposedListener(Resource service, Yaml port, String type, String listener, Findings findings) {
         String breaks = "service " + service.name() + " (" + type + ") exposes listener "
                 + listener.replaceFirst(",", " outside the cluster,");
         String fix = "For a new cluster, expose only listeners that use SSL or SASL_SSL" + Remedies.ADD_LISTENER;

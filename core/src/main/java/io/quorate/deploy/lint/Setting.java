@@ -4,12 +4,12 @@ package io.quorate.deploy.lint;
 import java.util.Optional;
 
 /**
- * A property of a broker, or a variable.
+ * A broker property or an environment variable of a linted node.
  *
  * @param key its name
- * @param value its value, or empty if the files do not tell, which is neither right nor wrong
+ * @param value its value, or empty if the files do not tell
  * @param place where it is set
- * @param ofImage whether no file sets it, but the image
+ * @param ofImage whether it is a default of the image rather than set in a file
  */
 record Setting(String key, Optional<String> value, LintFinding.Place place, boolean ofImage) {
     Setting(String key, Optional<String> value, LintFinding.Place place) {

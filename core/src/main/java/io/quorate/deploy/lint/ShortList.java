@@ -11,7 +11,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lines for a screen: where one file has more of them than that, those of the same kind are told by their numbers only. */
+/**
+ * Shortens the text of a {@link LintReport}. If a file has more than 20 entries, only the first two of each kind are shown in full, and the
+ * rest as line numbers.
+ */
 final class ShortList {
     private static final int MOST = 20;
     private static final int IN_FULL = 2;

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where records are: K17, K18, and volumes of Compose, K28. */
+/** Checks that each log dir is on persistent storage that no other node uses: K17, K18, and K28 for a Compose service without a volume. */
 final class StorageRules implements Rules {
     private static final String DIRS = "log.dirs";
-    private static final String USUAL = "/tmp/kafka-logs";
+    private static final String DEFAULT_LOG_DIR = "/tmp/kafka-logs";
     private static final String HOST = "$HOSTNAME";
 
     @Override
@@ -21,21 +21,21 @@ final class StorageRules implements Rules {
                 continue;
             }
             List<Mount> mounts = Mount.of(node);
-            boolean kept = mounts.stream()
+            boolean hasStorageMount = mounts.stream()
                     .anyMatch(mount -> mount.kind() == Mount.Kind.TEMPORARY
                             || mount.isForRecords()
                             || logDirs(node).stream().anyMatch(mount::holds));
-            if (node.origin == KafkaNode.Origin.COMPOSE && !kept) {
-                noVolume(node, findings);
+            if (node.origin == KafkaNode.Origin.COMPOSE && !hasStorageMount) {
+                reportNoVolume(node, findings);
             }
             for (String dir : logDirs(node)) {
-                dir(node, dir, mounts, kept, findings);
+                checkLogDir(node, dir, mounts, hasStorageMount, findings);
                 if (node.origin == KafkaNode.Origin.COMPOSE) {
-                    shared(node, dir, mounts, owners, findings);
+                    checkSharedVolume(node, dir, mounts, owners, findings);
                 }
             }
         }
-        cluster.workloads().forEach(workload -> workload(workload, findings));
+        cluster.workloads().forEach(workload -> checkWorkloadVolumes(workload, findings));
     }
 
     private static List<String> logDirs(KafkaNode node) {
@@ -44,7 +44,7 @@ final class StorageRules implements Rules {
                 return node.list(key); // none if the value is unknown
             }
         }
-        return node.isComplete ? List.of(USUAL) : List.of();
+        return node.isComplete ? List.of(DEFAULT_LOG_DIR) : List.of();
     }
 
     private static boolean hasDefaultDir(KafkaNode node) {
@@ -52,11 +52,11 @@ final class StorageRules implements Rules {
         return setting == null ? !node.isSet("log.dir") : setting.ofImage();
     }
 
-    private static String says(KafkaNode node, String dir) {
+    private static String describeLocation(KafkaNode node, String dir) {
         return (hasDefaultDir(node) && node.hasAllVariables ? DIRS + " is not set, so " : "") + "records are in " + dir;
     }
 
-    /** Variables that were not read may put the records on a volume, if there is one. */
+    /** Adds finding K17. It is only a warning if variables that were not read may move the default log dir onto an existing volume. */
     private static void report(KafkaNode node, LintFinding.Place place, String breaks, String fix, Findings findings) {
         boolean isUnknown = hasDefaultDir(node) && !node.hasAllVariables;
         String text = isUnknown ? "unless a variable that is not in these files sets " + DIRS + ", " + breaks : breaks;
@@ -67,20 +67,23 @@ final class StorageRules implements Rules {
         }
     }
 
-    /** A stopped container keeps its own files, but a pod does not. */
-    private static String ontoVolume(KafkaNode node, String fix) {
+    /** Adds how to keep an existing node's data. A stopped Compose container keeps its own files, but a deleted pod does not. */
+    private static String withDataMoveAdvice(KafkaNode node, String fix) {
         return isPod(node) ? Remedies.afterDrain(fix) : Remedies.afterMove(fix);
     }
 
-    private static void dir(KafkaNode node, String dir, List<Mount> mounts, boolean kept, Findings findings) {
+    /** Reports the first problem of one log dir, judged by the innermost mount that contains it. */
+    private static void checkLogDir(KafkaNode node, String dir, List<Mount> mounts, boolean hasStorageMount, Findings findings) {
         Optional<Mount> mount = mounts.stream()
                 .filter(each -> each.holds(dir))
                 .max(Comparator.comparingInt(each -> each.path().length()));
         if (mount.isEmpty()) {
-            if (node.origin == KafkaNode.Origin.FILE ? isTemporary(dir) : kept || (isTemporary(dir) && !isPod(node))) {
-                outside(node, dir, mounts, findings);
+            // A properties file has no mounts, so only /tmp is wrong. A container without any storage mount is left to
+            // K28 or K18, unless it is a Compose service that writes to /tmp.
+            if (node.origin == KafkaNode.Origin.FILE ? isTemporary(dir) : hasStorageMount || (isTemporary(dir) && !isPod(node))) {
+                reportOutsideVolume(node, dir, mounts, findings);
             }
-        } else if (isHidden(node, dir, mount.get())) {
+        } else if (isHiddenByImageVolume(node, dir, mount.get())) {
             String own = node.image.facts.text("volume");
             report(
                     node,
@@ -88,13 +91,13 @@ final class StorageRules implements Rules {
                     "the image declares a volume at " + own + ", which hides the one at "
                             + mount.get().path() + ": records are lost "
                             + (isPod(node) ? "with the pod" : "after docker compose down"),
-                    ontoVolume(node, "mount the volume at " + own + (isPod(node) ? ", with a subPath" : "")),
+                    withDataMoveAdvice(node, "mount the volume at " + own + (isPod(node) ? ", with a subPath" : "")),
                     findings);
         } else if (mount.get().kind() == Mount.Kind.TEMPORARY) {
             report(
                     node,
                     node.placeOf(DIRS),
-                    says(node, dir) + ", which is deleted with the " + (isPod(node) ? "pod" : "container"),
+                    describeLocation(node, dir) + ", which is deleted with the " + (isPod(node) ? "pod" : "container"),
                     Remedies.afterDrain(isPod(node) ? "use volumeClaimTemplates" : "mount a named volume there"),
                     findings);
         } else if (dir.contains(HOST)
@@ -103,7 +106,7 @@ final class StorageRules implements Rules {
             report(
                     node,
                     node.placeOf(DIRS),
-                    says(node, dir)
+                    describeLocation(node, dir)
                             + ": each new container gets a different directory, so the broker starts empty after"
                             + " every docker compose down or configuration change",
                     Remedies.afterMove("set log.dirs=" + mount.get().path() + "/records"),
@@ -113,7 +116,7 @@ final class StorageRules implements Rules {
             report(
                     node,
                     node.placeOf(DIRS),
-                    says(node, dir)
+                    describeLocation(node, dir)
                             + ", the mount point itself: a lost+found directory, which many file systems create,"
                             + " stops the broker",
                     Remedies.afterMove("set log.dirs=" + dir + "/records"),
@@ -122,7 +125,7 @@ final class StorageRules implements Rules {
     }
 
     /** Docker and containerd mount an empty volume wherever the image declares one, unless something is mounted just there. */
-    private static boolean isHidden(KafkaNode node, String dir, Mount mount) {
+    private static boolean isHiddenByImageVolume(KafkaNode node, String dir, Mount mount) {
         String own = node.image.facts.text("volume");
         boolean below = dir.equals(own) || dir.startsWith(own + "/");
         boolean declared = !own.isEmpty() && !node.image.name.isOf(node.image.facts.text("volume.except"));
@@ -133,7 +136,7 @@ final class StorageRules implements Rules {
         return node.origin == KafkaNode.Origin.KUBERNETES;
     }
 
-    private static void outside(KafkaNode node, String dir, List<Mount> mounts, Findings findings) {
+    private static void reportOutsideVolume(KafkaNode node, String dir, List<Mount> mounts, Findings findings) {
         Optional<Mount> volume = mounts.stream().filter(Mount::isForRecords).findFirst();
         String lost = node.origin == KafkaNode.Origin.FILE
                 ? ", which many systems clear at boot"
@@ -147,10 +150,10 @@ final class StorageRules implements Rules {
                 ? ", or mount the volume at " + ofImage
                 : "";
         String fix = better.isEmpty() ? "set log.dirs to a persistent directory" : "set log.dirs=" + better + orMount;
-        report(node, node.placeOf(DIRS), says(node, dir) + lost, ontoVolume(node, fix), findings);
+        report(node, node.placeOf(DIRS), describeLocation(node, dir) + lost, withDataMoveAdvice(node, fix), findings);
     }
 
-    private static void noVolume(KafkaNode node, Findings findings) {
+    private static void reportNoVolume(KafkaNode node, Findings findings) {
         String where = node.image.facts.text("data");
         String better = logDirs(node).stream()
                 .filter(dir -> !isTemporary(dir) && (where.isEmpty() || !dir.startsWith(where + "/")))
@@ -164,12 +167,12 @@ final class StorageRules implements Rules {
                 Remedies.afterMove("mount a named volume at " + (better.isEmpty() ? DIRS : better)));
     }
 
-    /** It is emptied when a machine starts, so no volume is mounted there; K17 names a better one. */
+    /** Whether the directory is in {@code /tmp}, which many systems clear at boot. Fixes never suggest a volume there. */
     private static boolean isTemporary(String dir) {
         return dir.startsWith("/tmp/") || dir.equals("/tmp");
     }
 
-    private static void shared(
+    private static void checkSharedVolume(
             KafkaNode node, String dir, List<Mount> mounts, Map<String, String> owners, Findings findings) {
         for (Mount mount : mounts) {
             if (mount.source().isEmpty() || !mount.holds(dir)) {
@@ -190,7 +193,7 @@ final class StorageRules implements Rules {
         }
     }
 
-    private static void workload(Workload workload, Findings findings) {
+    private static void checkWorkloadVolumes(Workload workload, Findings findings) {
         if (workload.kind().equals("Deployment")) {
             findings.error(
                     LintRule.K18,

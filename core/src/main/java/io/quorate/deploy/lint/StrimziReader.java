@@ -41,9 +41,9 @@ final class StrimziReader {
                     .toList();
             Yaml spec = kafka.document().at("spec", "kafka");
             if (!pools.isEmpty()) {
-                pools.forEach(pool -> nodes(kafka, pool.name(), pool.document().at("spec"), roles(pool)));
+                pools.forEach(pool -> addNodes(kafka, pool.name(), pool.document().at("spec"), roles(pool)));
             } else if (!spec.at("replicas").isMissing()) {
-                nodes(kafka, "kafka", spec, Optional.empty());
+                addNodes(kafka, "kafka", spec, Optional.empty());
             } else {
                 found.notRead(
                         kafka.place(spec),
@@ -70,8 +70,8 @@ final class StrimziReader {
                 pool.place(roles)));
     }
 
-    /** Without roles, they are brokers with ZooKeeper. */
-    private void nodes(Resource kafka, String pool, Yaml spec, Optional<Setting> roles) {
+    /** Adds the nodes of one pool. Without roles, they are brokers in ZooKeeper mode. */
+    private void addNodes(Resource kafka, String pool, Yaml spec, Optional<Setting> roles) {
         Yaml cluster = kafka.document().at("spec", "kafka");
         Place place = kafka.place(cluster);
         List<KafkaNode> nodes = new ArrayList<>();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** What Strimzi's resources say beside the properties of brokers: K08, K11, K12, K17, K27, K29, K32. */
+/**
+ * Checks the parts of Strimzi's resources that the other rules do not: storage, listeners, ZooKeeper replicas, keys that the operator
+ * overrides, and topics. Reports K08, K11, K12, K17, K27, K29 and K32.
+ */
 final class StrimziRules implements Rules {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final Set<String> OUTSIDE = Set.of("loadbalancer", "nodeport", "route", "ingress");
@@ -32,12 +35,12 @@ final class StrimziRules implements Rules {
     public void check(Cluster cluster, Findings findings) {
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.STRIMZI) {
-                storage(node, findings);
+                checkStorage(node, findings);
             }
         }
         for (Resource kafka : StrimziReader.resources(cluster.found(), "Kafka")) {
             if (cluster.nodes().stream().anyMatch(node -> node.cluster.equals(kafka.name()))) {
-                resource(kafka, findings);
+                checkKafkaResource(kafka, findings);
                 StrimziReader.resources(cluster.found(), "KafkaTopic").stream()
                         .filter(topic -> StrimziReader.clusterOf(topic).equals(kafka.name()))
                         .forEach(topic ->
@@ -46,7 +49,7 @@ final class StrimziRules implements Rules {
         }
     }
 
-    private static void storage(KafkaNode node, Findings findings) {
+    private static void checkStorage(KafkaNode node, Findings findings) {
         boolean ephemeral = node.storage.at("type").is("ephemeral")
                 || node.storage.at("volumes").items().stream()
                         .anyMatch(volume -> volume.at("type").is("ephemeral"));
@@ -60,7 +63,7 @@ final class StrimziRules implements Rules {
         }
     }
 
-    private static void resource(Resource kafka, Findings findings) {
+    private static void checkKafkaResource(Resource kafka, Findings findings) {
         Yaml zooKeepers = kafka.document().at("spec", "zookeeper", "replicas");
         if (zooKeepers.is("1") || zooKeepers.is("2")) {
             findings.warning(
@@ -92,7 +95,7 @@ final class StrimziRules implements Rules {
         });
     }
 
-    /** Looks at a topic; the number of brokers is empty if its cluster is not among the files. */
+    /** Checks a topic's replicas and min ISR. The number of brokers is empty if its cluster is not among the files. */
     static void topic(Resource topic, OptionalInt brokers, Findings findings) {
         Yaml replicas = topic.document().at("spec", "replicas");
         Yaml minIsr = topic.document().at("spec", "config", MIN_ISR);

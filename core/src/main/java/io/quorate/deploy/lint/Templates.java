@@ -23,7 +23,7 @@ final class Templates {
         }
     }
 
-    /** For a text that is no YAML. */
+    /** Throws if the text has a marker of any template language. Call it only after a syntax error, because valid files use braces too. */
     static void refuse(String text) {
         Matcher matcher = ANY.matcher(text);
         if (matcher.find()) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 record Voter(String id, String host, String port) {
     static final String KEY = "controller.quorum.voters";
 
-    /** Those that can be read; see {@link QuorumRules} for the others. */
+    /** Returns the node's voters, without entries that are malformed or contain a variable. {@link QuorumRules} reports malformed ones. */
     static List<Voter> of(KafkaNode node) {
         return node.list(KEY).stream()
                 .filter(text -> !text.contains("$"))

@@ -25,7 +25,7 @@ final class VoterMachines implements Rules {
                         .add(voter.id()));
                 idsByMachine.forEach((machine, ids) -> {
                     if (ids.size() > 1) {
-                        shared(node, machine, ids, findings);
+                        reportSharedMachine(node, machine, ids, findings);
                     }
                 });
             }
@@ -37,7 +37,7 @@ final class VoterMachines implements Rules {
         return LOOPBACK.matcher(host).matches() ? "localhost" : host;
     }
 
-    private static void shared(KafkaNode node, String machine, Set<String> ids, Findings findings) {
+    private static void reportSharedMachine(KafkaNode node, String machine, Set<String> ids, Findings findings) {
         int voters = node.list(Voter.KEY).size();
         findings.warning(
                 LintRule.K08,

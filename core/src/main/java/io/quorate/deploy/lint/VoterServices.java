@@ -12,13 +12,13 @@ final class VoterServices implements Rules {
         for (KafkaNode node : cluster.nodes()) {
             node.workload.ifPresent(workload -> Voter.of(node).stream()
                     .filter(voter -> !isResolvedInPod(voter.host(), node, workload))
-                    .forEach(voter -> check(node, voter, named(voter.host(), workload, cluster), findings)));
+                    .forEach(voter -> check(node, voter, servicesForHost(voter.host(), workload, cluster), findings)));
         }
     }
 
     /** Several Services of one name are a base and its patches, or environments: one that may have the port is enough. */
     private static void check(KafkaNode node, Voter voter, List<Resource> services, Findings findings) {
-        if (!services.isEmpty() && services.stream().allMatch(service -> lacks(service, voter.port()))) {
+        if (!services.isEmpty() && services.stream().allMatch(service -> lacksPort(service, voter.port()))) {
             String service = services.get(0).name();
             findings.error(
                     LintRule.K05,
@@ -33,7 +33,7 @@ final class VoterServices implements Rules {
     /** The Service that a host name means to a node, if it selects the controller's pod and no other node. */
     static Optional<Resource> leadingOnlyTo(KafkaNode controller, String host, KafkaNode from, Cluster cluster) {
         return from.workload.stream()
-                .flatMap(workload -> named(host, workload, cluster).stream())
+                .flatMap(workload -> servicesForHost(host, workload, cluster).stream())
                 .filter(service -> cluster.workloads().stream()
                         .filter(workload ->
                                 workload.isSelectedBy(service.document().at("spec", "selector")))
@@ -66,8 +66,11 @@ final class VoterServices implements Rules {
                         .anyMatch(name -> name.is(host));
     }
 
-    /** The Services that a host name stands for. {@code pod.service} is none, even if a Service is named after the pod. */
-    private static List<Resource> named(String host, Workload from, Cluster cluster) {
+    /**
+     * Returns the Services that a host name refers to from a workload. It may be {@code service}, {@code service.namespace} or
+     * {@code service.namespace.svc...}. The form {@code pod.service} does not match, even if a Service is named after the pod.
+     */
+    private static List<Resource> servicesForHost(String host, Workload from, Cluster cluster) {
         String[] labels = host.split("\\.", -1);
         boolean isQualified = labels.length > 2 && labels[2].equals("svc");
         String own = from.document().at("metadata", "namespace").textOr("");
@@ -90,8 +93,10 @@ final class VoterServices implements Rules {
                 .toList();
     }
 
-    /** A headless or external name leads straight to its target, on any port. */
-    private static boolean lacks(Resource service, String port) {
+    /**
+     * Whether the Service is known not to forward the port. A headless or ExternalName Service resolves to its target, so any port works.
+     */
+    private static boolean lacksPort(Resource service, String port) {
         Yaml spec = service.document().at("spec");
         List<Yaml> ports = spec.at("ports").items();
         return !spec.at("clusterIP").is("None")

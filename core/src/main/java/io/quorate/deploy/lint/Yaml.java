@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * A value in a YAML document, with its place. What is not there is a value too, so that paths can be followed without asking at
- * each step.
+ * A value in a YAML document, with its place. An absent value is {@link #MISSING}, so that a path can be followed without a check at each
+ * step.
  */
 final class Yaml {
     static final Yaml MISSING = new Yaml(new Place("", 0), Optional.empty(), Map.of(), List.of());
@@ -91,7 +91,7 @@ final class Yaml {
                 .orElse(OptionalInt.empty());
     }
 
-    /** All texts below, one after another: for words that may stand anywhere in a command. */
+    /** Returns the scalar, or the items of a list joined with spaces, because a command can be written in either form. */
     String words() {
         if (scalar.isPresent()) {
             return scalar.get();

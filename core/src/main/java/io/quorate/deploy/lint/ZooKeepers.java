@@ -12,10 +12,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** ZooKeeper beside Kafka: K33. */
+/**
+ * Checks that the ZooKeeper services that a Compose node lists form an ensemble: K33. Also tells the code that groups nodes into clusters
+ * which ensemble a node uses.
+ */
 final class ZooKeepers implements Rules {
     private static final String CONNECT = "zookeeper.connect";
-    /** With which images of ZooKeeper name the ensemble: confluentinc/cp-zookeeper, zookeeper, bitnami/zookeeper. */
+    /** The variables that list the ensemble in the images confluentinc/cp-zookeeper, zookeeper and bitnami/zookeeper. */
     private static final Set<String> ENSEMBLE = Set.of("ZOOKEEPER_SERVERS", "ZOO_SERVERS");
 
     private static final List<String> IMAGES =
@@ -52,17 +55,20 @@ final class ZooKeepers implements Rules {
         return hosts;
     }
 
-    /** What a node's ZooKeepers are known by: brokers with a common name are in one cluster. */
+    /**
+     * Returns a key for each ZooKeeper host of the node, with its chroot. Brokers that share a key are in one cluster. If one of the
+     * services lists an ensemble, all hosts get the same key, because brokers may list different members.
+     */
     static Set<String> ensemble(KafkaNode node, Manifests found) {
         String connect = node.value(CONNECT).orElse("");
         String root = connect.contains("/") ? connect.substring(connect.indexOf('/')) : "/";
-        boolean members = services(node, found).values().stream().anyMatch(ZooKeepers::knowsOthers);
+        boolean members = services(node, found).values().stream().anyMatch(ZooKeepers::listsEnsemble);
         Set<String> names = new HashSet<>();
         hosts(node).forEach(host -> names.add((members ? "ensemble" : host) + root));
         return names;
     }
 
-    private static boolean knowsOthers(Yaml service) {
+    private static boolean listsEnsemble(Yaml service) {
         return ComposeMerge.pairs(service.at("environment")).entries().keySet().stream()
                 .anyMatch(ENSEMBLE::contains);
     }
@@ -89,7 +95,7 @@ final class ZooKeepers implements Rules {
     static boolean mayHaveOtherMembers(KafkaNode node, Manifests found) {
         Collection<Yaml> listed = services(node, found).values();
         Set<String> images = listed.stream()
-                .filter(service -> !knowsOthers(service) && !isUnderstood(service))
+                .filter(service -> !listsEnsemble(service) && !isUnderstood(service))
                 .map(service -> service.at("image").textOr(""))
                 .collect(Collectors.toSet());
         return found.nodes.stream()
@@ -112,7 +118,7 @@ final class ZooKeepers implements Rules {
         for (KafkaNode node : cluster.ofCompose()) {
             Map<String, Yaml> services = services(node, cluster.found());
             List<String> alone = services.entrySet().stream()
-                    .filter(entry -> !knowsOthers(entry.getValue()))
+                    .filter(entry -> !listsEnsemble(entry.getValue()))
                     .filter(entry -> isUnderstood(entry.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();

@@ -49,7 +49,7 @@ public final class JsonWriter {
         return fields;
     }
 
-    /** One line, without an end. */
+    /** Returns compact JSON on one line, without a line break. */
     public static String line(Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {
@@ -60,7 +60,7 @@ public final class JsonWriter {
         return text.toString();
     }
 
-    /** An element a line, and an end of line after the last. */
+    /** Returns indented JSON with one element per line, and a final line break. */
     public static String lines(Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {

@@ -11,7 +11,10 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the timestamps that confirm a search by time. {@code records} is null without client settings. */
+/**
+ * Reads the timestamp of the record before an offset, to confirm an offset that was looked up by time. Used to change a group's offsets and
+ * to delete records. {@code records} is null if there are no client settings for a consumer.
+ */
 public record PrecedingRecords(@Nullable Records records) {
     /** The timestamp of the last record before each offset, or 0 if there is none. The gap is {@code NOT_ASKED} without the means to read. */
     public Map<TopicPartition, Observed<Long>> timestamps(Map<TopicPartition, Long> offsets) {
@@ -44,7 +47,10 @@ public record PrecedingRecords(@Nullable Records records) {
         }
     }
 
-    /** Returns whether the principal may read. */
+    /**
+     * Adds the timestamps to {@code found}, and returns false if the read was denied. It first reads the last two offsets of all
+     * partitions. A partition that was not read to its end is left out. One that has no record there is searched further back.
+     */
     private static boolean read(Records records, String topic, Map<Integer, Long> ends, Map<Integer, Long> found) {
         var query =
                 RecordQuery.bytes(topic).untilOffsets(ends).includeUncommitted().allowPartial();

@@ -46,7 +46,10 @@ public final class Reasons {
         return copy;
     }
 
-    /** Marks a reason for the layers that do not classify errors. It keeps its type, or else gets the given one. */
+    /**
+     * Marks a reason as a failed login, so that layers that do not classify errors can ask {@link #isOfFailedLogin}. The reason keeps its
+     * type, or else gets the given one.
+     */
     public static String ofFailedLogin(String text, Function<String, Throwable> otherwise) {
         return typed(new String(text), new FailedLogin(TYPES.getOrDefault(new Key(text), otherwise)));
     }

@@ -60,7 +60,7 @@ public final class Svg {
                 .withText(text);
     }
 
-    /** What a reader sees who points at a shape. */
+    /** A tooltip for a shape. */
     public static DomContent hint(String text) {
         return tag("title").withText(text);
     }

@@ -20,6 +20,7 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 
 /** Checks the size and depth that a text has with its aliases expanded, without expanding them or keeping a value. */
 final class YamlMeasure {
+    /** The expanded size of one value. While a collection is open, this also holds the state of its parsing. */
     private static final class Size {
         long values = 1;
         long characters;
@@ -50,14 +51,14 @@ final class YamlMeasure {
             anchors.clear();
         } else if (event instanceof AliasEvent alias) {
             Size size = anchored(alias.getAlias().getValue(), line);
-            if (!isMergedAgain(size)) {
-                count(size, line);
+            if (!noteMergeAndCheckRepeat(size)) {
+                countAndCheckLimits(size, line);
                 addToParent(size, false);
             }
         } else if (event instanceof ScalarEvent scalar) {
             Size size = begin(scalar.getAnchor(), line);
             size.characters = scalar.getValue().length();
-            count(size, line);
+            countAndCheckLimits(size, line);
             addToParent(size, scalar.isPlain() && scalar.getValue().equals("<<"));
         } else if (event instanceof CollectionStartEvent start) {
             Size size = begin(start.getAnchor(), line);
@@ -67,7 +68,7 @@ final class YamlMeasure {
             if (!size.mapping && start.getAnchor().isEmpty() && !open.isEmpty() && open.element().afterMergeKey) {
                 size.merged = new HashSet<>();
             }
-            count(size, line);
+            countAndCheckLimits(size, line);
             open.push(size);
         } else if (event instanceof CollectionEndEvent) {
             Size size = open.pop();
@@ -80,7 +81,10 @@ final class YamlMeasure {
         }
     }
 
-    private boolean isMergedAgain(Size size) {
+    /**
+     * If the open collection is the list of a merge key, records the alias in it. Returns false for the first use, and outside such a list.
+     */
+    private boolean noteMergeAndCheckRepeat(Size size) {
         Size list = open.peek();
         if (list == null || list.merged == null || list.merged.add(size)) {
             return false;
@@ -112,7 +116,7 @@ final class YamlMeasure {
         return size;
     }
 
-    private void count(Size size, int line) {
+    private void countAndCheckLimits(Size size, int line) {
         values += size.values;
         characters += size.characters;
         if (open.size() + size.height > YamlLimits.DEPTH) {

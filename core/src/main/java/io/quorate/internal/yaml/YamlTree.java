@@ -55,7 +55,7 @@ final class YamlTree {
         open.element().add(node);
     }
 
-    /** Large files repeat a few keys and values. */
+    /** Returns a shared instance of the text to save memory, because large files repeat a few keys and values. */
     private String shared(String text) {
         if (texts.size() == SHARED_TEXTS) {
             texts.clear();
