@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Makes the sections of a backup from what observers have seen. */
+/** Converts an observed cluster state and its groups into the sections of a backup, for {@link ClusterBackup#of}. */
 final class BackupMaker {
     private BackupMaker() {}
 
@@ -31,11 +31,11 @@ final class BackupMaker {
         Optional<Gap> hidden = state.topicVisibility().gap();
 
         var savedTopics = Sections.map(state.topics(), BackupMaker::userTopics);
-        var savedConfigs = Sections.map(state.topicConfigs(), configs -> setOnTopics(configs, state));
+        var savedConfigs = Sections.map(state.topicConfigs(), configs -> userTopicOverrides(configs, state));
         return ClusterBackup.builder(state.clusterId(), state.observedAt())
                 .features(Sections.map(state.features(), seen -> new ClusterFeatures(seen.finalized())))
                 .racks(Sections.map(state.brokers(), BackupMaker::racks))
-                .topics(withGap(withGap(withGaps(savedTopics, unconfirmed(state)), state.replicaGap()), hidden))
+                .topics(withGap(withGap(withGaps(savedTopics, unconfirmedReplicaGaps(state)), state.replicaGap()), hidden))
                 .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
                 .groups(Sections.map(groups, all -> Sections.values(all, BackupMaker::group)));
     }
@@ -59,8 +59,11 @@ final class BackupMaker {
         return users;
     }
 
-    /** The topics that may have been saved with the old and new replicas of a reassignment that could not be listed. */
-    private static List<Gap> unconfirmed(ClusterState state) {
+    /**
+     * Returns gaps for the topics whose saved replica lists may hold both the old and the new replicas of a reassignment that could not be
+     * listed.
+     */
+    private static List<Gap> unconfirmedReplicaGaps(ClusterState state) {
         List<Gap> gaps = new ArrayList<>();
         for (Gap unlisted : state.reassignments().gaps()) {
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
@@ -76,17 +79,17 @@ final class BackupMaker {
         return gaps;
     }
 
-    private static Map<String, ConfigBackup> setOnTopics(Map<String, ConfigSet> configs, ClusterState state) {
+    private static Map<String, ConfigBackup> userTopicOverrides(Map<String, ConfigSet> configs, ClusterState state) {
         Map<String, ConfigBackup> users = new TreeMap<>();
         configs.forEach((name, config) -> {
             if (state.topic(name).filter(Topic::isInternal).isEmpty()) {
-                users.put(name, setOnTopic(config));
+                users.put(name, topicOverrides(config));
             }
         });
         return users;
     }
 
-    private static ConfigBackup setOnTopic(ConfigSet config) {
+    private static ConfigBackup topicOverrides(ConfigSet config) {
         Map<String, String> set = new TreeMap<>();
         config.values().forEach((key, value) -> {
             if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {

@@ -20,11 +20,14 @@ import java.util.Map;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** Reads what {@link BackupWriter} writes, and says where a document differs from that. */
+/** Parses the JSON document that {@link BackupWriter} writes. The error for a malformed document names the invalid field. */
 final class BackupReader {
     private static final JsonFactory JSON = JsonTree.parsers().build();
 
-    /** Everything that grows with a cluster is translated as it is read, so the document is never in memory as a tree. */
+    /**
+     * The converters for JSON values, by path. Everything that grows with a cluster is converted while it is parsed, so the whole document
+     * is never in memory as a tree.
+     */
     private static final Map<String, Function<JsonTree, ?>> PARTS = parts();
 
     private BackupReader() {}
@@ -38,7 +41,7 @@ final class BackupReader {
             parts.put(scope.section() + ".content.*", ContentReader::configs);
         }
         sections.forEach(section -> parts.put(section + ".gaps.[]", BackupReader::gap));
-        parts.put("schemaVersion", BackupReader::version);
+        parts.put("schemaVersion", BackupReader::requireSupportedVersion);
         parts.put("topics.content.*", ContentReader::topic);
         parts.put("topics.content.*.partitions.*", ContentReader::replicas);
         parts.put("groups.content.*", ContentReader::group);
@@ -58,7 +61,7 @@ final class BackupReader {
         }
     }
 
-    private static long version(JsonTree field) {
+    private static long requireSupportedVersion(JsonTree field) {
         int version = field.integer();
         if (version != BackupWriter.SCHEMA_VERSION) {
             throw new IllegalArgumentException("unsupported schemaVersion " + version
@@ -68,7 +71,7 @@ final class BackupReader {
     }
 
     private static ClusterBackup backup(JsonTree document) {
-        version(document.get("schemaVersion"));
+        requireSupportedVersion(document.get("schemaVersion"));
         ClusterBackup.Builder backup = ClusterBackup.builder(
                         document.get("clusterId").text(),
                         document.get("observedAt").parse(Instant::parse, "a timestamp"))

@@ -55,7 +55,7 @@ final class BackupWriter {
                 document(backup, json);
                 json.writeRaw('\n');
             }
-            // The name must not point at a file of which a crash has left nothing.
+            // Flush before the rename, or a crash could leave an empty file under the backup's name.
             channel.force(true);
         }
     }
@@ -84,7 +84,10 @@ final class BackupWriter {
         json.writeEndObject();
     }
 
-    /** Share and Streams groups are in a backup since some build: one that has them must not say that it lacks them. */
+    /**
+     * Returns the kinds of data that the file lists as omitted. The last entry of {@link ClusterBackup#NOT_CONTAINED} names share and
+     * Streams groups, so it is replaced if the backup contains such a group.
+     */
     private static List<String> notContained(ClusterBackup backup) {
         boolean everyType = backup.groups().orElse(Map.of()).values().stream()
                 .anyMatch(group -> NEWER_TYPES.contains(group.typeName()));

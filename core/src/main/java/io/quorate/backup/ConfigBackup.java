@@ -19,7 +19,7 @@ public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
     /** An instance with no configs. */
     public static final ConfigBackup NONE = new ConfigBackup(Map.of(), Set.of());
 
-    /** What the replication of an ongoing reassignment needs is no setting of somebody's, and is not kept. */
+    /** The replication throttles. They belong to an ongoing reassignment rather than to the cluster's settings, so a backup omits them. */
     private static final Set<String> THROTTLES = Set.of(
             "leader.replication.throttled.replicas",
             "follower.replication.throttled.replicas",

@@ -25,7 +25,7 @@ public enum ConfigScope {
     /** The broker name that denotes the cluster-wide defaults. */
     public static final String EVERY_BROKER = "<default>";
 
-    /** By name: old clients do not have all of them. */
+    /** The name of the {@code ConfigResource.Type}. It is text because old versions of kafka-clients lack some of the constants. */
     private final String type;
 
     private final String section;

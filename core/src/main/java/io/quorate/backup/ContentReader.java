@@ -23,7 +23,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Reads what {@link ContentWriter} writes. */
+/** Parses the entries of a backup's sections, such as one topic or one ACL, as {@link ContentWriter} writes them. */
 final class ContentReader {
     /** The replicas of a partition. */
     record Replicas(List<Integer> nodes) {}

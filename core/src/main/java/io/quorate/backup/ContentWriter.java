@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** Writes what sections hold; {@link ContentReader} reads it. */
+/** Writes the entries of a backup's sections, such as one topic or one ACL, as JSON. {@link ContentReader} parses them. */
 final class ContentWriter {
-    /** Stands in the place of a sensitive value. */
+    /** The only field of the JSON object that is written in place of a sensitive value. */
     static final String REDACTED = "redacted";
 
     private final JsonGenerator json;
@@ -102,7 +102,7 @@ final class ContentWriter {
         json.writeStartObject();
         json.writeObjectFieldStart("entity");
         for (Map.Entry<String, Optional<String>> part : quota.entity().entrySet()) {
-            // Kafka knows the default of a type by a null; no user or client is called so.
+            // As in Kafka, null denotes the default entity of a type. It cannot collide with a real name.
             json.writeFieldName(part.getKey());
             if (part.getValue().isPresent()) {
                 json.writeString(part.getValue().get());

@@ -50,12 +50,12 @@ public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Doub
     public String subject() {
         return entity.entrySet().stream()
                 .map(entry -> entry.getKey() + " "
-                        + entry.getValue().map(QuotaBackup::name).orElse(ConfigScope.EVERY_BROKER))
+                        + entry.getValue().map(QuotaBackup::quoteIfAmbiguous).orElse(ConfigScope.EVERY_BROKER))
                 .collect(Collectors.joining(", ", "quota of ", ""));
     }
 
-    /** A name that could be taken for something else stands in quotes: each entity has a subject of its own. */
-    private static String name(String name) {
+    /** Quotes a name that could be mistaken for the default entity or for several names, so that every entity has a unique subject. */
+    private static String quoteIfAmbiguous(String name) {
         boolean isPlain = !name.equals(ConfigScope.EVERY_BROKER) && !name.contains("\"") && !name.contains(", ");
         return isPlain ? name : '"' + name.replace("\"", "\\\"") + '"';
     }

@@ -4,7 +4,7 @@ package io.quorate.backup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 
-/** How much of a section is in the document, spelled as there. Only {@code OK} and {@code PARTIAL} have content. */
+/** How much of a section a backup file contains. The file stores these names. Only {@code OK} and {@code PARTIAL} sections have content. */
 enum SectionStatus {
     /** All of it. */
     OK,

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 
-/** Writes sections: each says first whether it is whole, and one that was not read has no content at all. */
+/**
+ * Writes the sections of a backup as JSON objects with a status, the gaps and the content. A section that was not read has no content
+ * field.
+ */
 final class SectionWriter {
     private final JsonGenerator json;
 
@@ -16,20 +19,20 @@ final class SectionWriter {
         this.json = json;
     }
 
-    /** Something that is written as one JSON value. */
+    /** Writes one JSON value. */
     @FunctionalInterface
     interface Part<T> {
         void write(T content) throws IOException;
     }
 
-    /** A section whose content is an object with a field for each thing. */
+    /** Writes a section whose content is an object with a field for each map entry. */
     <K, T> void fields(String name, Observed<Map<K, T>> section, Part<T> value) throws IOException {
-        section(name, section, content -> object(content, value));
+        writeSection(name, section, content -> object(content, value));
     }
 
-    /** A section whose content is a list. */
+    /** Writes a section whose content is an array. */
     <T> void elements(String name, Observed<? extends Collection<T>> section, Part<T> element) throws IOException {
-        section(name, section, content -> {
+        writeSection(name, section, content -> {
             json.writeStartArray();
             for (T one : content) {
                 element.write(one);
@@ -38,7 +41,7 @@ final class SectionWriter {
         });
     }
 
-    /** A field that is a list and no section. */
+    /** Writes a plain array field, without a status or gaps. */
     <T> void list(String name, Collection<T> elements, Part<T> element) throws IOException {
         json.writeArrayFieldStart(name);
         for (T one : elements) {
@@ -47,7 +50,7 @@ final class SectionWriter {
         json.writeEndArray();
     }
 
-    /** An object with a field for each thing. */
+    /** Writes a plain object with a field for each map entry. */
     <K, T> void object(Map<K, T> fields, Part<T> value) throws IOException {
         json.writeStartObject();
         for (Map.Entry<K, T> field : fields.entrySet()) {
@@ -57,10 +60,10 @@ final class SectionWriter {
         json.writeEndObject();
     }
 
-    private <T> void section(String name, Observed<T> section, Part<T> content) throws IOException {
+    private <T> void writeSection(String name, Observed<T> section, Part<T> content) throws IOException {
         json.writeObjectFieldStart(name);
         json.writeStringField("status", SectionStatus.of(section).name());
-        list("gaps", section.gaps(), this::gap);
+        list("gaps", section.gaps(), this::writeGap);
         if (section.value().isPresent()) {
             json.writeFieldName("content");
             content.write(section.value().get());
@@ -68,7 +71,7 @@ final class SectionWriter {
         json.writeEndObject();
     }
 
-    private void gap(Gap gap) throws IOException {
+    private void writeGap(Gap gap) throws IOException {
         json.writeStartObject();
         json.writeStringField("subject", gap.subject());
         json.writeStringField("kind", gap.kind().name());

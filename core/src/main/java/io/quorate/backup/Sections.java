@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Sections turned into other sections: the gaps stay, and the order is always the same. */
+/** Helpers for the backup's records: they transform an {@link Observed} while keeping its gaps, and make sorted, unmodifiable maps. */
 final class Sections {
     private Sections() {}
 
@@ -33,7 +33,7 @@ final class Sections {
         return sorted(map, Comparator.naturalOrder());
     }
 
-    /** The same keys with other values. */
+    /** Returns a sorted copy of the map with transformed values. */
     static <K extends Comparable<K>, A, B> Map<K, B> values(Map<K, A> map, Function<A, B> translate) {
         return values(map, Comparator.naturalOrder(), translate);
     }

@@ -182,12 +182,12 @@ public final class ClusterState {
                         "claims",
                         Gap.Kind.UNSUPPORTED,
                         "the cluster uses claims, which an Admin cannot read; use Quorate.connect"))
-                : unknownOptIn()
+                : gapIfClaimUseUnknown()
                         .<Observed<List<Claim>>>map(Observed::unavailable)
                         .orElse(Observed.present(List.of()));
     }
 
-    private Optional<Gap> unknownOptIn() {
+    private Optional<Gap> gapIfClaimUseUnknown() {
         return topics.gaps().stream()
                 .filter(gap -> topics.value().isEmpty())
                 .findFirst()

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** A state on a terminal: a line for each section that was asked for, and what it lacks. */
+/** Formats {@link ClusterState#describe()}: a line for each requested section, followed by that section's gaps. */
 final class ClusterText {
 
     private final ClusterState state;
@@ -25,32 +25,32 @@ final class ClusterText {
     static String of(ClusterState state) {
         ClusterText text = new ClusterText(state);
         text.lines.add("Cluster " + state.clusterId() + " at " + state.observedAt());
-        text.section("brokers", state.brokers(), text::brokers);
-        text.section("controllers", state.quorum(), ClusterText::quorum);
-        text.section("features", state.features(), ClusterText::features);
-        text.section("topics", state.topics(), text::topics);
+        text.addSection("brokers", state.brokers(), text::brokers);
+        text.addSection("controllers", state.quorum(), ClusterText::quorum);
+        text.addSection("features", state.features(), ClusterText::features);
+        text.addSection("topics", state.topics(), text::topics);
         state.topicVisibility()
                 .gap()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .ifPresent(gap -> text.lines.add("    " + gap.cause()));
-        text.section("topic configs", state.topicConfigs(), configs -> "for " + Text.count(configs.size(), "topic"));
-        text.section(
+        text.addSection("topic configs", state.topicConfigs(), configs -> "for " + Text.count(configs.size(), "topic"));
+        text.addSection(
                 "broker configs",
                 state.brokerConfigs(),
-                configs -> "for " + Text.count(configs.size(), "broker") + " " + some(configs.keySet()));
-        text.section(
+                configs -> "for " + Text.count(configs.size(), "broker") + " " + parenthesizedList(configs.keySet()));
+        text.addSection(
                 "cluster-wide defaults",
                 state.clusterDefaults(),
                 defaults -> defaults.values().size() + " set");
-        text.section("reassignments", state.reassignments(), ClusterText::reassignments);
-        text.section("log dirs", state.logDirs(), ClusterText::logDirs);
+        text.addSection("reassignments", state.reassignments(), ClusterText::reassignments);
+        text.addSection("log dirs", state.logDirs(), ClusterText::logDirs);
         if (state.usesClaims()) {
-            text.section("claims", state.claims(), all -> all.isEmpty() ? "none" : Text.clauses(all, 5));
+            text.addSection("claims", state.claims(), all -> all.isEmpty() ? "none" : Text.clauses(all, 5));
         }
         return String.join("\n", text.lines);
     }
 
-    private <T> void section(String name, Observed<T> section, Function<T, String> words) {
+    private <T> void addSection(String name, Observed<T> section, Function<T, String> words) {
         List<Gap> gaps = section.gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .toList();
@@ -71,13 +71,13 @@ final class ClusterText {
             }
             racks.add(broker.rack() == null ? "none" : broker.rack());
         }
-        return online.size() + " online " + some(online) + (fenced.isEmpty() ? "" : ", fenced " + some(fenced))
-                + ", racks " + some(racks);
+        return online.size() + " online " + parenthesizedList(online) + (fenced.isEmpty() ? "" : ", fenced " + parenthesizedList(fenced))
+                + ", racks " + parenthesizedList(racks);
     }
 
     private static String quorum(MetadataQuorum quorum) {
         return Text.count(quorum.voters().size(), "voter") + " "
-                + some(quorum.voters().stream()
+                + parenthesizedList(quorum.voters().stream()
                         .map(QuorumReplica::nodeId)
                         .sorted()
                         .toList())
@@ -126,13 +126,13 @@ final class ClusterText {
 
         return Text.count(topics.size(), "topic") + ", " + Text.count(partitions, "partition") + ", "
                 + (state.replicaGap().isPresent() ? "replicas not reported" : Text.count(replicas, "replica"))
-                + bad("without a leader", offline)
-                + bad("under min.insync.replicas", underMinIsr)
-                + bad("under-replicated", underReplicated);
+                + problemClause("without a leader", offline)
+                + problemClause("under min.insync.replicas", underMinIsr)
+                + problemClause("under-replicated", underReplicated);
     }
 
-    private static String bad(String what, List<TopicPartition> partitions) {
-        return partitions.isEmpty() ? "" : "; " + partitions.size() + " " + what + " " + some(partitions);
+    private static String problemClause(String what, List<TopicPartition> partitions) {
+        return partitions.isEmpty() ? "" : "; " + partitions.size() + " " + what + " " + parenthesizedList(partitions);
     }
 
     private static String reassignments(List<OngoingReassignment> ongoing) {
@@ -140,7 +140,7 @@ final class ClusterText {
                 + (ongoing.isEmpty()
                         ? ""
                         : " "
-                                + some(ongoing.stream()
+                                + parenthesizedList(ongoing.stream()
                                         .map(OngoingReassignment::partition)
                                         .toList()));
     }
@@ -158,7 +158,7 @@ final class ClusterText {
                 + (cordoned == 0 ? "" : ", " + cordoned + " cordoned");
     }
 
-    private static String some(Collection<?> all) {
+    private static String parenthesizedList(Collection<?> all) {
         return "(" + Text.list(all) + ")";
     }
 }

@@ -65,7 +65,7 @@ public record LogDir(
         return ((ReplicaSizes) sizes).topics();
     }
 
-    /** Raises what is known of each partition to the size of its replica here. */
+    /** Merges this log dir's replica sizes into arrays by topic, which keep the largest size of each partition. */
     void raise(Map<String, long[]> known) {
         ((ReplicaSizes) sizes).raise(known);
     }

@@ -87,7 +87,7 @@ public final class MinIsr {
      * @return the lowest configured value; empty if the topic's configs were not read
      */
     public OptionalInt lowest(String topic) {
-        return inherited(topic, lowest);
+        return topicValueOrInherited(topic, lowest);
     }
 
     /**
@@ -98,7 +98,7 @@ public final class MinIsr {
      * @return the highest configured value; empty if the topic's configs were not read
      */
     public OptionalInt highest(String topic) {
-        return inherited(topic, highest);
+        return topicValueOrInherited(topic, highest);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class MinIsr {
      */
     public OptionalInt of(String topic, int leader) {
         ConfigSet own = brokers.get(leader);
-        return inherited(topic, own == null ? OptionalInt.empty() : own.intValue(KEY));
+        return topicValueOrInherited(topic, own == null ? OptionalInt.empty() : own.intValue(KEY));
     }
 
     /**
@@ -124,7 +124,7 @@ public final class MinIsr {
      */
     public int required(Topic topic, int partition, int configured) {
         int replicas = topic.replicationFactor(partition);
-        return configured <= replicas || caps(topic.leader(partition)).orElse(true)
+        return configured <= replicas || capsAtReplicaCount(topic.leader(partition)).orElse(true)
                 ? Math.min(configured, replicas)
                 : configured;
     }
@@ -145,7 +145,7 @@ public final class MinIsr {
                     && replicas < most
                     && leader != Partition.NO_LEADER
                     && replicas < of(topic.name(), leader).orElse(0)
-                    && caps(leader).isEmpty()) {
+                    && capsAtReplicaCount(leader).isEmpty()) {
                 return Optional.of(new Gap(
                         "effective " + KEY + " of topic " + topic.name(),
                         Gap.Kind.FAILED,
@@ -159,11 +159,15 @@ public final class MinIsr {
 
     /** {@return whether every broker whose configs were read is known to cap the value at the number of replicas} */
     public boolean isCapped() {
-        return allCap || (!brokers.isEmpty() && brokers.keySet().stream().allMatch(id -> caps(id).orElse(false)));
+        return allCap || (!brokers.isEmpty() && brokers.keySet().stream().allMatch(id -> capsAtReplicaCount(id).orElse(false)));
     }
 
-    /** Brokers have {@code telemetry.max.bytes} since 3.7. Only one that reports the other key is known not to hide its configs. */
-    private Optional<Boolean> caps(int broker) {
+    /**
+     * Returns whether a broker caps {@code min.insync.replicas} at the number of replicas; empty if that is unknown. The config
+     * {@code telemetry.max.bytes} exists since Kafka 3.7, as the cap does. Its absence shows an older broker only if
+     * {@code inter.broker.protocol.version} is reported, because a broker may also hide its configs.
+     */
+    private Optional<Boolean> capsAtReplicaCount(int broker) {
         ConfigSet own = brokers.get(broker);
         Map<String, ConfigValue> configs = own == null ? Map.of() : own.values();
         if (allCap || configs.containsKey("telemetry.max.bytes")) {
@@ -172,7 +176,7 @@ public final class MinIsr {
         return configs.containsKey("inter.broker.protocol.version") ? Optional.of(false) : Optional.empty();
     }
 
-    private OptionalInt inherited(String topic, OptionalInt ofBrokers) {
+    private OptionalInt topicValueOrInherited(String topic, OptionalInt ofBrokers) {
         ConfigSet configs = topics.get(topic);
         ConfigValue seen = configs == null ? null : configs.values().get(KEY);
         if (configs == null || seen == null) {

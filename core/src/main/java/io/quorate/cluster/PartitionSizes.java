@@ -10,14 +10,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of the largest replica of each partition: an array per topic, made in one pass over the log dirs when the first size is
- * asked for. Most are never asked.
+ * The size in bytes of each partition's largest replica, for {@link ClusterState#sizeOf}. Most states are never asked for a size, so the
+ * arrays (one per topic) are built on first use, in one pass over the log dirs.
  */
 final class PartitionSizes {
     private static final long NOT_SEEN = -1;
 
     private final Map<Integer, List<LogDir>> logDirs;
-    private volatile @Nullable Map<String, long[]> made;
+    private volatile @Nullable Map<String, long[]> cachedSizes;
 
     PartitionSizes(Map<Integer, List<LogDir>> logDirs) {
         this.logDirs = logDirs;
@@ -35,13 +35,13 @@ final class PartitionSizes {
     }
 
     OptionalLong of(TopicPartition partition) {
-        Map<String, long[]> byTopic = made;
+        Map<String, long[]> byTopic = cachedSizes;
         if (byTopic == null) {
-            // Two threads that come first at the same time make the same twice, which does no harm.
+            // Two threads may build the same map at the same time, which does no harm.
             Map<String, long[]> raised = new HashMap<>();
             logDirs.values().forEach(dirs -> dirs.forEach(dir -> dir.raise(raised)));
             byTopic = raised;
-            made = raised;
+            cachedSizes = raised;
         }
         long[] sizes = byTopic.get(partition.topic());
         int number = partition.partition();

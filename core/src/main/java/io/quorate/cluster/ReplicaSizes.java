@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of replicas in arrays, by topic and partition in ascending order: 12 bytes a replica. It is a map only to the
- * eye; keys and values are made when they are asked for.
+ * The replica sizes of a {@link LogDir}, as a read-only map that needs 12 bytes per replica. The data is kept in arrays, sorted by topic
+ * and partition; key and value objects are created on demand.
  */
 final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
     private static final Comparator<Map.Entry<TopicPartition, Long>> BY_NAME = Comparator.comparing(
@@ -65,7 +65,7 @@ final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
         return List.of(topics);
     }
 
-    /** Raises what is known of each partition to what is here. */
+    /** Merges these sizes into arrays by topic, which keep the largest size of each partition. */
     void raise(Map<String, long[]> known) {
         for (int topic = 0; topic < topics.length; topic++) {
             for (int i = starts[topic]; i < starts[topic + 1]; i++) {

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Unmodifiable copies of maps in the order of their keys: what is printed or planned from them is deterministic. To copy a copy
- * takes linear time.
+ * Makes unmodifiable copies of maps, sorted by key, so that text and plans made from them are deterministic. Copying such a copy takes
+ * linear time.
  */
 final class Sorted {
     private Sorted() {}

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The targets of reassignments, which Kafka reports separately from the topics. */
+/** Attaches the target replicas of ongoing reassignments to the topics of a {@link ClusterState}. Kafka reports the two separately. */
 final class Targets {
     private Targets() {}
 
@@ -19,7 +19,7 @@ final class Targets {
         return Map.copyOf(targets);
     }
 
-    /** Gives the topics exactly these targets. Returns the same section if no topic changes. */
+    /** Returns the topics with the targets of these reassignments and no others. Returns the same section if no topic changes. */
     static Observed<Map<String, Topic>> overlay(
             Observed<Map<String, Topic>> section, List<OngoingReassignment> reassignments) {
         Map<String, Topic> topics = section.orElse(Map.of());

@@ -14,7 +14,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Who may do what, and how much of it. What the cluster does not tell is not equal. */
+/** Checks for {@link CutoverCheck} that both clusters have the same ACLs and quotas. Data that could not be read never counts as equal. */
 final class AccessRules {
     private static final String NO_AUTHORIZER = "Use a principal with DESCRIBE on the cluster; if neither"
             + " cluster has an authorizer, use acceptUnknown";
@@ -27,11 +27,11 @@ final class AccessRules {
 
     CutoverItem aclsEqual() {
         Findings findings = new Findings(CutoverRule.ACLS_EQUAL);
-        Optional<Set<AclBinding>> source = acls("source", cutover.source(), findings);
-        Optional<Set<AclBinding>> target = acls("target", cutover.target(), findings);
+        Optional<Set<AclBinding>> source = aclsOrReportGaps("source", cutover.source(), findings);
+        Optional<Set<AclBinding>> target = aclsOrReportGaps("target", cutover.target(), findings);
         int compared = 0;
         if (source.isPresent() && target.isPresent()) {
-            Set<String> expected = texts(source.get().stream().map(this::moved).collect(Collectors.toSet()));
+            Set<String> expected = texts(source.get().stream().map(this::withTargetTopicName).collect(Collectors.toSet()));
             Set<String> there = texts(target.get());
             compared = expected.size();
             missing(expected, there)
@@ -43,14 +43,15 @@ final class AccessRules {
         return findings.item(Text.count(compared, "ACL"), cutover.settings().accepted());
     }
 
-    private static Optional<Set<AclBinding>> acls(String side, SeenCluster cluster, Findings findings) {
+    private static Optional<Set<AclBinding>> aclsOrReportGaps(String side, SeenCluster cluster, Findings findings) {
         if (!cluster.acls().isComplete()) {
             findings.unread("ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);
         }
         return cluster.acls().value();
     }
 
-    private AclBinding moved(AclBinding acl) {
+    /** Returns the ACL as the target should have it: an ACL on a selected topic names that topic's copy. */
+    private AclBinding withTargetTopicName(AclBinding acl) {
         ResourcePattern pattern = acl.pattern();
         boolean named = pattern.resourceType() == ResourceType.TOPIC
                 && !pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)

@@ -11,11 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Compares where a group resumes in both clusters. Checksums and counts decide whether it skips records; timestamps alone never do. */
+/**
+ * Checks {@link CutoverRule#COMMITS_NOT_AHEAD} for {@link CutoverCheck}, by comparing where each group resumes at the source and at the
+ * target. A group must skip no record that it has not consumed, and must not reprocess more than the repeat budget. Checksums and counts
+ * decide whether it skips records; timestamps alone never do.
+ */
 final class CommitRule {
     private final Cutover cutover;
     private final Findings findings = new Findings(CutoverRule.COMMITS_NOT_AHEAD);
-    private Duration longest = Duration.ZERO;
+    private Duration longestRepeat = Duration.ZERO;
 
     CommitRule(Cutover cutover) {
         this.cutover = cutover;
@@ -32,87 +36,94 @@ final class CommitRule {
                 cutover.commits().entrySet()) {
             List<String> changelogs = streams.changelogs(group.getKey());
             for (Map.Entry<TopicPartition, Long> one : group.getValue().entrySet()) {
-                // One that is not there is told by another rule.
-                Optional<Long> there = cutover.targetCommit(group.getKey(), one.getKey());
-                if (there.isPresent()) {
+                // GROUPS_PRESENT reports an offset that is missing at the target.
+                Optional<Long> targetOffset = cutover.targetCommit(group.getKey(), one.getKey());
+                if (targetOffset.isPresent()) {
                     compared++;
                     String subject = "group " + group.getKey() + " in " + one.getKey();
                     cutover.mirrored(one.getKey())
                             .ifPresentOrElse(
-                                    log -> new Commit(subject, log, one.getValue(), there.get(), changelogs).judge(),
+                                    log -> new Commit(subject, log, one.getValue(), targetOffset.get(), changelogs).judge(),
                                     () -> findings.unread(subject, "its log could not be read in both clusters"));
                 }
             }
         }
         return findings.item(
-                Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longest)
+                Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longestRepeat)
                         + " of records will be reprocessed",
                 cutover.settings().accepted());
     }
 
+    /** Compares one group's committed offsets in one partition and in its copy. */
     private final class Commit {
         private final String subject;
         private final MirroredLog log;
-        private final long here;
-        private final long there;
+        private final long sourceOffset;
+        private final long targetOffset;
         private final List<String> changelogs;
-        private final List<RecordStamp> unread;
-        private final Optional<RecordStamp> next;
-        private final Optional<RecordStamp> resumed;
-        private final Optional<Long> exact;
+        /** The consecutive sampled records of the source from the committed offset on, except those that the target has compacted away. */
+        private final List<RecordStamp> unconsumed;
+        private final Optional<RecordStamp> nextAtSource;
+        private final Optional<RecordStamp> nextAtTarget;
+        /** The offset of the target that corresponds to the source's committed offset; empty if the samples do not show it. */
+        private final Optional<Long> equivalentOffset;
 
-        Commit(String subject, MirroredLog log, long here, long there, List<String> changelogs) {
+        Commit(String subject, MirroredLog log, long sourceOffset, long targetOffset, List<String> changelogs) {
             this.subject = subject;
             this.log = log;
-            this.here = here;
-            this.there = there;
+            this.sourceOffset = sourceOffset;
+            this.targetOffset = targetOffset;
             this.changelogs = changelogs;
-            this.unread = log.source.from(here).stream()
+            this.unconsumed = log.source.from(sourceOffset).stream()
                     .filter(record -> !log.isCompacted(record))
                     .toList();
-            this.next = unread.stream().findFirst();
-            this.resumed = log.target.next(there);
-            this.exact = matchFromEnd().or(() -> next.flatMap(log::copyOf).map(RecordStamp::offset));
+            this.nextAtSource = unconsumed.stream().findFirst();
+            this.nextAtTarget = log.target.next(targetOffset);
+            this.equivalentOffset = matchFromEnd().or(() -> nextAtSource.flatMap(log::copyOf).map(RecordStamp::offset));
         }
 
-        /** The highest offset of the target from which the group gets all its unread records. */
+        /**
+         * Returns the highest offset of the target from which the group gets all its unconsumed records, by matching both samples backwards
+         * from the end. Empty if a record has no match, or if the source was not sampled up to its end.
+         */
         private Optional<Long> matchFromEnd() {
             List<RecordStamp> copies = log.target.all();
             long offset = log.target.log().end();
-            int left = unread.size();
+            int left = unconsumed.size();
             for (int i = copies.size() - 1; i >= 0 && left > 0; i--) {
-                if (log.same(unread.get(left - 1), copies.get(i))) {
+                if (log.same(unconsumed.get(left - 1), copies.get(i))) {
                     offset = copies.get(i).offset();
                     left--;
                 }
             }
-            return left == 0 && log.source.isCompleteFrom(here) ? Optional.of(offset) : Optional.empty();
+            return left == 0 && log.source.isCompleteFrom(sourceOffset) ? Optional.of(offset) : Optional.empty();
         }
 
         void judge() {
-            if (!wasRead(cutover.source(), log.source, here) || !wasRead(cutover.target(), log.target, there)) {
+            if (!checkSampled(cutover.source(), log.source, sourceOffset) || !checkSampled(cutover.target(), log.target, targetOffset)) {
                 return;
             }
             List<RecordStamp> skipped =
-                    log.target.isCompleteFrom(there) ? log.missing(unread, log.target.from(there)) : List.of();
-            long leftHere =
-                    log.source.log().end() - Math.max(here, log.source.log().start());
-            long leftThere = Math.max(0, log.target.log().end() - there);
+                    log.target.isCompleteFrom(targetOffset) ? log.missing(unconsumed, log.target.from(targetOffset)) : List.of();
+            long lagAtSource =
+                    log.source.log().end() - Math.max(sourceOffset, log.source.log().start());
+            long lagAtTarget = Math.max(0, log.target.log().end() - targetOffset);
             if (!skipped.isEmpty()) {
-                skips(skipped, "");
-            } else if (log.source.isCompleteFrom(here) && (unread.isEmpty() || log.target.isCompleteFrom(there))) {
-                repeats();
-            } else if (log.countable && leftThere < leftHere) {
-                skips(
-                        unread.stream().limit(leftHere - leftThere).toList(),
-                        "; " + Text.count(leftHere, "record is", "records are") + " left to read at the source, "
-                                + leftThere + " at the target (list a topic with transactions in transactionalTopics)");
+                reportSkipped(skipped, "");
+            } else if (log.source.isCompleteFrom(sourceOffset) && (unconsumed.isEmpty() || log.target.isCompleteFrom(targetOffset))) {
+                checkRepeats();
+            } else if (log.countable && lagAtTarget < lagAtSource) {
+                reportSkipped(
+                        unconsumed.stream().limit(lagAtSource - lagAtTarget).toList(),
+                        "; " + Text.count(lagAtSource, "record is", "records are") + " left to read at the source, "
+                                + lagAtTarget + " at the target (list a topic with transactions in transactionalTopics)");
             } else {
-                bySamples();
+                judgeByPartialSamples();
             }
         }
 
-        private boolean wasRead(SeenCluster cluster, LogSample sample, long commit) {
+        /** Returns whether the sample shows what follows a committed offset. If it does not, adds a finding. */
+        private boolean checkSampled(SeenCluster cluster, LogSample sample, long commit) {
             if (sample.next(commit).isPresent() || sample.isCompleteFrom(commit)) {
                 return true;
             }
@@ -123,37 +134,49 @@ final class CommitRule {
             return false;
         }
 
-        private void bySamples() {
-            Optional<Long> original = resumed.flatMap(log::originalOf).map(RecordStamp::offset);
-            List<RecordStamp> skipped = unread.stream()
+        /**
+         * Decides from partial samples. The group skips nothing if it resumes at or before the equivalent offset, or at the copy of a
+         * record that is not after its position at the source. It does skip if an unconsumed record precedes the original of the record at
+         * which it resumes. Otherwise only the counts are left as evidence.
+         */
+        private void judgeByPartialSamples() {
+            Optional<Long> original = nextAtTarget.flatMap(log::originalOf).map(RecordStamp::offset);
+            List<RecordStamp> skipped = unconsumed.stream()
                     .filter(record -> record.offset() < original.orElse(0L) && !log.mayBeCompacted(record))
                     .toList();
-            if (exact.filter(offset -> there <= offset).isPresent()
-                    || original.filter(offset -> offset <= here).isPresent()) {
-                repeats();
+            if (equivalentOffset.filter(offset -> targetOffset <= offset).isPresent()
+                    || original.filter(offset -> offset <= sourceOffset).isPresent()) {
+                checkRepeats();
             } else if (!skipped.isEmpty()) {
-                skips(skipped, "");
+                reportSkipped(skipped, "");
             } else if (log.countable && countIsConfirmed()) {
-                repeats();
+                checkRepeats();
             } else {
-                unknown("its next records could not be matched in the samples of both clusters");
+                reportUndecided("its next records could not be matched in the samples of both clusters");
             }
         }
 
-        /** Records that the mirror wrote twice can make up for skipped ones, so a sufficient count needs a second sign. */
+        /**
+         * Records that the mirror wrote twice can make up for skipped ones, so a sufficient count needs more evidence: both logs end at the
+         * same offset, or timestamps show that the group resumes before its next record of the source.
+         */
         private boolean countIsConfirmed() {
             return log.source.log().end() == log.target.log().end()
-                    || (resumed.isPresent()
-                            && next.isPresent()
-                            && log.precedes(resumed.get(), next.get().timestamp()));
+                    || (nextAtTarget.isPresent()
+                            && nextAtSource.isPresent()
+                            && log.precedes(nextAtTarget.get(), nextAtSource.get().timestamp()));
         }
 
-        private void skips(List<RecordStamp> skipped, String counts) {
-            String seen = resumed.map(record -> "would skip records: it resumes at " + record.describe())
+        /**
+         * Reports that the group would skip records. The finding is only undecided if the group resumes at the start of the copy and all
+         * those records have expired.
+         */
+        private void reportSkipped(List<RecordStamp> skipped, String counts) {
+            String seen = nextAtTarget.map(record -> "would skip records: it resumes at " + record.describe())
                             .orElse("nothing is left to read")
                     + " at the target, but " + skipped.get(0).describe() + " at the source is unread" + counts;
             String consume = "Let the group read these records at the source";
-            if (there <= log.target.log().start() && skipped.stream().allMatch(log::isExpired)) {
+            if (targetOffset <= log.target.log().start() && skipped.stream().allMatch(log::isExpired)) {
                 findings.undecided(
                         log.topic, subject, seen + "; that record has expired", consume + ", or use acceptUnknown");
             } else if (log.target.isCompleteFrom(0) && !skipped.stream().allMatch(log::isCopied)) {
@@ -162,71 +185,77 @@ final class CommitRule {
                 findings.wrong(
                         subject,
                         seen,
-                        reset().orElse(
+                        resetRemedy().orElse(
                                         "Reset the group at the target to an earlier offset; a larger sampleSize of both observers lets the check name it"));
             }
         }
 
-        private void repeats() {
-            if (resumed.isEmpty()
-                    || exact.filter(offset -> resumed.get().offset() >= offset).isPresent()) {
+        /**
+         * For a group that skips nothing, measures by timestamps how much it would reprocess, and reports it if that exceeds the budget.
+         */
+        private void checkRepeats() {
+            if (nextAtTarget.isEmpty()
+                    || equivalentOffset.filter(offset -> nextAtTarget.get().offset() >= offset).isPresent()) {
                 return;
             }
             boolean equalLag = log.countable
-                    && log.source.log().end() - here == log.target.log().end() - there;
-            if (!changelogs.isEmpty() && (exact.isPresent() || !equalLag)) {
-                repeatsIntoState();
+                    && log.source.log().end() - sourceOffset == log.target.log().end() - targetOffset;
+            if (!changelogs.isEmpty() && (equivalentOffset.isPresent() || !equalLag)) {
+                reportRepeatsIntoState();
             }
-            Optional<RecordStamp> from = log.restamped ? resumed.flatMap(log::originalOf) : resumed;
+            Optional<RecordStamp> from = log.restamped ? nextAtTarget.flatMap(log::originalOf) : nextAtTarget;
             Optional<RecordStamp> to =
-                    log.source.next(here).or(log.source.log()::lastRecord).or(log.target.log()::lastRecord);
+                    log.source.next(sourceOffset).or(log.source.log()::lastRecord).or(log.target.log()::lastRecord);
             if (to.isEmpty()) {
-                unknown("the group has no lag at the source, and the newest record could not be read");
+                reportUndecided("the group has no lag at the source, and the newest record could not be read");
             } else if (from.isEmpty() || !from.get().hasTimestamp() || !to.get().hasTimestamp()) {
-                unknown("it skips nothing, but how much it would reprocess is unknown");
+                reportUndecided("it skips nothing, but how much it would reprocess is unknown");
             } else {
-                Duration again = Duration.between(
+                Duration repeated = Duration.between(
                                 from.get().timestamp(), to.get().timestamp())
                         .abs();
                 Duration budget = cutover.settings().repeatBudget();
-                if (again.compareTo(budget) > 0) {
+                if (repeated.compareTo(budget) > 0) {
                     findings.wrong(
                             subject,
-                            "would reprocess " + Text.duration(again) + " of records, from "
+                            "would reprocess " + Text.duration(repeated) + " of records, from "
                                     + from.get().timestamp() + "; the budget is " + Text.duration(budget),
-                            reset().orElse("Let the group catch up at the source, lower offset.lag.max")
+                            resetRemedy().orElse("Let the group catch up at the source, lower offset.lag.max")
                                     + ", or raise repeatBudget");
                 }
-                longest = again.compareTo(longest) > 0 ? again : longest;
+                longestRepeat = repeated.compareTo(longestRepeat) > 0 ? repeated : longestRepeat;
             }
         }
 
-        /** Not a failure, because only its owner knows whether the application's updates are idempotent. */
-        private void repeatsIntoState() {
+        /**
+         * Reports that a Kafka Streams application may apply records to its state twice. This is undecided rather than a violation, because
+         * only its owner knows whether the application's updates are idempotent.
+         */
+        private void reportRepeatsIntoState() {
             findings.undecided(
                     log.topic,
                     subject,
-                    "resumes at offset " + there
+                    "resumes at offset " + targetOffset
                             + " at the target, so Kafka Streams may count records twice: its state ("
-                            + Text.list(changelogs) + ") already includes those before offset " + here
+                            + Text.list(changelogs) + ") already includes those before offset " + sourceOffset
                             + " of the source",
-                    reset().orElse("Let the application catch up at the source, and stop it again")
+                    resetRemedy().orElse("Let the application catch up at the source, and stop it again")
                             + ", or use acceptUnknown if repeats do not change its state");
         }
 
-        private void unknown(String why) {
-            boolean undated = Stream.concat(next.stream(), resumed.stream()).anyMatch(record -> !record.hasTimestamp());
+        private void reportUndecided(String why) {
+            boolean undated = Stream.concat(nextAtSource.stream(), nextAtTarget.stream()).anyMatch(record -> !record.hasTimestamp());
             findings.undecided(
                     log.topic,
                     subject,
                     why
                             + (undated ? "; a record to compare has no timestamp" : "")
                             + (log.restamped ? "; the target's brokers may have set the timestamps" : ""),
-                    reset().map(text -> text + ", or use acceptUnknown").orElse(MirroredLog.READ_MORE));
+                    resetRemedy().map(text -> text + ", or use acceptUnknown").orElse(MirroredLog.READ_MORE));
         }
 
-        private Optional<String> reset() {
-            return exact.filter(offset -> offset != there)
+        private Optional<String> resetRemedy() {
+            return equivalentOffset.filter(offset -> offset != targetOffset)
                     .map(offset -> "Reset the group at the target to offset " + offset);
         }
     }

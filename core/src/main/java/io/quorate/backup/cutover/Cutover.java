@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** What is compared: two clusters, and the part of them that moves. */
+/**
+ * The input that all rules of one {@link CutoverCheck} share: both observed clusters, the settings, and the topics, partitions and groups
+ * that are selected for migration. A <em>copy</em> is the mirrored topic or partition at the target.
+ */
 final class Cutover {
     private final SeenCluster source;
     private final SeenCluster target;
@@ -83,7 +86,7 @@ final class Cutover {
         return copies;
     }
 
-    /** Where the groups of the source continue in what moves; only groups that continue anywhere in it. */
+    /** The source's committed offsets in the selected topics, by group id. Only selected groups that have such an offset are included. */
     Map<String, Map<TopicPartition, Long>> commits() {
         return commits;
     }
@@ -137,7 +140,7 @@ final class Cutover {
         return found;
     }
 
-    /** Where a group continues in the copy of a partition. */
+    /** Returns a group's committed offset in the copy of a source partition. */
     Optional<Long> targetCommit(String groupId, TopicPartition partition) {
         @Nullable ConsumerGroup group = target.groups().orElse(Map.of()).get(groupId);
         return Optional.ofNullable(group)
@@ -146,16 +149,19 @@ final class Cutover {
                 .map(commit -> commit.offset());
     }
 
-    /** Offsets and records are the same thing: nothing was removed between, and there are no markers of transactions. */
+    /**
+     * Returns whether offsets can be used to count records: the topic is not declared transactional, is compacted in neither cluster, and
+     * both logs end with a record rather than a transaction marker.
+     */
     boolean offsetsCountRecords(TopicPartition partition) {
         return !settings.transactional().contains(partition.topic())
-                && keepsAll(source, partition.topic())
-                && keepsAll(target, targetName(partition.topic()))
+                && isKnownUncompacted(source, partition.topic())
+                && isKnownUncompacted(target, targetName(partition.topic()))
                 && sourceLog(partition).filter(SeenLog::endsWithRecord).isPresent()
                 && targetLog(partition).filter(SeenLog::endsWithRecord).isPresent();
     }
 
-    private static boolean keepsAll(SeenCluster cluster, String topic) {
+    private static boolean isKnownUncompacted(SeenCluster cluster, String topic) {
         return config(cluster, topic, "cleanup.policy")
                 .filter(policy -> !Arrays.asList(policy.split(",", -1)).contains("compact"))
                 .isPresent();
@@ -175,7 +181,7 @@ final class Cutover {
         return Optional.ofNullable(configs).flatMap(found -> found.value(key));
     }
 
-    /** Says of a side what it was not asked about; without topics there is nothing to compare. */
+    /** Adds findings if the source's topics could not be read completely, or if none is selected. Returns whether any topic is selected. */
     boolean hasTopics(Findings findings) {
         findings.read("topics of the source", source.state().topics());
         if (mayHideTopicsThatMove()) {
@@ -193,7 +199,7 @@ final class Cutover {
         return !topics().isEmpty();
     }
 
-    /** The groups of both sides, whose commits are compared: one whose commits were not read is unread itself. */
+    /** Adds a finding for each cluster whose groups, and each selected group whose committed offsets, could not be read completely. */
     void readGroups(Findings findings) {
         readGroups("source", source, findings);
         readGroups("target", target, findings);
@@ -208,7 +214,10 @@ final class Cutover {
                 }));
     }
 
-    /** Only online brokers name their hidden topics. */
+    /**
+     * Returns false only if the hidden topics are known by name and none is selected. Only online brokers reveal the names of their hidden
+     * topics, so a fenced broker may host more.
+     */
     private boolean mayHideTopicsThatMove() {
         Set<String> hidden = source.state().topicVisibility().hiddenTopics();
         return hidden.isEmpty()

@@ -17,7 +17,7 @@ public record CutoverFinding(String subject, String seen, String remedy) impleme
     // The record is released and cannot get a component for the level, so the remedy carries it.
     private static final String OPTIONAL = "Optional: ";
 
-    /** This finding as part of a rule that is accepted as unknown. */
+    /** Returns a copy with an optional remedy, for a rule that the caller has accepted as unknown. */
     CutoverFinding accepted() {
         return new CutoverFinding(subject, seen, OPTIONAL + remedy);
     }

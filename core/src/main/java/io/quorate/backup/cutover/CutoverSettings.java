@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What the caller of a check asks for. */
+/** The values that were set on {@link CutoverCheck.Builder}, whose methods describe them. */
 record CutoverSettings(
         TopicMapping mapping,
         Predicate<String> topics,

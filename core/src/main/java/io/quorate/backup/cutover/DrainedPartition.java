@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Decides whether the copy of one partition has the source's last record, and its history. */
+/**
+ * Checks {@link CutoverRule#DRAINED} for one partition, for {@link LogRules}. The copy must end with the source's last record, and must
+ * reach back to the oldest record that has neither expired nor been compacted away.
+ */
 final class DrainedPartition {
     private static final String MIRROR_AGAIN =
             "Give the target the source's retention, delete the copy, and mirror only this topic again"
@@ -29,20 +32,21 @@ final class DrainedPartition {
         this.findings = findings;
     }
 
-    /** Returns whether records could be counted. */
+    /** Adds the partition's findings. Returns whether the record counts could be compared too, which the rule's summary mentions. */
     boolean judge() {
-        if (source.isEmpty() || !endsMatch()) {
+        if (source.isEmpty() || !checkLastRecords()) {
             return false;
         }
-        List<RecordStamp> suspected = suspected();
-        // A restarted mirror may have written them again further on, unless the copy is too short for that.
+        List<RecordStamp> suspected = suspectedLosses();
+        // A restarted mirror may have written a suspected record again further on. So it counts as lost only if the
+        // whole copy was read, or if the copy is too short to reach back to it.
         List<RecordStamp> lost = suspected.stream()
                 .filter(record -> log.target.isCompleteFrom(0)
                         || (log.countable && record.offset() < source.end() - log.target.length()))
                 .toList();
         if (!lost.isEmpty()) {
-            report(lost);
-        } else if (isComplete()) {
+            reportLost(lost);
+        } else if (bothLogsFullyRead()) {
             return true;
         } else if (log.countable
                 && target.start() == 0
@@ -54,28 +58,32 @@ final class DrainedPartition {
                     "If the topic has transactions, list it in transactionalTopics. Otherwise records were lost. "
                             + MIRROR_AGAIN);
         } else if (!suspected.isEmpty()) {
-            undecided(
+            reportUndecided(
                     "the copy has probably lost unexpired records, such as "
-                            + suspected.get(0).describe() + " at the source: " + starts(),
+                            + suspected.get(0).describe() + " at the source: " + describeStarts(),
                     MirroredLog.READ_MORE);
         } else if (log.mirrorSkippedRecords()) {
-            undecided(
+            reportUndecided(
                     "the mirror has skipped records, which is harmless only if they were aborted or their keys have newer values: "
-                            + starts(),
+                            + describeStarts(),
                     "Delete the copy and mirror only this topic again under a new source alias, or compare the records yourself and use acceptUnknown");
         } else if (!startsEarlyEnough()) {
-            undecided(
-                    "the samples do not show that the copy has all unexpired records: " + starts(),
+            reportUndecided(
+                    "the samples do not show that the copy has all unexpired records: " + describeStarts(),
                     MirroredLog.READ_MORE);
         }
         return log.countable && isLongEnough();
     }
 
-    private boolean isComplete() {
+    private boolean bothLogsFullyRead() {
         return log.source.isCompleteFrom(0) && log.target.isCompleteFrom(0);
     }
 
-    private boolean endsMatch() {
+    /**
+     * Compares the last records of both logs, and adds findings. Returns whether the history is worth checking: false if the ends differ or
+     * were not read, or if the source has no record to copy.
+     */
+    private boolean checkLastRecords() {
         if (source.last().value().isEmpty() || target.last().value().isEmpty()) {
             findings.unread(
                     "last record of " + partition,
@@ -110,19 +118,23 @@ final class DrainedPartition {
                     "Let MirrorMaker catch up, and do not produce to the target until the check passes");
             return false;
         }
-        boolean counted = isComplete()
+        boolean counted = bothLogsFullyRead()
                 ? !log.restamped || log.source.all().size() >= log.target.all().size()
                 : log.countable && !log.restamped;
+        // An equal last record proves nothing if it recurs in the log, unless counts or end offsets confirm it.
         if (!log.isUnique(last) && !counted && source.end() != target.end()) {
-            undecided(
+            reportUndecided(
                     "its last record equals earlier ones, so it does not show that the mirror has caught up",
                     "Check that MirrorMaker has no lag, then use acceptUnknown");
         }
         return true;
     }
 
-    /** The sampled records that the copy should have, and that are missing where they belong. */
-    private List<RecordStamp> suspected() {
+    /**
+     * Returns the unexpired records of the source's sample that the copy seems to lack. If the copy was only sampled, these are limited to
+     * records that precede the copy's first record, by offset at the source or by timestamp.
+     */
+    private List<RecordStamp> suspectedLosses() {
         List<RecordStamp> unseen = log.missing(
                 log.source.all().stream()
                         .filter(record -> !log.isExpired(record))
@@ -132,21 +144,21 @@ final class DrainedPartition {
             return unseen;
         }
         Optional<RecordStamp> first = log.target.next(0);
-        boolean cut = target.start() > 0;
+        boolean copyWasTrimmed = target.start() > 0;
         long copiedFrom = first.flatMap(log::originalOf)
                 .map(RecordStamp::offset)
-                .orElse(cut && log.countable ? source.end() - log.target.length() : 0);
+                .orElse(copyWasTrimmed && log.countable ? source.end() - log.target.length() : 0);
         return unseen.stream()
                 .filter(record -> record.offset() < copiedFrom
-                        || (cut
+                        || (copyWasTrimmed
                                 && first.isPresent()
                                 && log.precedes(record, first.get().timestamp())))
                 .toList();
     }
 
-    private void report(List<RecordStamp> lost) {
-        String seen = "the copy lacks " + (isComplete() ? "" : "at least ") + Text.count(lost.size(), "record")
-                + ", from " + lost.get(0).describe() + " at the source; " + starts();
+    private void reportLost(List<RecordStamp> lost) {
+        String seen = "the copy lacks " + (bothLogsFullyRead() ? "" : "at least ") + Text.count(lost.size(), "record")
+                + ", from " + lost.get(0).describe() + " at the source; " + describeStarts();
         String topic = partition.topic();
         long limit =
                 Long.parseLong(cutover.sourceConfig(topic, "retention.bytes").orElse("-1"));
@@ -162,7 +174,7 @@ final class DrainedPartition {
                 && lost.get(lost.size() - 1).offset() < copiedFrom
                 && Stream.of("retention.bytes", "retention.ms")
                         .allMatch(key -> cutover.sourceConfig(topic, key).equals(cutover.targetConfig(topic, key)))) {
-            undecided(
+            reportUndecided(
                     seen + "; either they exceed retention.bytes at the source too, or the copy takes more space",
                     "If you can do without them, set requiredHistory or use acceptUnknown; otherwise raise retention.bytes at the source,"
                             + " delete the copy, and mirror only this topic again under a new source alias");
@@ -175,17 +187,17 @@ final class DrainedPartition {
         }
     }
 
-    private String starts() {
-        return "the source starts at " + start(log.source) + ", the copy at " + start(log.target);
+    private String describeStarts() {
+        return "the source starts at " + describeStart(log.source) + ", the copy at " + describeStart(log.target);
     }
 
-    private static String start(LogSample sample) {
+    private static String describeStart(LogSample sample) {
         return sample.next(0)
                 .map(RecordStamp::describe)
                 .orElse("offset " + sample.log().start());
     }
 
-    private void undecided(String why, String remedy) {
+    private void reportUndecided(String why, String remedy) {
         findings.undecided(partition.topic(), partition.toString(), why, remedy);
     }
 

@@ -11,13 +11,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a rule finds: what is wrong, and what nobody could read. Both at once, and all of it. */
+/**
+ * Collects the findings of one cutover rule, and turns them into its {@link CutoverItem}. A finding is either a violation, or something
+ * that could not be verified because data was not read or the samples do not decide it.
+ */
 final class Findings {
-    private static final String LOOK_AGAIN = "Fix the cause and check again";
+    private static final String DEFAULT_REMEDY = "Fix the cause and check again";
 
     private final CutoverRule rule;
-    private final List<CutoverFinding> wrong = new ArrayList<>();
-    private final List<CutoverFinding> unread = new ArrayList<>();
+    private final List<CutoverFinding> violations = new ArrayList<>();
+    private final List<CutoverFinding> unverified = new ArrayList<>();
     private final Map<CutoverFinding, String> undecidedTopics = new HashMap<>();
 
     Findings(CutoverRule rule) {
@@ -25,24 +28,27 @@ final class Findings {
     }
 
     void wrong(String subject, String seen, String remedy) {
-        wrong.add(new CutoverFinding(subject, seen, remedy + "."));
+        violations.add(new CutoverFinding(subject, seen, remedy + "."));
     }
 
     void unread(String subject, String why) {
-        unread(subject, why, LOOK_AGAIN);
+        unread(subject, why, DEFAULT_REMEDY);
     }
 
     void unread(String subject, String why, String remedy) {
-        unread.add(new CutoverFinding(subject, why, remedy + "."));
+        unverified.add(new CutoverFinding(subject, why, remedy + "."));
     }
 
-    /** What the samples of a topic leave open. The remedy's {@code acceptUnknown} gets the arguments that accept this topic alone. */
+    /**
+     * Adds an unverified finding that the samples of a topic leave open, and that the caller can accept for this topic alone. Expands
+     * {@code acceptUnknown} in the remedy to the call that does so.
+     */
     void undecided(String topic, String subject, String why, String remedy) {
         unread(subject, why, remedy.replace("acceptUnknown", "acceptUnknown(" + rule + ", \"" + topic + "\", reason)"));
-        undecidedTopics.put(unread.get(unread.size() - 1), topic);
+        undecidedTopics.put(unverified.get(unverified.size() - 1), topic);
     }
 
-    /** What was read of a section; what was not is found to be unread. */
+    /** Returns what was read of a section. Adds an unverified finding if the section is incomplete. */
     <T> Optional<T> read(String subject, Observed<T> section) {
         if (!section.isComplete()) {
             unread(subject, Gaps.describe(section.gaps()));
@@ -50,17 +56,21 @@ final class Findings {
         return section.value();
     }
 
-    CutoverItem item(String seenWhenKept, Map<Scope, String> accepted) {
-        if (!wrong.isEmpty()) {
-            List<CutoverFinding> all = new ArrayList<>(wrong);
-            all.addAll(unread);
+    /**
+     * Returns the rule's result. Any violation fails the rule. Unverified findings make it unknown, unless the caller has accepted the
+     * whole rule or the topic of every such finding.
+     */
+    CutoverItem item(String summaryIfPassed, Map<Scope, String> accepted) {
+        if (!violations.isEmpty()) {
+            List<CutoverFinding> all = new ArrayList<>(violations);
+            all.addAll(unverified);
             return new CutoverItem.Failed(rule, all);
         }
-        if (unread.isEmpty()) {
-            return new CutoverItem.Passed(rule, seenWhenKept);
+        if (unverified.isEmpty()) {
+            return new CutoverItem.Passed(rule, summaryIfPassed);
         }
         @Nullable String reason = accepted.get(new Scope(rule, Optional.empty()));
-        List<CutoverFinding> open = unread.stream()
+        List<CutoverFinding> open = unverified.stream()
                 .filter(finding -> !accepted.containsKey(scope(finding)))
                 .toList();
         if (reason == null && !open.isEmpty()) {
@@ -70,12 +80,12 @@ final class Findings {
                 rule,
                 reason != null
                         ? reason
-                        : unread.stream()
+                        : unverified.stream()
                                 .map(this::scope)
                                 .map(accepted::get)
                                 .distinct()
                                 .collect(Collectors.joining("; ")),
-                unread.stream().map(CutoverFinding::accepted).toList());
+                unverified.stream().map(CutoverFinding::accepted).toList());
     }
 
     private Scope scope(CutoverFinding finding) {

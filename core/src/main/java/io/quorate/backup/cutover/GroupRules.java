@@ -17,7 +17,10 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Whether groups are at the target, nobody reads any more, and the way back is kept. */
+/**
+ * Checks three rules for {@link CutoverCheck}: the groups have committed offsets at the target, they have no active members, and a recent
+ * backup holds the source's offsets for a rollback.
+ */
 final class GroupRules {
     private static final Set<GroupType> COMPARED = Set.of(GroupType.CLASSIC, GroupType.CONSUMER, GroupType.UNKNOWN);
 
@@ -30,7 +33,7 @@ final class GroupRules {
     CutoverItem groupsPresent() {
         Findings findings = new Findings(CutoverRule.GROUPS_PRESENT);
         cutover.readGroups(findings);
-        otherTypes(findings);
+        reportUncomparedGroupTypes(findings);
         if (cutover.target().groups().value().isPresent()) {
             cutover.commits().forEach((id, commits) -> {
                 @Nullable
@@ -42,7 +45,7 @@ final class GroupRules {
                                     + " at the source, no such group at the target",
                             "Check MirrorMaker's group filter, and wait for sync.group.offsets.interval.seconds");
                 } else if (there.partitions().value().isPresent()) {
-                    commits.forEach((partition, commit) -> present(id, partition, commit, findings));
+                    commits.forEach((partition, commit) -> checkCommitAtTarget(id, partition, commit, findings));
                 }
             });
         }
@@ -51,8 +54,8 @@ final class GroupRules {
                 cutover.settings().accepted());
     }
 
-    /** Share and streams groups keep their place elsewhere, and no mirror translates it. */
-    private void otherTypes(Findings findings) {
+    /** Reports share and Streams groups as unverified, because this check does not compare their offsets. */
+    private void reportUncomparedGroupTypes(Findings findings) {
         findings.read("groups of every type of the source", cutover.source().members())
                 .ifPresent(all -> new TreeMap<>(all).forEach((id, group) -> group.value()
                         .filter(one -> cutover.settings().groups().test(id) && !COMPARED.contains(one.type()))
@@ -62,9 +65,9 @@ final class GroupRules {
                                 "Migrate it manually, and exclude it with groups(...)"))));
     }
 
-    private void present(String id, TopicPartition partition, long commit, Findings findings) {
+    private void checkCommitAtTarget(String id, TopicPartition partition, long commit, Findings findings) {
         String subject = "group " + id + " in " + partition;
-        within(subject + " at the source", commit, cutover.sourceLog(partition), findings);
+        checkWithinLog(subject + " at the source", commit, cutover.sourceLog(partition), findings);
         Optional<Long> there = cutover.targetCommit(id, partition);
         if (there.isEmpty()) {
             findings.wrong(
@@ -73,11 +76,11 @@ final class GroupRules {
                     "Wait for the next checkpoint; if the partition has"
                             + " no records, commit offset 0 at the target manually");
         } else {
-            within(subject + " at the target", there.get(), cutover.targetLog(partition), findings);
+            checkWithinLog(subject + " at the target", there.get(), cutover.targetLog(partition), findings);
         }
     }
 
-    private static void within(String subject, long commit, Optional<SeenLog> log, Findings findings) {
+    private static void checkWithinLog(String subject, long commit, Optional<SeenLog> log, Findings findings) {
         if (log.isEmpty()) {
             findings.unread(
                     subject, "the log could not be read, so committed offset " + commit + " may be out of range");
@@ -92,12 +95,12 @@ final class GroupRules {
 
     CutoverItem noActiveMembers() {
         Findings findings = new Findings(CutoverRule.NO_ACTIVE_MEMBERS);
-        int seen = active(
+        int seen = reportActiveGroups(
                         "source",
                         cutover.source().members(),
                         "Stop its consumers, or its commits will outrun the translated offsets",
                         findings)
-                + active(
+                + reportActiveGroups(
                         "target",
                         cutover.target().members(),
                         "Stop its consumers: MirrorMaker does not sync offsets to an active group",
@@ -107,13 +110,14 @@ final class GroupRules {
                 cutover.settings().accepted());
     }
 
-    private int active(
+    /** Adds a violation for each group that has members and is affected by the cutover. Returns the number of groups that were examined. */
+    private int reportActiveGroups(
             String side, Observed<Map<String, Observed<GroupDescription>>> members, String remedy, Findings findings) {
         Map<String, Observed<GroupDescription>> groups = new TreeMap<>(
                 findings.read("members of the groups of the " + side, members).orElse(Map.of()));
         groups.keySet().removeIf(id -> !cutover.settings().groups().test(id));
         groups.forEach((id, group) -> findings.read("members of group " + id + " at the " + side, group)
-                .filter(one -> !one.members().isEmpty() && concerns(side, one))
+                .filter(one -> !one.members().isEmpty() && isAffectedByCutover(side, one))
                 .ifPresent(one -> findings.wrong(
                         "group " + id + " at the " + side,
                         Text.count(one.members().size(), "member") + ", including "
@@ -123,8 +127,8 @@ final class GroupRules {
         return groups.size();
     }
 
-    /** A group that moves, or one that reads what moves. Others read on as they like. */
-    private boolean concerns(String side, GroupDescription group) {
+    /** Returns whether the group is migrated, or has a member that is assigned a migrated partition. Other groups may keep running. */
+    private boolean isAffectedByCutover(String side, GroupDescription group) {
         return cutover.commits().containsKey(group.groupId())
                 || group.members().stream()
                         .flatMap(member -> member.assignment().stream())
@@ -140,7 +144,7 @@ final class GroupRules {
             findings.wrong(
                     "offsets of the source", "no backup was given", "Take one now: quorate.backup().writeTo(file)");
         } else {
-            rollback(backup.get(), findings);
+            checkRollbackBackup(backup.get(), findings);
         }
         return findings.item(
                 "the backup has the committed offsets of "
@@ -148,27 +152,27 @@ final class GroupRules {
                 cutover.settings().accepted());
     }
 
-    private void rollback(ClusterBackup backup, Findings findings) {
-        String of = cutover.source().state().clusterId();
+    private void checkRollbackBackup(ClusterBackup backup, Findings findings) {
+        String sourceClusterId = cutover.source().state().clusterId();
         Duration age =
                 Duration.between(backup.observedAt(), cutover.source().state().observedAt());
-        Duration most = cutover.settings().rollbackAge();
-        if (!backup.clusterId().equals(of)) {
+        Duration maxAge = cutover.settings().rollbackAge();
+        if (!backup.clusterId().equals(sourceClusterId)) {
             findings.wrong(
                     "backup",
-                    "belongs to cluster " + backup.clusterId() + ", but the source is " + of,
+                    "belongs to cluster " + backup.clusterId() + ", but the source is " + sourceClusterId,
                     "Take a backup of the source");
-        } else if (age.compareTo(most) > 0) {
+        } else if (age.compareTo(maxAge) > 0) {
             findings.wrong(
                     "backup",
-                    "is " + Text.duration(age) + " old; the limit is " + Text.duration(most),
+                    "is " + Text.duration(age) + " old; the limit is " + Text.duration(maxAge),
                     "Take a new backup of the source");
         }
         findings.read("groups in the backup", backup.groups()).ifPresent(saved -> cutover.commits()
-                .forEach((id, commits) -> saved(id, commits, saved.get(id), findings)));
+                .forEach((id, commits) -> checkGroupInBackup(id, commits, saved.get(id), findings)));
     }
 
-    private static void saved(
+    private static void checkGroupInBackup(
             String id, Map<TopicPartition, Long> commits, @Nullable GroupBackup group, Findings findings) {
         if (group == null) {
             findings.wrong("group " + id, "is not in the backup", "Take a new backup of the source");

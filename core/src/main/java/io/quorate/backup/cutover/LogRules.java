@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** What the ends of the logs say. */
+/** Checks two rules for {@link CutoverCheck}: the source's end offsets have stopped moving, and every partition is fully mirrored. */
 final class LogRules {
     private final Cutover cutover;
 

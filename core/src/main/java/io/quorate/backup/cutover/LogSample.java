@@ -10,10 +10,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** The records that were read from one log, and the offset ranges in which there are no others. */
+/**
+ * The sampled records of one partition's log. It also knows which offset ranges were read completely, so that a record that does not exist
+ * can be told from one that was not sampled.
+ */
 final class LogSample {
     private final SeenLog log;
     private final NavigableMap<Long, RecordStamp> records = new TreeMap<>();
+    /** The ranges that were read completely: the exclusive end offset by start offset. Ranges may overlap. */
     private final NavigableMap<Long, Long> ranges = new TreeMap<>();
     private boolean skipsOffsets;
 
@@ -65,7 +69,7 @@ final class LogSample {
         return List.copyOf(records.values());
     }
 
-    /** The records from an offset up to the first one that was not read. */
+    /** Returns the records from an offset on, up to the first offset that was not read. */
     List<RecordStamp> from(long offset) {
         return List.copyOf(records.subMap(offset, readUntil(offset)).values());
     }
@@ -80,6 +84,7 @@ final class LogSample {
         return readUntil(offset) >= log.end();
     }
 
+    /** Returns the first offset that was not read, at or after both the given offset and the log start. */
     private long readUntil(long offset) {
         long until = Math.max(offset, log.start());
         for (Map.Entry<Long, Long> range : ranges.entrySet()) {

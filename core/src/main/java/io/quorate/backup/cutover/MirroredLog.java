@@ -14,7 +14,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Matches the sampled records of a partition with those of its copy. A mirror keeps their order, but repeats some after a restart. */
+/**
+ * Matches the sampled records of a source partition (originals) with those of its mirror (copies), for {@link DrainedPartition} and
+ * {@link CommitRule}. Offsets differ between the clusters, so records are matched by checksum, and also by timestamp if the target keeps
+ * timestamps. A mirror preserves the order of records, but repeats some after a restart.
+ */
 final class MirroredLog {
     static final String READ_MORE =
             "Raise sampleSize and callTimeout of both observers, or compare the records yourself and use acceptUnknown";
@@ -103,21 +107,21 @@ final class MirroredLog {
         return originals.getOrDefault(identity(record), List.of()).size() == 1;
     }
 
-    /** The last copy of a record that can be told from all others. */
+    /** Returns the last sampled copy of a record; empty if there is none, or if the match is ambiguous. */
     Optional<RecordStamp> copyOf(RecordStamp original) {
         return copies.getOrDefault(identity(original), List.of()).stream()
-                .filter(copy -> isCertain(original, copy))
+                .filter(copy -> isUnambiguousMatch(original, copy))
                 .reduce((earlier, later) -> later);
     }
 
     Optional<RecordStamp> originalOf(RecordStamp copy) {
         return originals.getOrDefault(identity(copy), List.of()).stream()
                 .findFirst()
-                .filter(original -> isCertain(original, copy));
+                .filter(original -> isUnambiguousMatch(original, copy));
     }
 
     /** A value may recur outside the sample, so without timestamps the following records must match too. */
-    private boolean isCertain(RecordStamp original, RecordStamp copy) {
+    private boolean isUnambiguousMatch(RecordStamp original, RecordStamp copy) {
         return isUnique(original)
                 && (!restamped
                         || source.isCompleteFrom(0)
@@ -126,7 +130,10 @@ final class MirroredLog {
                                 .equals(target.next(copy.offset() + 1).map(this::identity)));
     }
 
-    /** The originals that are not among the candidates. Equal records are counted. */
+    /**
+     * Returns the wanted originals that have no match among the candidates, except those that compaction may have removed. Each candidate
+     * matches only one original.
+     */
     List<RecordStamp> missing(List<RecordStamp> wanted, List<RecordStamp> candidates) {
         Map<Identity, Integer> left = new HashMap<>();
         candidates.forEach(copy -> left.merge(identity(copy), 1, Integer::sum));
@@ -157,7 +164,9 @@ final class MirroredLog {
                                 && !copiedKeys.contains(key)));
     }
 
-    /** Also true if a newer record with its key may be among those that were not read. */
+    /**
+     * Like {@link #isCompacted}, but also true if a newer record with the same key may be among the source's records that were not read.
+     */
     boolean mayBeCompacted(RecordStamp record) {
         return isCompacted(record) || (mayLackCopy(record) && !source.isCompleteFrom(record.offset()));
     }
@@ -225,7 +234,10 @@ final class MirroredLog {
                         < originals.getOrDefault(identity(record), List.of()).size();
     }
 
-    /** Whether timestamps show that a record precedes those of a time: they must rise in both samples, apart from a small skew. */
+    /**
+     * Returns whether timestamps prove that a record precedes, in the log, the records of a given time. That requires original timestamps
+     * that rise in both samples, apart from a small skew.
+     */
     boolean precedes(RecordStamp record, Instant time) {
         return !restamped
                 && record.hasTimestamp()

@@ -17,12 +17,12 @@ public record SeenLog(long start, long firstEnd, long end, Observed<Optional<Rec
         return start >= end;
     }
 
-    /** Empty also if it was not read. */
+    /** Returns the last record; empty if the log has none, or if it could not be read. */
     Optional<RecordStamp> lastRecord() {
         return last.orElse(Optional.empty());
     }
 
-    /** Known to end with a record, not with the marker of a transaction. */
+    /** Returns whether the last offset is known to hold a record rather than a transaction marker. */
     boolean endsWithRecord() {
         return lastRecord().filter(record -> record.offset() == end - 1).isPresent();
     }

@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What is said of topics: their partitions, their configs, and whether they can be written to. */
+/**
+ * Checks three rules for {@link CutoverCheck}: topics have the same partition counts and the same configs in both clusters, and no
+ * partition is offline or under min ISR.
+ */
 final class TopicItems {
     private static final String HEARTBEATS =
             "MirrorMaker prefixes a name that ends in heartbeats with the source's alias:"
@@ -108,14 +111,14 @@ final class TopicItems {
                     "topic configs of the target", cutover.target().state().topicConfigs());
             if (source.isPresent() && target.isPresent()) {
                 for (Topic topic : cutover.topics()) {
-                    @Nullable ConfigSet here = source.get().get(topic.name());
+                    @Nullable ConfigSet sourceConfigs = source.get().get(topic.name());
                     @Nullable ConfigSet there = target.get().get(cutover.targetName(topic.name()));
-                    if (here == null || there == null) {
+                    if (sourceConfigs == null || there == null) {
                         findings.unread(
                                 "topic " + topic.name(),
-                                "its configs could not be read at the " + (here == null ? "source" : "target"));
+                                "its configs could not be read at the " + (sourceConfigs == null ? "source" : "target"));
                     } else {
-                        compare(topic.name(), here, there, findings);
+                        reportConfigDifferences(topic.name(), sourceConfigs, there, findings);
                     }
                 }
             }
@@ -127,16 +130,16 @@ final class TopicItems {
                 cutover.settings().accepted());
     }
 
-    private void compare(String topic, ConfigSet here, ConfigSet there, Findings findings) {
+    private void reportConfigDifferences(String topic, ConfigSet sourceConfigs, ConfigSet there, Findings findings) {
         Set<String> keys = new TreeSet<>(CutoverCheck.COMPARED_CONFIGS);
-        keys.addAll(setOnTopic(here));
-        keys.addAll(setOnTopic(there));
+        keys.addAll(overriddenKeys(sourceConfigs));
+        keys.addAll(overriddenKeys(there));
         keys.removeAll(cutover.settings().mayDiffer());
         for (String key : keys) {
-            Optional<String> mine = here.value(key);
+            Optional<String> mine = sourceConfigs.value(key);
             Optional<String> other = there.value(key);
             if (mine.isEmpty() && other.isEmpty()) {
-                // A release that does not know the key on either side has nothing to differ in.
+                // Neither cluster reports the key, so there is nothing to compare.
                 continue;
             }
             if (mine.isEmpty() || other.isEmpty() || !same(key, mine.get(), other.get())) {
@@ -144,20 +147,20 @@ final class TopicItems {
                         "topic " + topic,
                         key + " is " + mine.orElse("not set") + " at the source and " + other.orElse("not set")
                                 + " at the target",
-                        remedy(topic, key, here) + ", or list it in configsThatMayDiffer");
+                        remedy(topic, key, sourceConfigs) + ", or list it in configsThatMayDiffer");
             }
         }
     }
 
-    private String remedy(String topic, String key, ConfigSet here) {
+    private String remedy(String topic, String key, ConfigSet sourceConfigs) {
         String copy = cutover.targetName(topic);
-        if (here.value(key).isEmpty()) {
+        if (sourceConfigs.value(key).isEmpty()) {
             return "Remove any override of " + key + " from " + copy + " at the target";
         }
-        if (setOnTopic(here).contains(key) || NOT_SYNCED.matcher(key).matches()) {
+        if (overriddenKeys(sourceConfigs).contains(key) || NOT_SYNCED.matcher(key).matches()) {
             return "Set " + key + " on " + copy + " at the target";
         }
-        String value = "=" + here.value(key).orElseThrow();
+        String value = "=" + sourceConfigs.value(key).orElseThrow();
         return "MirrorMaker may remove an override from the copy, so set "
                 + InheritedConfigs.brokerKey(key)
                         .map(name -> name + value + " on the target's brokers or ")
@@ -165,7 +168,7 @@ final class TopicItems {
                 + key + value + " on " + topic + " at the source";
     }
 
-    private static Set<String> setOnTopic(ConfigSet configs) {
+    private static Set<String> overriddenKeys(ConfigSet configs) {
         Set<String> keys = new TreeSet<>();
         configs.values().forEach((key, value) -> {
             if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
@@ -175,7 +178,7 @@ final class TopicItems {
         return keys;
     }
 
-    /** Brokers keep the order of a list as it was written. */
+    /** Compares {@code cleanup.policy} as a set, because brokers report a list in the order in which it was written. */
     private static boolean same(String key, String mine, String other) {
         return key.equals("cleanup.policy")
                 ? Set.copyOf(Arrays.asList(mine.split(",", -1))).equals(Set.copyOf(Arrays.asList(other.split(",", -1))))
@@ -184,14 +187,15 @@ final class TopicItems {
 
     CutoverItem minIsrMet() {
         Findings findings = new Findings(CutoverRule.MIN_ISR_MET);
-        int seen = minIsr("source", cutover.source().state(), findings)
-                + minIsr("target", cutover.target().state(), findings);
+        int seen = reportUnderMinIsr("source", cutover.source().state(), findings)
+                + reportUnderMinIsr("target", cutover.target().state(), findings);
         return findings.item(
                 Text.count(seen, "topic") + " in both clusters, including internal topics",
                 cutover.settings().accepted());
     }
 
-    private static int minIsr(String side, ClusterState state, Findings findings) {
+    /** Adds a violation for each partition that is offline or under min ISR. Returns the number of topics that were examined. */
+    private static int reportUnderMinIsr(String side, ClusterState state, Findings findings) {
         Map<String, Topic> topics =
                 findings.read("topics of the " + side, state.topics()).orElse(Map.of());
         state.topicVisibility()

@@ -17,7 +17,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Restores ACLs so that no ALLOW ACL exists without the backup's DENY ACLs that restrict it. */
 final class AclOrder {
-    /** A restore only creates, so the ACLs that exist make no step wait. */
+    /** Stands in for the target's ACLs. A restore only creates ACLs, so no step has to wait because of an existing one. */
     private static final AccessState NO_ACLS =
             new AccessState("", AccessBackup.notAsked(), AccessState.WithoutAcls.DENIED);
 
@@ -26,13 +26,16 @@ final class AclOrder {
     private final List<AccessStep> done = new ArrayList<>();
     private final Map<RestoreStep, Gap> failures = new HashMap<>();
 
-    /** The missing steps are those of a fresh plan: they include DENY ACLs that were deleted after the caller's plan was made. */
+    /**
+     * Takes as {@code missing} the writes of a fresh plan, because these include DENY ACLs that were deleted after the caller's plan was
+     * made. The writer applies steps and returns their failures.
+     */
     AclOrder(List<RestoreStep> missing, Function<List<RestoreStep>, Map<RestoreStep, Gap>> writer) {
         this.missing = new AccessChanges(
                 "",
                 missing.stream()
                         .filter(RestoreStep.CreateAcl.class::isInstance)
-                        .map(AclOrder::change)
+                        .map(AclOrder::toAccessStep)
                         .toList(),
                 List.of());
         this.writer = writer;
@@ -45,28 +48,29 @@ final class AclOrder {
                 .collect(Collectors.partitioningBy(
                         step -> ((RestoreStep.CreateAcl) step).acl().pattern().resourceType() == ResourceType.CLUSTER));
         for (boolean isOnCluster : List.of(false, true)) {
-            List<RestoreStep> left = writeSafe(writeSafe(onCluster.getOrDefault(isOnCluster, List.of())));
+            // The second pass creates the ALLOW ACLs that had to wait for DENY ACLs of the first pass.
+            List<RestoreStep> left = writeSafeSteps(writeSafeSteps(onCluster.getOrDefault(isOnCluster, List.of())));
             Map<AccessStep, String> reasons = missing.waiting(NO_ACLS, done);
             left.forEach(step -> failures.put(
-                    step, new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(change(step)) + "; plan again")));
+                    step, new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(toAccessStep(step)) + "; plan again")));
         }
         return failures;
     }
 
-    /** Returns the steps that must wait. */
-    private List<RestoreStep> writeSafe(List<RestoreStep> steps) {
+    /** Applies the steps that are safe now, and records their outcomes. Returns the steps that must wait. */
+    private List<RestoreStep> writeSafeSteps(List<RestoreStep> steps) {
         Map<AccessStep, String> waiting = missing.waiting(NO_ACLS, done);
         List<RestoreStep> safe = steps.stream()
-                .filter(step -> !waiting.containsKey(change(step)))
+                .filter(step -> !waiting.containsKey(toAccessStep(step)))
                 .toList();
         if (!safe.isEmpty()) {
             failures.putAll(writer.apply(safe));
-            safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(change(step)));
+            safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(toAccessStep(step)));
         }
-        return steps.stream().filter(step -> waiting.containsKey(change(step))).toList();
+        return steps.stream().filter(step -> waiting.containsKey(toAccessStep(step))).toList();
     }
 
-    private static AccessStep change(RestoreStep step) {
+    private static AccessStep toAccessStep(RestoreStep step) {
         return new AccessStep.CreateAcl(((RestoreStep.CreateAcl) step).acl());
     }
 }

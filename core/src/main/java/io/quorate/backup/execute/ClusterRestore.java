@@ -137,7 +137,7 @@ public final class ClusterRestore {
                 results.put(step.item(), new StepResult.AlreadyDone(step));
             }
         }
-        Map<RestoreStep, Gap> refused = failures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
+        Map<RestoreStep, Gap> refused = writeAndCollectFailures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
         refused.forEach((step, gap) -> results.put(step.item(), new StepResult.Failed(step, gap)));
         if (refused.isEmpty()) {
             for (RestoreSection section : RestoreSection.values()) {
@@ -160,7 +160,7 @@ public final class ClusterRestore {
         Map<RestoreStep, Gap> failed = elrLosses(steps, plan.options());
         List<RestoreStep> harmless =
                 steps.stream().filter(step -> !failed.containsKey(step)).toList();
-        failed.putAll(failures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
+        failed.putAll(writeAndCollectFailures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
         return failed;
     }
 
@@ -194,6 +194,10 @@ public final class ClusterRestore {
         return losses;
     }
 
+    /**
+     * Plans again after writes with an unknown outcome. A step was applied if the new plan no longer has a write for its item, and was not
+     * applied if the plan has the same write. In any other case, or if the plan is stale, the outcome stays unknown.
+     */
     private Function<RestoreStep, Recheck> recheck(RestorePlan plan) {
         RestorePlan now = plan(plan.backup(), plan.options());
         boolean current = plan.outdatedBy(now).isEmpty();
@@ -211,7 +215,8 @@ public final class ClusterRestore {
         return writes;
     }
 
-    private Map<RestoreStep, Gap> failures(
+    /** Writes or validates the steps, depending on the mode, and returns those that failed. */
+    private Map<RestoreStep, Gap> writeAndCollectFailures(
             List<RestoreStep> steps,
             WriteMode mode,
             Function<List<RestoreStep>, Function<RestoreStep, Recheck>> recheck) {

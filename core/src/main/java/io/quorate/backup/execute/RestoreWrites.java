@@ -29,7 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** Turns the steps of a restore into writes. */
+/** Sends the Admin requests for the steps of a restore, for {@link ClusterRestore}. */
 final class RestoreWrites {
     private final AdminCalls calls;
 
@@ -37,16 +37,16 @@ final class RestoreWrites {
         this.calls = calls;
     }
 
-    /** Returns the failures. What brokers cannot validate (ACLs, commits) is left out of a validation. */
+    /** Writes or validates the steps, and returns the failures. A validation leaves out ACLs and offsets, which brokers cannot validate. */
     Map<RestoreStep, KafkaException> write(List<RestoreStep> steps, WriteMode mode) {
         Map<RestoreStep, KafkaException> failures = new LinkedHashMap<>();
-        failures.putAll(topics(only(CreateTopic.class, steps), mode));
-        failures.putAll(partitions(only(AddPartitions.class, steps), mode));
-        failures.putAll(configs(only(SetConfigs.class, steps), mode));
-        failures.putAll(quotas(only(SetQuota.class, steps), mode));
+        failures.putAll(createTopics(only(CreateTopic.class, steps), mode));
+        failures.putAll(addPartitions(only(AddPartitions.class, steps), mode));
+        failures.putAll(alterConfigs(only(SetConfigs.class, steps), mode));
+        failures.putAll(alterQuotas(only(SetQuota.class, steps), mode));
         if (mode == WriteMode.APPLY) {
-            failures.putAll(acls(only(CreateAcl.class, steps)));
-            failures.putAll(offsets(only(CommitOffsets.class, steps)));
+            failures.putAll(createAcls(only(CreateAcl.class, steps)));
+            failures.putAll(commitOffsets(only(CommitOffsets.class, steps)));
         }
         return failures;
     }
@@ -55,7 +55,7 @@ final class RestoreWrites {
         return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private Map<CreateTopic, KafkaException> topics(List<CreateTopic> steps, WriteMode mode) {
+    private Map<CreateTopic, KafkaException> createTopics(List<CreateTopic> steps, WriteMode mode) {
         return AdminCalls.byKey(
                 steps,
                 CreateTopic::topic,
@@ -73,13 +73,13 @@ final class RestoreWrites {
                 .configs(step.configs());
     }
 
-    private Map<AddPartitions, KafkaException> partitions(List<AddPartitions> steps, WriteMode mode) {
+    private Map<AddPartitions, KafkaException> addPartitions(List<AddPartitions> steps, WriteMode mode) {
         Map<String, NewPartitions> wanted = new HashMap<>();
         steps.forEach(step -> wanted.put(step.topic(), NewPartitions.increaseTo(step.to())));
         return AdminCalls.byKey(steps, AddPartitions::topic, calls.topics().addPartitions(wanted, mode));
     }
 
-    private Map<SetConfigs, KafkaException> configs(List<SetConfigs> steps, WriteMode mode) {
+    private Map<SetConfigs, KafkaException> alterConfigs(List<SetConfigs> steps, WriteMode mode) {
         Map<ConfigResource, Collection<AlterConfigOp>> wanted = new HashMap<>();
         for (SetConfigs step : steps) {
             List<AlterConfigOp> sets = step.values().entrySet().stream()
@@ -95,7 +95,7 @@ final class RestoreWrites {
         return step.scope().resource(step.name());
     }
 
-    private Map<SetQuota, KafkaException> quotas(List<SetQuota> steps, WriteMode mode) {
+    private Map<SetQuota, KafkaException> alterQuotas(List<SetQuota> steps, WriteMode mode) {
         Map<ClientQuotaEntity, List<ClientQuotaAlteration.Op>> wanted = new LinkedHashMap<>();
         steps.forEach(step -> wanted.put(
                 entity(step),
@@ -109,13 +109,13 @@ final class RestoreWrites {
         return step.quota().kafkaEntity();
     }
 
-    private Map<CreateAcl, KafkaException> acls(List<CreateAcl> steps) {
+    private Map<CreateAcl, KafkaException> createAcls(List<CreateAcl> steps) {
         List<AclBinding> wanted = steps.stream().map(CreateAcl::acl).toList();
         return AdminCalls.byKey(steps, CreateAcl::acl, calls.access().createAcls(wanted));
     }
 
-    /** Kafka takes or leaves each partition by itself, so the step is done only if all are. */
-    private Map<CommitOffsets, KafkaException> offsets(List<CommitOffsets> steps) {
+    /** Kafka accepts or rejects each partition separately, so a step succeeds only if all its partitions do. */
+    private Map<CommitOffsets, KafkaException> commitOffsets(List<CommitOffsets> steps) {
         Map<String, KafkaException> failures = new HashMap<>();
         Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = new LinkedHashMap<>();
         for (CommitOffsets step : steps) {

@@ -128,24 +128,26 @@ public final class ClusterExport {
                 : new CommittedRecords(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
                         .in(
                                 groups,
-                                ids -> withGroups(state, ids::contains).groups().orElse(Map.of()));
+                                ids -> observeGroupsIntoBackup(state, ids::contains).groups().orElse(Map.of()));
     }
 
     /**
-     * What was seen, twice: as the cluster is, and as a backup has it.
+     * One observation of a restore's target, in two forms.
      *
-     * @param state the cluster with the effective values of the configs that were asked for
-     * @param backup the backup, without times of records
+     * @param state the cluster, with the effective values of the requested topic configs
+     * @param backup the same cluster as a backup, without record timestamps
      */
     record Seen(ClusterState state, ClusterBackup backup) {}
 
+    /** Observes the target of a restore for {@link RestoreObserver}. */
     Seen read(Set<String> effectiveTopicConfigs, Set<String> wantedTopics) {
         ClusterObserver.Builder observer = observer().topicConfigKeys(effectiveTopicConfigs);
         ClusterState state = observer.build().observe();
         if (state.topicVisibility().gap().isEmpty()) {
             return new Seen(state, backup(state));
         }
-        // Described by name, each wanted topic is found, absent or denied, whichever others are hidden.
+        // The listing may hide topics. Describing by name shows whether each wanted topic exists, is absent or is
+        // denied.
         ClusterState named = observer.topicsByName(wantedTopics).build().observe();
         return new Seen(
                 named,
@@ -162,7 +164,7 @@ public final class ClusterExport {
         return assumeVisible ? observer.assumeAllTopicsVisible() : observer;
     }
 
-    private ClusterBackup withGroups(ClusterState state, Predicate<String> wanted) {
+    private ClusterBackup observeGroupsIntoBackup(ClusterState state, Predicate<String> wanted) {
         return ClusterBackup.of(
                 state,
                 ConsumerGroups.builder(calls.admin())
@@ -189,7 +191,7 @@ public final class ClusterExport {
                 .map(groups -> ClusterBackup.of(state, Observed.present(Map.of())).toBuilder()
                         .groups(Observed.present(groups))
                         .build())
-                .orElseGet(() -> withGroups(state, id -> true));
+                .orElseGet(() -> observeGroupsIntoBackup(state, id -> true));
         var ofGroups = configs.groups(first.groups().orElse(Map.of()).keySet());
         return first.toBuilder()
                 .configs(ConfigScope.BROKER, brokers.get())

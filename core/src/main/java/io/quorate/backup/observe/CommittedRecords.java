@@ -25,7 +25,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Adds to the commits of groups what they mean: the log, and the time of the record that is read next. */
+/**
+ * Adds two facts to each committed offset that {@link ClusterExport} saves: the offset range of its log, and the record timestamp from
+ * which a restore can find the position in another log.
+ */
 final class CommittedRecords {
     private final LogOffsets logs;
     private final RecordTimes times;
@@ -39,27 +42,28 @@ final class CommittedRecords {
         this.deadline = windows.time().now().plus(patience);
     }
 
-    /** {@code again} reads the groups with the given ids once more. */
+    /** Returns the groups with log ranges and timestamps. {@code rereadGroups} reads the groups with the given ids once more. */
     Observed<Map<String, GroupBackup>> in(
-            Observed<Map<String, GroupBackup>> groups, Function<Set<String>, Map<String, GroupBackup>> again) {
+            Observed<Map<String, GroupBackup>> groups, Function<Set<String>, Map<String, GroupBackup>> rereadGroups) {
         if (groups.value().isEmpty()) {
             return groups;
         }
         Map<String, GroupBackup> all = new TreeMap<>(groups.value().get());
-        var ranges = ranges(all.values());
+        var ranges = readLogRanges(all.values());
         Map<TopicPartition, LogRange> first = known(ranges);
-        // A group may have committed and purged its log since. Its commit must be read after the start, and before the
-        // end.
+        // An offset below the log start may be stale: the group may have committed again and purged the log between
+        // the two reads. Such groups are read again, so that their offsets are read after the log start and before the
+        // log end.
         Map<String, GroupBackup> suspects = new HashMap<>(all);
         suspects.values().removeIf(group -> positions(List.of(group)).stream().noneMatch(position -> {
             LogRange log = first.get(position.partition());
             return log != null && position.offset() < log.start();
         }));
         if (!suspects.isEmpty()) {
-            Map<String, GroupBackup> later = new HashMap<>(again.apply(suspects.keySet()));
+            Map<String, GroupBackup> later = new HashMap<>(rereadGroups.apply(suspects.keySet()));
             later.values().removeIf(group -> !group.offsets().isComplete());
             all.putAll(later);
-            var laterRanges = ranges(later.values());
+            var laterRanges = readLogRanges(later.values());
             ranges.putAll(laterRanges);
             known(laterRanges)
                     .forEach((partition, log) -> ranges.put(
@@ -71,7 +75,7 @@ final class CommittedRecords {
         Map<Position, Instant> saved = new HashMap<>();
         found.forEach((position, time) -> time.orElse(Optional.empty()).ifPresent(at -> saved.put(position, at)));
         found.putAll(markers.check(saved, known(ranges), deadline));
-        all.replaceAll((id, group) -> with(group, ranges, found));
+        all.replaceAll((id, group) -> withRangesAndTimes(group, ranges, found));
         return Observed.of(all, groups.gaps());
     }
 
@@ -83,7 +87,7 @@ final class CommittedRecords {
         return positions;
     }
 
-    private Map<TopicPartition, Observed<LogRange>> ranges(Collection<GroupBackup> groups) {
+    private Map<TopicPartition, Observed<LogRange>> readLogRanges(Collection<GroupBackup> groups) {
         return logs.ranges(positions(groups).stream().map(Position::partition).collect(Collectors.toSet()));
     }
 
@@ -93,7 +97,7 @@ final class CommittedRecords {
         return known;
     }
 
-    private static GroupBackup with(
+    private static GroupBackup withRangesAndTimes(
             GroupBackup group,
             Map<TopicPartition, Observed<LogRange>> ranges,
             Map<Position, Observed<Optional<Instant>>> times) {

@@ -19,7 +19,7 @@ final class DeletedTopics {
 
     /** A gap alone proves no deletion, because a lagging broker also answers "not found". So the topics are listed again. */
     static ClusterBackup resolve(ClusterBackup backup, Supplier<Observed<Set<String>>> listing) {
-        if (backup.gaps().stream().noneMatch(gap -> isAbout(gap, any -> true))) {
+        if (backup.gaps().stream().noneMatch(gap -> mayBeCausedByDeletion(gap, any -> true))) {
             return backup;
         }
         return listing.get()
@@ -51,12 +51,15 @@ final class DeletedTopics {
     }
 
     private static <T> Observed<T> withoutGaps(Observed<T> section, Predicate<String> deleted) {
-        var gaps = section.gaps().stream().filter(gap -> !isAbout(gap, deleted)).toList();
+        var gaps = section.gaps().stream().filter(gap -> !mayBeCausedByDeletion(gap, deleted)).toList();
         return section.value().map(value -> Observed.of(value, gaps)).orElse(section);
     }
 
-    /** A request about a deleted partition can also time out. A denied topic is missing from the listing although it exists. */
-    private static boolean isAbout(Gap gap, Predicate<String> topics) {
+    /**
+     * Returns whether the deletion of one of these topics could explain the gap. That includes a timeout, which a request about a deleted
+     * partition can also end in. It excludes a denial, because a denied topic is missing from the listing although it exists.
+     */
+    private static boolean mayBeCausedByDeletion(Gap gap, Predicate<String> topics) {
         return (gap.kind() == Gap.Kind.VANISHED || gap.kind() == Gap.Kind.UNREACHABLE)
                 && GapSubjects.topicOf(gap).filter(topics).isPresent();
     }

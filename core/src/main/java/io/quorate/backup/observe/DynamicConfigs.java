@@ -20,11 +20,14 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Reads what was set dynamically on brokers, groups and metrics subscriptions. */
+/** Reads the dynamic configs of brokers, groups and client metrics subscriptions for {@link ClusterExport}. */
 final class DynamicConfigs {
 
-    /** Every other source is inherited, or a default, or a file of a node. By name: old clients do not have all of them. */
-    private static final Map<ConfigScope, String> OWN = Map.of(
+    /**
+     * The config source of a value that is set on the resource itself, rather than inherited, a default or static. The sources are text
+     * because old versions of kafka-clients lack some of the constants.
+     */
+    private static final Map<ConfigScope, String> OWN_CONFIG_SOURCES = Map.of(
             ConfigScope.GROUP, "DYNAMIC_GROUP_CONFIG",
             ConfigScope.CLIENT_METRICS, "DYNAMIC_CLIENT_METRICS_CONFIG");
 
@@ -32,14 +35,19 @@ final class DynamicConfigs {
     private final Supplier<Observed<Set<String>>> groupNames;
     private final Supplier<Observed<Set<String>>> subscriptions;
 
-    /** Asks for the names at once. Each method sends its request, and returns what waits for the answer. */
+    /**
+     * Starts listing the groups and subscriptions that have configs. Each read method sends its requests and returns a supplier that waits
+     * for the responses.
+     */
     DynamicConfigs(AdminCalls calls) {
         this.calls = calls;
         this.groupNames = names(calls, ConfigScope.GROUP);
         this.subscriptions = names(calls, ConfigScope.CLIENT_METRICS);
     }
 
-    /** Asks each broker by itself, and only those that are online: a dead one answers with its time-out. */
+    /**
+     * Reads the cluster-wide defaults, and each online broker's own configs. A fenced broker gets a gap, as a request to it would time out.
+     */
     Supplier<Observed<Map<String, ConfigBackup>>> brokers(Collection<Integer> online, Collection<Integer> registered) {
         Set<String> names = new TreeSet<>(Set.of(ConfigScope.EVERY_BROKER));
         online.forEach(nodeId -> names.add(String.valueOf(nodeId)));
@@ -54,7 +62,7 @@ final class DynamicConfigs {
         return read(ConfigScope.BROKER, names, offline);
     }
 
-    /** Reads those of the groups that were listed and of others that have configs. */
+    /** Reads the configs of the given groups, and of any other group id that has configs. */
     Supplier<Observed<Map<String, ConfigBackup>>> groups(Collection<String> listed) {
         if (!ClientFeature.GROUP_CONFIGS.isAvailable()) {
             return () -> Observed.unavailable(ClientFeature.GROUP_CONFIGS.gap("configs of groups"));
@@ -62,7 +70,7 @@ final class DynamicConfigs {
         Observed<Set<String>> named = groupNames.get();
         Set<String> all = new TreeSet<>(listed);
         named.value().ifPresent(all::addAll);
-        // A release that cannot list them may have configs of groups all the same (4.0).
+        // Kafka 4.0 has group configs but cannot list them, so give up only if no group id is known at all.
         if (all.isEmpty() && named.value().isEmpty()) {
             return () -> Observed.unavailable(named.gaps().get(0));
         }
@@ -90,10 +98,10 @@ final class DynamicConfigs {
                 : () -> Observed.unavailable(ClientFeature.CONFIG_RESOURCES.gap(subject));
     }
 
-    /** Things on which nothing is set are left out; if everything was denied, so is the section. */
+    /** Leaves out resources without dynamic configs. The section is unavailable if the read failed for every resource. */
     private Supplier<Observed<Map<String, ConfigBackup>>> read(
             ConfigScope scope, Collection<String> names, List<Gap> known) {
-        var replies = calls.configs().describe(names, scope::resource, (name, config) -> own(scope, name, config));
+        var replies = calls.configs().describe(names, scope::resource, (name, config) -> ownConfigs(scope, name, config));
         return () -> {
             Map<String, ConfigBackup> configs = new TreeMap<>();
             List<Gap> unread = replies.collect(scope::subject, configs::put);
@@ -106,8 +114,8 @@ final class DynamicConfigs {
         };
     }
 
-    private static ConfigBackup own(ConfigScope scope, String name, Config config) {
-        String source = OWN.getOrDefault(
+    private static ConfigBackup ownConfigs(ConfigScope scope, String name, Config config) {
+        String source = OWN_CONFIG_SOURCES.getOrDefault(
                 scope,
                 name.equals(ConfigScope.EVERY_BROKER) ? "DYNAMIC_DEFAULT_BROKER_CONFIG" : "DYNAMIC_BROKER_CONFIG");
         Map<String, String> values = new TreeMap<>();

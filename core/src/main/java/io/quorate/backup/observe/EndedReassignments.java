@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A reassignment that ends after its topic was described and before reassignments are listed leaves a replica list that is too long. */
+/**
+ * Corrects replica lists for {@link ClusterExport}. If a reassignment ends after its topic was described and before reassignments are
+ * listed, the topic seems to have both its old and its new replicas, and the backup would save a replication factor that is too high.
+ */
 final class EndedReassignments {
     /** How far a busy broker's metadata may be behind the controller's. No request tells how far it is. */
     private static final Duration METADATA_LAG = Duration.ofSeconds(5);
@@ -27,7 +30,7 @@ final class EndedReassignments {
 
     private EndedReassignments() {}
 
-    /** Describes the topics again to which that may have happened. Sends nothing while all replicas are in sync. */
+    /** Describes the possibly affected topics again, and keeps the shorter lists. Sends nothing while all replicas are in sync. */
     static ClusterState resolve(ClusterState state, AdminCalls calls, Time time) {
         return resolve(state, names -> describe(calls, names), time);
     }
@@ -50,7 +53,7 @@ final class EndedReassignments {
                         () -> {
                             Map<String, Topic> seen = describe.apply(Set.copyOf(suspects));
                             seen.forEach((name, again) ->
-                                    topics.computeIfPresent(name, (key, first) -> shorter(first, again)));
+                                    topics.computeIfPresent(name, (key, first) -> withShorterReplicaLists(first, again)));
                             suspects.retainAll(unconfirmed(state, seen));
                             return suspects;
                         },
@@ -81,7 +84,7 @@ final class EndedReassignments {
     }
 
     /** Chooses for each partition: a list that became longer belongs to a reassignment that started after the listing. */
-    private static Topic shorter(Topic first, Topic again) {
+    private static Topic withShorterReplicaLists(Topic first, Topic again) {
         if (!again.id().equals(first.id()) || again.partitionCount() < first.partitionCount()) {
             return first;
         }

@@ -20,17 +20,26 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads groups without their members and lag, which a backup does not hold. Since Kafka 3.8, a listing has type and state. */
+/**
+ * The fast path by which {@link ClusterExport} reads groups: it fetches only the committed offsets of the listed groups. A backup holds
+ * neither members nor lag, and since Kafka 3.8 a listing includes each group's type and state.
+ */
 final class ListedCommits {
-    /** By name: old clients do not have all of them. Share groups keep their offsets elsewhere. */
+    /**
+     * The group types that this class can read; share groups keep their offsets elsewhere. The types are text because old versions of
+     * kafka-clients lack some of the constants.
+     */
     private static final Set<String> TYPES = Set.of("CLASSIC", "CONSUMER", "STREAMS");
 
-    /** Others, such as the workers of Connect, read no partitions. */
+    /** The protocols of consumer groups. Groups with other protocols, such as those of Connect workers, consume no partitions. */
     private static final Set<String> PROTOCOLS = Set.of("consumer", "");
 
     private ListedCommits() {}
 
-    /** Empty if anything may be missing: {@code ConsumerGroups} then finds out what and why. */
+    /**
+     * Returns the groups by id, or empty if anything may be missing. The caller then falls back to {@code ConsumerGroups}, which finds out
+     * what is missing and why.
+     */
     static Optional<Map<String, GroupBackup>> read(
             AdminCalls calls, ClusterState state, Observed<Map<String, ListedGroup>> listing) {
         Map<String, ListedGroup> listed = new TreeMap<>(listing.orElse(Map.of()));

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** Asks where logs begin and end, and what they have at a time. */
+/** Asks partition leaders for offsets: the start and end of a log, or the first offset at or after a timestamp. */
 final class LogOffsets {
     private final LeaderCalls leaders;
 
@@ -54,7 +54,10 @@ final class LogOffsets {
                 : Observed.unavailable(gaps.get(0));
     }
 
-    /** A request has one question for a partition, so each further time of a partition goes into another one. */
+    /**
+     * Looks up the first record at or after each time. A request can hold only one timestamp per partition, so this may take several
+     * rounds.
+     */
     Map<PartitionTime, Observed<Found>> atTimes(Collection<PartitionTime> times) {
         Set<PartitionTime> open = new HashSet<>(times);
         Map<PartitionTime, Observed<Found>> found = new HashMap<>();
@@ -70,7 +73,7 @@ final class LogOffsets {
         return found;
     }
 
-    /** The answer of each partition. */
+    /** Sends one query for all the partitions, and waits for the results. */
     Map<TopicPartition, Observed<Found>> ask(OffsetQuery question, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Observed<Found>> answers = new HashMap<>();
         leaders.offsets(question, partitions, found -> new Found(found.offset(), found.timestamp()))

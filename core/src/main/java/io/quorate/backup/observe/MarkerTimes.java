@@ -22,18 +22,25 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Replaces saved times that may belong to a transaction marker or an aborted record. A mirror copies neither, and a marker has the broker's
- * time, which can be later than that of unread records. The time of any committed record up to the first unread one skips nothing.
- * A time whose check does not finish stays, with a gap. Without READ nothing shows which topics have transactions, so their times stay
- * without one, and only {@link TimeMatches} judges them during the restore.
+ * During a backup, replaces timestamps that may belong to a transaction marker or an aborted record. A mirror copies neither, and a marker
+ * has the broker's time, which can be later than that of records that the group has not consumed. A restore from such a timestamp would
+ * skip records. The replacement is the highest timestamp among the nearby committed records up to the group's next record, which skips
+ * nothing.
+ *
+ * <p>A timestamp whose check does not finish is kept, with a gap. Without READ on a topic, nothing shows whether it has transactions. Its
+ * timestamps are then kept without a gap, and only {@link TimeMatches} judges them during the restore.
  */
 record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
     /** The default of {@code producer.id.expiration.ms}: leaders know nothing of earlier transactions. */
     private static final Duration PRODUCER_EXPIRY = Duration.ofDays(1);
 
+    /** How many offsets on each side of a committed offset are read: first a few, then many if those held no usable record. */
     private static final List<Integer> REACHES = List.of(32, 4096);
 
-    /** Returns the times that replace saved ones, and those that remain unchecked. */
+    /**
+     * Returns the replacement timestamps, and with a gap the saved timestamps that could not be confirmed. A position without an entry
+     * keeps its timestamp.
+     */
     Map<Position, Observed<Optional<Instant>>> check(
             Map<Position, Instant> saved, Map<TopicPartition, LogRange> logs, Instant deadline) {
         Set<String> readable = windows.readable(saved.keySet().stream().map(Position::partition));
@@ -45,6 +52,8 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
         Instant forgotten = windows.time().now().minus(PRODUCER_EXPIRY);
         Set<Position> transactional = new HashSet<>();
         Map<Position, PartitionTime> unknown = new HashMap<>();
+        // A position needs a replacement if its partition has a transactional producer. If the producers were not
+        // read, or the timestamp is so old that the leader may have forgotten them, the record at that time decides.
         saved.forEach((position, time) -> {
             var state = producers.get(position.partition());
             if (state != null && state.activeProducers().stream().anyMatch(MarkerTimes::isTransactional)) {
@@ -56,7 +65,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
         Set<Position> unchecked = new HashSet<>(transactional);
         unchecked.addAll(unknown.keySet());
         var nearest = nearestTimes(transactional, logs, deadline);
-        nearest.putAll(nearestTimes(withoutRecord(unknown, deadline, unchecked), logs, deadline));
+        nearest.putAll(nearestTimes(findTimesWithoutRecord(unknown, deadline, unchecked), logs, deadline));
         String unread = windows.time().now().isBefore(deadline)
                 ? "the backup could not read the records there; check that Quorate.records() can, and back up again"
                 : "the backup ran out of time; back up closer to the cluster, or with ClusterExport.builder(admin).checkWith(quorate.records()) and a longer recordTimes";
@@ -84,7 +93,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
     }
 
     /** The positions whose time does not lead to a committed record. Removes from {@code unchecked} those whose time does. */
-    private Set<Position> withoutRecord(Map<Position, PartitionTime> saved, Instant deadline, Set<Position> unchecked) {
+    private Set<Position> findTimesWithoutRecord(Map<Position, PartitionTime> saved, Instant deadline, Set<Position> unchecked) {
         var firsts = new LogOffsets(leaders).atTimes(saved.values());
         Map<Position, Window> owners = new HashMap<>();
         Set<Position> without = new HashSet<>();

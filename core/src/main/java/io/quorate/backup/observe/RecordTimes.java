@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the times of the records at many offsets. Groups that have read everything, which are most, cost one question for
- * each partition; each other offset costs a few more, or some 30 if traffic is uneven, in batches over all partitions.
+ * Finds the record timestamps at many committed offsets for a backup, by running a {@link TimeSearch} for each. Offsets at the log end,
+ * which are most, cost one lookup per partition. Each other offset costs a few more, or about 30 if traffic is uneven. Lookups are batched
+ * over all partitions.
  */
 final class RecordTimes {
     private final LogOffsets logs;
@@ -32,11 +33,11 @@ final class RecordTimes {
     private final Predicate<String> isTiered;
 
     /**
-     * Makes one.
+     * Creates a finder.
      *
-     * @param logs asks
+     * @param logs sends the lookups
      * @param time the clock
-     * @param patience how long all searches together may take; what is not found by then is a gap
+     * @param patience how long all searches together may take; a timestamp that is not found by then becomes a gap
      * @param isTiered whether a topic may have remote records
      */
     RecordTimes(LogOffsets logs, Time time, Duration patience, Predicate<String> isTiered) {
@@ -54,7 +55,10 @@ final class RecordTimes {
      */
     record Position(TopicPartition partition, long offset) {}
 
-    /** The time of each position; a present empty one where the log has no record that could tell. */
+    /**
+     * Returns the timestamp of each position. The value is an empty {@code Optional}, without a gap, if the log's range is unknown, the
+     * offset is outside it, or no record up to the offset has a timestamp.
+     */
     Map<Position, Observed<Optional<Instant>>> of(Set<Position> positions, Map<TopicPartition, LogRange> ranges) {
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
         Instant deadline = time.now().plus(patience);
@@ -78,7 +82,8 @@ final class RecordTimes {
             } else if (last.value().get().timestamp() < 0) {
                 times.put(position, Observed.present(Optional.empty()));
             } else if (position.offset() == range.end() && last.value().get().offset() < range.end()) {
-                // The time of a record that arrived after the end was read would skip those before it.
+                // At the log end, the highest timestamp is the answer, unless its record arrived after the end was
+                // read. A restore from that record's timestamp would skip the records before it.
                 times.put(position, found(OptionalLong.of(last.value().get().timestamp())));
             } else {
                 open.put(
@@ -94,8 +99,8 @@ final class RecordTimes {
         for (int round = 0;
                 round < TimeSearch.MOST_ROUNDS && !open.isEmpty() && time.now().isBefore(deadline);
                 round++) {
-            for (List<Position> layer : layers(open)) {
-                ask(layer, open, times);
+            for (List<Position> layer : requestBatches(open)) {
+                advanceSearches(layer, open, times);
             }
         }
         open.forEach((position, search) -> times.put(
@@ -108,7 +113,7 @@ final class RecordTimes {
 
     private record Question(Position position, TimeSearch search, long time) {}
 
-    private void ask(
+    private void advanceSearches(
             List<Position> layer, Map<Position, TimeSearch> open, Map<Position, Observed<Optional<Instant>>> times) {
         Map<TopicPartition, Question> questions = new HashMap<>();
         for (Position position : layer) {
@@ -137,8 +142,8 @@ final class RecordTimes {
         });
     }
 
-    /** A request has one question for a partition, so two offsets of one partition go into two. */
-    private static List<List<Position>> layers(Map<Position, TimeSearch> open) {
+    /** Splits the positions into batches with at most one per partition, because a request can hold only one timestamp per partition. */
+    private static List<List<Position>> requestBatches(Map<Position, TimeSearch> open) {
         List<List<Position>> layers = new ArrayList<>();
         Map<TopicPartition, Integer> used = new HashMap<>();
         for (Position position : open.keySet()) {

@@ -37,7 +37,10 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
     /** The offsets from {@code from} to before {@code end}. */
     record Window(TopicPartition partition, long from, long end) {}
 
-    /** Brokers log a denied fetch, but not this question. A topic without an answer may be readable. */
+    /**
+     * Returns the topics on which the principal may have READ; none if there is no record reader. Asks for the authorized operations,
+     * because brokers log a denied fetch but not this request. A topic whose request got no response counts as readable.
+     */
     Set<String> readable(Stream<TopicPartition> partitions) {
         Set<String> topics = new HashSet<>();
         if (records != null) {

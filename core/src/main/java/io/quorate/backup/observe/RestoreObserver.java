@@ -110,7 +110,7 @@ public final class RestoreObserver {
                 options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of());
     }
 
-    /** What groups have in partitions that are there. */
+    /** Returns the saved offsets of all groups, for the partitions that exist at the target. */
     private static Map<TopicPartition, List<OffsetBackup>> offsets(ClusterBackup backup, Map<String, Topic> topics) {
         Map<TopicPartition, List<OffsetBackup>> offsets = new HashMap<>();
         for (GroupBackup group : backup.groups().orElse(Map.of()).values()) {

@@ -31,7 +31,7 @@ public final class SeenAccess {
         return ask(new AdminCalls(admin, callTimeout)).get();
     }
 
-    /** Three questions, all sent before the first answer. */
+    /** Sends all three requests at once, and returns a supplier that waits for the responses. */
     static Supplier<AccessBackup> ask(AdminCalls calls) {
         var acls = calls.access().acls(AclBindingFilter.ANY).map(List::copyOf).later("ACLs");
         var quotas = calls.access().quotas().map(SeenAccess::quotas).later("quotas");

@@ -23,9 +23,10 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks up the times of a backup at the target, and adds a gap to each answer that may lie beyond unread records. A backup does not say
- * whether a time is that of a transaction marker, so the copy has to show it. A record can have a marker's time by chance, so one such
- * sign puts all times of its topic in doubt.
+ * For a restore by timestamp, looks up the backup's timestamps at the target, and adds a gap to each resulting offset that may skip
+ * unconsumed records. That can happen if the saved timestamp is that of a transaction marker. A backup does not say whether it is, so this
+ * class looks for two signs in the copy: no nearby record has exactly that timestamp, or the record counts indicate a skip. A record can
+ * have a marker's timestamp by chance, so one sign puts all timestamps of its topic in doubt.
  */
 record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows windows) {
     private static final String TIMESTAMP_TYPE = "message.timestamp.type";
@@ -53,30 +54,36 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
             LogRange log =
                     Objects.requireNonNull(ranges.get(at.partition())).value().orElse(null);
             String topic = at.partition().topic();
+            // There is nothing to check if the log is unknown, the lookup found no record or the very first one, or
+            // brokers assign the timestamps.
             if (log == null || first.offset() <= log.start() || hasBrokerTimes(topic)) {
                 return;
             }
             if (first.timestamp() != RecordTime.millis(at.time())) {
                 unmatched.put(at, new Window(at.partition(), first.offset() - 1, first.offset() + REACH));
             } else if (!isCompacted(topic)
-                    && saved.getOrDefault(at, List.of()).stream().anyMatch(one -> isLater(first.offset(), log, one))) {
+                    && saved.getOrDefault(at, List.of()).stream().anyMatch(one -> countsIndicateSkip(first.offset(), log, one))) {
                 signs.put(topic, "has more records before a saved time than the original had, and fewer after it");
             }
         });
-        unexplained(unmatched, answers)
+        findUnexplainedMismatches(unmatched, answers)
                 .forEach(at ->
                         signs.put(at.partition().topic(), "has no record near a saved position with exactly its time"));
         answers.replaceAll((at, answer) -> {
             String topic = at.partition().topic();
             return signs.containsKey(topic)
-                    ? doubted(at, answer, Gap.Kind.FAILED, "topic " + topic + " " + signs.get(topic))
+                    ? withDoubtGap(at, answer, Gap.Kind.FAILED, "topic " + topic + " " + signs.get(topic))
                     : answer;
         });
         return answers;
     }
 
-    /** Leaves out the times whose record follows a newer one, and those that lead into a hole of a compacted log. */
-    private Set<PartitionTime> unexplained(
+    /**
+     * Reads the records near each lookup that had no exact match, and returns the lookups that still have no harmless explanation. One
+     * explanation is that a record with the exact timestamp follows a newer record. The other is that the lookup leads into a hole of a
+     * compacted log; its entry in {@code answers} then gets a {@code VANISHED} gap.
+     */
+    private Set<PartitionTime> findUnexplainedMismatches(
             Map<PartitionTime, Window> unmatched, Map<PartitionTime, Observed<Long>> answers) {
         Set<PartitionTime> left = new HashSet<>(unmatched.keySet());
         Set<String> readable = windows.readable(left.stream().map(PartitionTime::partition));
@@ -91,7 +98,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                 left.remove(at);
                 answers.put(
                         at,
-                        doubted(
+                        withDoubtGap(
                                 at,
                                 answer,
                                 Gap.Kind.VANISHED,
@@ -101,8 +108,11 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
         return left;
     }
 
-    /** Duplicates alone explain only the first half, and a mirror's lag only the second. */
-    private static boolean isLater(long found, LogRange log, OffsetBackup saved) {
+    /**
+     * Returns whether the found offset is higher than the saved one, and also has fewer offsets after it than the saved one had. Duplicates
+     * alone explain only the first condition, and a mirror's lag only the second.
+     */
+    private static boolean countsIndicateSkip(long found, LogRange log, OffsetBackup saved) {
         long offset = saved.commit().offset();
         return found > offset
                 && saved.log()
@@ -110,7 +120,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                         .isPresent();
     }
 
-    private static Observed<Long> doubted(PartitionTime at, Observed<Long> answer, Gap.Kind kind, String sign) {
+    private static Observed<Long> withDoubtGap(PartitionTime at, Observed<Long> answer, Gap.Kind kind, String sign) {
         Gap gap = new Gap("record of " + at.time() + " in " + at.partition(), kind, sign);
         return answer.value().map(offset -> Observed.of(offset, List.of(gap))).orElse(answer);
     }

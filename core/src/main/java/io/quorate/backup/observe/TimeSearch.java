@@ -20,10 +20,12 @@ final class TimeSearch {
     static final int MOST_ROUNDS = 1 + GUESSES + 63 + 1;
 
     private final long offset;
-    private long known;
-    private long beyond;
-    private long knownOffset;
-    private long beyondOffset;
+    /** The lower bound: the highest time known to lead to an offset at or before the wanted one; -1 until there is one. */
+    private long lowerTime;
+    /** The exclusive upper bound of the timestamp that is searched for. */
+    private long upperTime;
+    private long lowerOffset;
+    private long upperOffset;
     private int answers;
 
     /**
@@ -34,41 +36,41 @@ final class TimeSearch {
      */
     TimeSearch(long offset, LogOffsets.Found highest) {
         this.offset = offset;
-        this.known = -1;
-        this.beyond = highest.timestamp() + 1;
-        this.beyondOffset = highest.offset() + 1;
+        this.lowerTime = -1;
+        this.upperTime = highest.timestamp() + 1;
+        this.upperOffset = highest.offset() + 1;
     }
 
     /** Returns the time to ask for next; empty if the answer is known. */
     OptionalLong next() {
-        long width = beyond - known;
+        long width = upperTime - lowerTime;
         if (width <= 1) {
             return OptionalLong.empty();
         }
         // Aims between the record and the one before it, because the answer is the next record.
-        double share = (offset - knownOffset - 0.5) / Math.max(0.5, beyondOffset - knownOffset - 0.5);
+        double share = (offset - lowerOffset - 0.5) / Math.max(0.5, upperOffset - lowerOffset - 0.5);
         long step = answers == 0 ? 1 : answers <= GUESSES ? Math.round(share * (double) width) : width / 2;
-        return OptionalLong.of(known + Math.max(1, Math.min(width - 1, step)));
+        return OptionalLong.of(lowerTime + Math.max(1, Math.min(width - 1, step)));
     }
 
     /** Learns from the first record that is not older than the time that was asked for. */
     void answered(long asked, LogOffsets.Found first) {
         answers++;
         if (first.offset() < 0 || first.offset() > offset) {
-            beyond = asked;
-            beyondOffset = first.offset() < 0 ? beyondOffset : first.offset();
+            upperTime = asked;
+            upperOffset = first.offset() < 0 ? upperOffset : first.offset();
         } else if (first.offset() == offset) {
             // Everything before is older, so its own time is the highest up to it.
-            known = first.timestamp();
-            beyond = known + 1;
+            lowerTime = first.timestamp();
+            upperTime = lowerTime + 1;
         } else {
-            known = Math.max(asked, first.timestamp());
-            knownOffset = first.offset();
+            lowerTime = Math.max(asked, first.timestamp());
+            lowerOffset = first.offset();
         }
     }
 
     /** Returns the time; empty if no record up to the offset has one. */
     OptionalLong found() {
-        return known < 0 ? OptionalLong.empty() : OptionalLong.of(known);
+        return lowerTime < 0 ? OptionalLong.empty() : OptionalLong.of(lowerTime);
     }
 }

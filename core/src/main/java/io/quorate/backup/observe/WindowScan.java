@@ -22,7 +22,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Reads windows with one consumer: all partitions at once, and each forward only, so that windows close together share a fetch. */
+/**
+ * Reads the record timestamps in offset windows with one consumer, for {@link RecordWindows}, and passes each finished window to an action.
+ * It reads all partitions at once, and each only forward, so that windows close together share a fetch.
+ */
 final class WindowScan<K> {
     private final Consumer<byte[], byte[]> consumer;
     private final BiConsumer<K, NavigableMap<Long, Long>> action;
@@ -46,6 +49,7 @@ final class WindowScan<K> {
         open.forEach(this::advance);
     }
 
+    /** Unassigns the partitions that have no window left, and returns whether any partition remains. */
     boolean isReading() {
         if (open.values().removeIf(log -> log.windows.isEmpty())) {
             consumer.assign(Set.copyOf(open.keySet()));

@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourcePattern;
 
-/** Which ACLs and quotas are missing, and which users need a password. */
+/**
+ * Plans the ACL, quota and SCRAM sections for {@link RestorePlanner}. Missing ACLs are created, and missing or different quotas are set. A
+ * missing SCRAM credential is only reported, because a backup has no passwords.
+ */
 final class AccessRules {
     private AccessRules() {}
 
@@ -75,7 +78,7 @@ final class AccessRules {
                 RestoreItem item = item(quota, Optional.empty());
                 QuotaBackup now = there.remove(item);
                 if (now != null) {
-                    limits(quota, now.limits(), mayLower, steps);
+                    planQuotaLimits(quota, now.limits(), mayLower, steps);
                 } else if (steps.isAbsent(item, target.quotas())) {
                     steps.add(new RestoreStep.SetQuota(quota, Map.of()));
                 }
@@ -88,7 +91,7 @@ final class AccessRules {
         return new RestoreItem.OfQuota(quota.entity(), key);
     }
 
-    private static void limits(
+    private static void planQuotaLimits(
             QuotaBackup quota, Map<String, Double> now, Predicate<RestoreItem> mayLower, Steps steps) {
         Map<String, Double> set = new TreeMap<>();
         Map<String, Double> before = new TreeMap<>();
@@ -117,6 +120,7 @@ final class AccessRules {
         keepOthers(quota.subject(), now.keySet(), quota.limits().keySet(), steps);
     }
 
+    /** Lists as kept the keys that are set at the target but not in the backup. */
     static void keepOthers(String subject, Collection<String> there, Collection<String> saved, Steps steps) {
         there.stream().filter(key -> !saved.contains(key)).forEach(key -> steps.keep(key + " in " + subject));
     }

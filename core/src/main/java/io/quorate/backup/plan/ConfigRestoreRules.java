@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which configs are set on things that are there. Topics that are created get theirs when they are. */
+/**
+ * Plans the dynamic configs for {@link RestorePlanner}: which values are set, and which are refused because their risks lack consent. A
+ * topic that does not exist yet is left out, because it gets its configs when it is created.
+ */
 final class ConfigRestoreRules {
     private static final RestoreSection SECTION = RestoreSection.CONFIGS;
 
@@ -42,33 +45,36 @@ final class ConfigRestoreRules {
         this.sameCluster = IdentityRules.isSameCluster(backup, target);
     }
 
-    /** Configs are judged together. Refusing one can make another one harmful, so the rest is judged again. */
+    /**
+     * Adds the config steps. A draft pass first finds all values that would be written, because their risks depend on each other. Refusing
+     * one value can make another one harmful, so the remaining values are judged again until no more are refused.
+     */
     void decide(Steps steps) {
         Steps draft = new Steps(options);
-        all(draft);
+        planAllScopes(draft);
         draft.steps().forEach(step -> {
             if (step instanceof RestoreStep.SetConfigs set) {
                 writes.put(item(set.scope(), set.name(), Optional.empty()), new HashMap<>(set.values()));
             }
         });
-        int known;
+        int refusedBefore;
         do {
-            known = refused.size();
-            writes.forEach((of, values) -> values.forEach((key, value) -> judge(of.scope(), of.name(), key, value)));
-            writes.forEach((of, values) -> values.keySet()
-                    .removeIf(key -> refused.containsKey(item(of.scope(), of.name(), Optional.of(key)))));
-        } while (refused.size() > known);
+            refusedBefore = refused.size();
+            writes.forEach((resource, values) -> values.forEach((key, value) -> judge(resource.scope(), resource.name(), key, value)));
+            writes.forEach((resource, values) -> values.keySet()
+                    .removeIf(key -> refused.containsKey(item(resource.scope(), resource.name(), Optional.of(key)))));
+        } while (refused.size() > refusedBefore);
         judged.keySet().removeAll(refused.keySet());
         judged.forEach(steps::accept);
-        all(steps);
+        planAllScopes(steps);
         warnOfBrokerConfigs(steps);
     }
 
     private void warnOfBrokerConfigs(Steps steps) {
         Map<String, Map<String, String>> ofBrokers = new HashMap<>();
-        writes.forEach((of, values) -> {
-            if (of.scope() == ConfigScope.BROKER) {
-                ofBrokers.put(of.scope().resource(of.name()).name(), values);
+        writes.forEach((resource, values) -> {
+            if (resource.scope() == ConfigScope.BROKER) {
+                ofBrokers.put(resource.scope().resource(resource.name()).name(), values);
             }
         });
         RetentionPins change = RetentionPins.of(target.state(), ofBrokers);
@@ -80,6 +86,10 @@ final class ConfigRestoreRules {
         notes.forEach(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
     }
 
+    /**
+     * Records the risks and warnings of writing one value. Marks the value as refused if a risk lacks consent, unless the target is empty
+     * and the value cannot lock clients out.
+     */
     private void judge(ConfigScope scope, String name, String key, String value) {
         List<ConfigRisk> risks = new ArrayList<>();
         if (scope == ConfigScope.TOPIC || scope == ConfigScope.BROKER) {
@@ -89,14 +99,15 @@ final class ConfigRestoreRules {
         warnings.put(
                 item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());
         risks.removeIf(risk -> risk.risk() == Risk.SAFE);
-        // Whatever the risk, an old backup does not take back a limit that was raised since.
+        // Except on topics, lowering a numeric value always counts as a risk, so that an old backup does not silently
+        // take back a limit that was raised since.
         String now = target.cluster()
                 .configs(scope)
                 .orElse(Map.of())
                 .getOrDefault(name, ConfigBackup.NONE)
                 .values()
                 .get(key);
-        if (scope != ConfigScope.TOPIC && now != null && limit(value) < limit(now)) {
+        if (scope != ConfigScope.TOPIC && now != null && parseLimit(value) < parseLimit(now)) {
             Risk risk = key.equals(ElrImpact.CONFIG)
                     ? Risk.DURABILITY
                     : risks.stream().map(ConfigRisk::risk).findFirst().orElse(Risk.AVAILABILITY);
@@ -113,20 +124,22 @@ final class ConfigRestoreRules {
     /** Even an empty cluster can lose the connections that the rest of the restore, and any repair, would need. */
     private static boolean mayLockOut(String key, String value) {
         return key.contains("max.connection")
-                ? limit(value) == 0
+                ? parseLimit(value) == 0
                 : ConfigRisk.ofBroker(key, Optional.empty(), Optional.of(value)).stream()
                         .anyMatch(risk -> risk.risk() == Risk.AVAILABILITY);
     }
 
-    /** A negative number stands for no limit. What is no number is neither lower nor higher. */
-    private static double limit(String value) {
+    /**
+     * Parses a value as a limit. A negative number means unlimited. Other text gives NaN, which is neither lower nor higher than any limit.
+     */
+    private static double parseLimit(String value) {
         if (!value.matches("-?\\d{1,19}(\\.\\d{1,18})?")) {
             return Double.NaN;
         }
         return value.startsWith("-") ? Double.POSITIVE_INFINITY : Double.parseDouble(value);
     }
 
-    private void all(Steps steps) {
+    private void planAllScopes(Steps steps) {
         for (ConfigScope scope : ConfigScope.values()) {
             steps.saved(SECTION, backup.configs(scope))
                     .filter(all -> !all.isEmpty())
@@ -134,19 +147,19 @@ final class ConfigRestoreRules {
                         Observed<Map<String, ConfigBackup>> seen =
                                 target.cluster().configs(scope);
                         if (steps.seen(SECTION, seen).isPresent()) {
-                            saved.forEach((name, configs) -> one(scope, name, configs, steps));
+                            saved.forEach((name, configs) -> planResource(scope, name, configs, steps));
                         }
                     });
         }
     }
 
-    private void one(ConfigScope scope, String name, ConfigBackup saved, Steps steps) {
+    private void planResource(ConfigScope scope, String name, ConfigBackup saved, Steps steps) {
         Observed<Map<String, ConfigBackup>> all = target.cluster().configs(scope);
         ConfigBackup there = all.orElse(Map.of()).get(name);
         if (scope == ConfigScope.TOPIC && target.state().topic(name).isEmpty()) {
             return;
         }
-        if (scope == ConfigScope.BROKER && !isForThisBroker(name, saved, steps)) {
+        if (scope == ConfigScope.BROKER && !checkBrokerRestorable(name, saved, steps)) {
             return;
         }
         for (String key : saved.redacted()) {
@@ -156,7 +169,7 @@ final class ConfigRestoreRules {
                             + (isSet(there, key) ? ", if it differs" : ""));
         }
         if (there != null || steps.isAbsent(item(scope, name, Optional.empty()), all)) {
-            values(scope, name, saved, there == null ? ConfigBackup.NONE : there, steps);
+            planValues(scope, name, saved, there == null ? ConfigBackup.NONE : there, steps);
         }
     }
 
@@ -168,7 +181,11 @@ final class ConfigRestoreRules {
         return there != null && there.redacted().contains(key);
     }
 
-    private boolean isForThisBroker(String name, ConfigBackup saved, Steps steps) {
+    /**
+     * Returns whether broker configs can be restored. Per-broker configs need the same cluster and an online broker; otherwise this method
+     * adds a step that says so.
+     */
+    private boolean checkBrokerRestorable(String name, ConfigBackup saved, Steps steps) {
         if (name.equals(ConfigScope.EVERY_BROKER) || saved.isEmpty()) {
             return true;
         }
@@ -191,11 +208,11 @@ final class ConfigRestoreRules {
         return true;
     }
 
-    private void values(ConfigScope scope, String name, ConfigBackup saved, ConfigBackup there, Steps steps) {
+    private void planValues(ConfigScope scope, String name, ConfigBackup saved, ConfigBackup there, Steps steps) {
         Map<String, String> set = new TreeMap<>();
         Map<String, String> before = new TreeMap<>();
         saved.values().entrySet().stream()
-                .filter(entry -> !isThere(entry, there))
+                .filter(entry -> !hasSameValue(entry, there))
                 .forEach(entry -> {
                     String key = entry.getKey();
                     String value = entry.getValue();
@@ -232,14 +249,14 @@ final class ConfigRestoreRules {
                 });
         if (!set.isEmpty()) {
             steps.add(new RestoreStep.SetConfigs(scope, name, set, before));
-        } else if (saved.values().entrySet().stream().anyMatch(entry -> isThere(entry, there))) {
+        } else if (saved.values().entrySet().stream().anyMatch(entry -> hasSameValue(entry, there))) {
             steps.same(item(scope, name, Optional.empty()));
         }
         AccessRules.keepOthers(
                 scope.subject(name), there.values().keySet(), saved.values().keySet(), steps);
     }
 
-    private static boolean isThere(Map.Entry<String, String> saved, ConfigBackup there) {
+    private static boolean hasSameValue(Map.Entry<String, String> saved, ConfigBackup there) {
         String now = there.values().get(saved.getKey());
         return now != null && ConfigRisk.isSame(saved.getKey(), now, saved.getValue());
     }

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/** Compares the clusters. */
+/**
+ * Decides whether the target of a restore is the cluster, or has the very topic, that the backup was taken from. Also plans the
+ * {@code CLUSTER} section, which compares the cluster id and the feature levels and writes nothing.
+ */
 final class IdentityRules {
     private static final RestoreItem ID = new RestoreItem.Other(RestoreSection.CLUSTER, "cluster id");
 

@@ -28,7 +28,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Which groups get which commits back. */
+/**
+ * Plans the committed offsets for {@link RestorePlanner}. Each saved offset gets a decision of its own, and the offsets to commit become
+ * one step per group. A group is never moved backwards, and a group with active members is refused.
+ */
 final class OffsetRules {
     private static final RestoreSection SECTION = RestoreSection.OFFSETS;
     private static final String SHARE = "Share";
@@ -63,8 +66,9 @@ final class OffsetRules {
             saved.get().forEach((id, group) -> {
                 GroupBackup there = seen.get(id);
                 RestoreItem item = item(id, Optional.empty());
-                // Groups that only a newer client sees are no consumer groups.
-                Observed<?> ofItsType = without(all, isShare(group) ? UnknownGroups::is : Gap::needsNewerClient);
+                // Ignore the gaps that cannot hide a group of this type. For example, the groups that only a newer
+                // kafka-clients can list are not consumer groups.
+                Observed<?> ofItsType = withoutGaps(all, isShare(group) ? UnknownGroups::is : Gap::needsNewerClient);
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,
@@ -74,8 +78,8 @@ final class OffsetRules {
                 } else if (there != null || steps.isAbsent(item, ofItsType)) {
                     steps.saved(SECTION, GapSubjects.withoutMarkerChecks(group.offsets()))
                             .ifPresent(offsets -> {
-                                group(id, isShare(group), offsets, Optional.ofNullable(there), steps);
-                                withoutCommit(id, group, Optional.ofNullable(there), steps);
+                                planGroup(id, isShare(group), offsets, Optional.ofNullable(there), steps);
+                                keepPartitionsWithoutCommit(id, group, Optional.ofNullable(there), steps);
                             });
                 }
             });
@@ -93,12 +97,12 @@ final class OffsetRules {
         return group.typeName().equalsIgnoreCase(SHARE);
     }
 
-    private static <T> Observed<T> without(Observed<T> seen, Predicate<Gap> irrelevant) {
+    private static <T> Observed<T> withoutGaps(Observed<T> seen, Predicate<Gap> irrelevant) {
         List<Gap> gaps = seen.gaps().stream().filter(irrelevant.negate()).toList();
         return seen.value().map(value -> Observed.of(value, gaps)).orElse(seen);
     }
 
-    private void group(
+    private void planGroup(
             String id,
             boolean share,
             Map<TopicPartition, OffsetBackup> saved,
@@ -122,24 +126,24 @@ final class OffsetRules {
             TopicPartition partition = entry.getKey();
             RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
-            Wanted wanted = wanted(item, partition, entry.getValue(), current, share);
-            if (wanted instanceof Doubted doubted) {
+            Wanted decision = decideOffset(item, partition, entry.getValue(), current, share);
+            if (decision instanceof Doubted doubted) {
                 steps.warn(item, doubted.warning());
                 steps.accept(item, doubted.accepted());
-                wanted = doubted.anyway();
+                decision = doubted.anyway();
             }
-            if (wanted instanceof Not not) {
+            if (decision instanceof Not not) {
                 steps.refuse(item, not.reason(), not.remedy());
-            } else if (wanted instanceof Inapplicable not) {
-                steps.notPossible(item, not.reason() + "; " + not.remedy() + stalePosition(partition, there));
-            } else if (wanted instanceof Reached reached) {
+            } else if (decision instanceof Inapplicable not) {
+                steps.notPossible(item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
+            } else if (decision instanceof Reached reached) {
                 anySame = true;
                 ahead += reached.passed() ? 1 : 0;
-                String stale = stalePosition(partition, there);
+                String stale = stalePositionWarning(partition, there);
                 if (reached.passed() && !stale.isEmpty()) {
                     steps.warn(item, "it is ahead of the backup in a recreated topic" + stale);
                 }
-            } else if (wanted instanceof At at) {
+            } else if (decision instanceof At at) {
                 if (current == null) {
                     commits.put(partition, at.commit());
                 } else if (current.offset() == at.commit().offset() && (share || isActive(there))) {
@@ -159,14 +163,15 @@ final class OffsetRules {
         RestoreStep.CommitOffsets step = share
                 ? new RestoreStep.CommitOffsets(id, commits, before, SHARE)
                 : new RestoreStep.CommitOffsets(id, commits, before);
-        finish(step, there, anySame, steps);
+        addGroupStep(step, there, anySame, steps);
     }
 
     /**
-     * Deleting a topic deletes its commits, but a running consumer keeps its position in memory, and resets it only if it fetches
-     * while the new log is still shorter. The positions of a share group are on the brokers, by topic id.
+     * Returns a warning to append if the topic was deleted and the consumer group has members; otherwise an empty string. Deleting a topic
+     * deletes its commits, but a running consumer keeps its position in memory, and resets it only if it fetches while the new log is still
+     * shorter. Share groups are not affected, because the brokers keep their positions by topic id.
      */
-    private String stalePosition(TopicPartition partition, Optional<GroupBackup> there) {
+    private String stalePositionWarning(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
         boolean wasDeleted =
                 sameCluster && (topic == null || (hasIds(topic) && !IdentityRules.isSameTopic(backup, target, topic)));
@@ -176,7 +181,7 @@ final class OffsetRules {
                 : "";
     }
 
-    private void withoutCommit(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
+    private void keepPartitionsWithoutCommit(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
         List<TopicPartition> none =
                 new ArrayList<>(saved.withoutCommit(backup.topics().orElse(Map.of())));
         there.ifPresent(seen -> none.removeAll(seen.offsets().orElse(Map.of()).keySet()));
@@ -187,7 +192,7 @@ final class OffsetRules {
         }
     }
 
-    private static void finish(
+    private static void addGroupStep(
             RestoreStep.CommitOffsets commit, Optional<GroupBackup> there, boolean anySame, Steps steps) {
         if (commit.commits().isEmpty()) {
             if (anySame) {
@@ -210,23 +215,30 @@ final class OffsetRules {
         return phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD;
     }
 
+    /** What the restore does with one saved offset. */
     private sealed interface Wanted {}
 
+    /** The group should get this committed offset. */
     private record At(CommittedOffset commit) implements Wanted {}
 
     /** The group is at the saved position, or has passed it. */
     private record Reached(boolean passed) implements Wanted {}
 
-    /** A decision that stands although the saved time is in doubt. */
+    /** A decision that stands, but adds a warning to the plan, and the risks that the caller has accepted for it. */
     private record Doubted(Wanted anyway, String warning, List<Risk> accepted) implements Wanted {}
 
-    /** A refusal: the position may exist, and the group does not get it. */
+    /** A refusal: the saved position may exist at the target, but the restore cannot safely commit it. */
     private record Not(String reason, String remedy) implements Wanted {}
 
     /** A warning: the target does not have the saved position. */
     private record Inapplicable(String reason, String remedy) implements Wanted {}
 
-    private Wanted wanted(
+    /**
+     * Decides what to do with one saved offset. The offset itself is used if the topic is the one that was backed up. For any other topic,
+     * a restore by timestamp looks the position up. Otherwise the offset does not apply, with one exception: in the same cluster, a topic
+     * that cannot be identified for lack of topic ids gets the offset with the caller's consent.
+     */
+    private Wanted decideOffset(
             RestoreItem item,
             TopicPartition partition,
             OffsetBackup saved,
@@ -262,13 +274,14 @@ final class OffsetRules {
         boolean expired = byTime
                 ? saved.log().filter(then -> offset < then.start()).isPresent()
                 : sameTopic && offset < range.start();
+        // A share group whose saved offset has expired belongs at the log start, unless it has already passed that.
         if (share && expired && (current == null || current.offset() <= range.start())) {
             return current == null ? atLogStart(offset, range) : new Reached(false);
         }
         if (byTime) {
-            return byTime(item, partition, saved, range, current);
+            return decideByTimestamp(item, partition, saved, range, current);
         }
-        Wanted exact = inRange(saved.commit(), range, current);
+        Wanted exact = decideWithinLog(saved.commit(), range, current);
         if (sameTopic || !(exact instanceof At) || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
             return exact;
         }
@@ -300,13 +313,19 @@ final class OffsetRules {
                 && !topic.id().equals(Uuid.ZERO_UUID);
     }
 
-    private Wanted byTime(
+    /**
+     * Decides from the lookup of the saved timestamp at the target. Two results need consent. If all records are older than the timestamp,
+     * a group that had caught up can resume at the log end. If the timestamp may be that of a transaction marker, moving the group forward
+     * may skip records.
+     */
+    private Wanted decideByTimestamp(
             RestoreItem item,
             TopicPartition partition,
             OffsetBackup saved,
             LogRange range,
             @Nullable CommittedOffset current) {
-        // Only a group without a commit can skip records for want of a position, and only if there are any.
+        // A position that is not found is a refusal if the group has no committed offset and the log has records,
+        // because the group could then skip them. Otherwise it is only a warning.
         BiFunction<String, String, Wanted> notFound =
                 current == null && range.start() < range.end() ? Not::new : Inapplicable::new;
         if (saved.recordTime().isEmpty()) {
@@ -331,10 +350,10 @@ final class OffsetRules {
         }
         boolean allOlder = found.value().get() < 0;
         long offset = allOlder ? range.end() : found.value().get();
-        // Leader epochs are those of another log.
-        Wanted wanted = inRange(
+        // The saved leader epoch is dropped, because it belongs to another log.
+        Wanted decision = decideWithinLog(
                 new CommittedOffset(offset, Optional.empty(), saved.commit().metadata()), range, current);
-        boolean forward = wanted instanceof At && (current == null || current.offset() < offset);
+        boolean forward = decision instanceof At && (current == null || current.offset() < offset);
         boolean accepted = options.acceptedRisks(item).containsAll(SKIPPING);
         if (allOlder) {
             String reason = "no record has a timestamp at or after "
@@ -351,22 +370,24 @@ final class OffsetRules {
             reason +=
                     ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
             return accepted
-                    ? new Doubted(wanted, reason, forward ? SKIPPING : List.of())
+                    ? new Doubted(decision, reason, forward ? SKIPPING : List.of())
                     : notFound.apply(reason, Reasons.concat(Steps.consent(item, SKIPPING), "; or " + remedy));
         }
         Gap unchecked =
                 savedGaps.get(GapSubjects.markerCheck(partition, saved.commit().offset()));
+        // Neither the backup nor the lookup doubts the timestamp, or there is no earlier record to skip.
         if ((found.isComplete() && unchecked == null) || offset <= range.start()) {
-            return wanted;
+            return decision;
         }
         Gap sign = unchecked != null ? unchecked : found.gaps().get(0);
         String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
                 + sign.cause();
+        // A warning suffices if the group does not move forward, or if compaction explains the doubt.
         if (!forward || sign.kind() == Gap.Kind.VANISHED) {
-            return new Doubted(wanted, doubt, List.of());
+            return new Doubted(decision, doubt, List.of());
         }
         return accepted
-                ? new Doubted(wanted, doubt, SKIPPING)
+                ? new Doubted(decision, doubt, SKIPPING)
                 : new Not(
                         doubt,
                         Reasons.concat(
@@ -377,7 +398,8 @@ final class OffsetRules {
                                 Steps.consent(item, SKIPPING)));
     }
 
-    private static Wanted inRange(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
+    /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
+    private static Wanted decideWithinLog(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
         String outside = " is outside the log range " + range.start() + " to " + range.end();
         if (current != null && current.offset() > commit.offset()) {
             return current.offset() <= range.end()

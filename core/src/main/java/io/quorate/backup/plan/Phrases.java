@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.Nullable;
 
-/** How things are called in plans. */
+/** Formats the names of resources, and their changes, for the text of a restore plan. */
 final class Phrases {
     private Phrases() {}
 

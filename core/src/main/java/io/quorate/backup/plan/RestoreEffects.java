@@ -42,9 +42,9 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         if (scope == TOPIC) {
             Topic topic = state.topic(name).orElseThrow();
             for (int nodeId : InheritedConfigs.hosts(topic, brokers)) {
-                Map<String, String> after = effective(topic, restoredDefaults(nodeId));
-                after.putAll(written(scope, name));
-                risks.addAll(ConfigRisk.between(topic, key, effective(topic, inherited(broker(nodeId))), after));
+                Map<String, String> after = effectiveTopicConfigs(topic, restoredDefaults(nodeId));
+                after.putAll(plannedWrites(scope, name));
+                risks.addAll(ConfigRisk.between(topic, key, effectiveTopicConfigs(topic, topicDefaults(brokerConfigs(nodeId))), after));
             }
         } else if (name.equals(ConfigScope.EVERY_BROKER)) {
             // Old clients do not list a broker that is down.
@@ -53,10 +53,10 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                     .values()
                     .forEach(topic -> brokers.addAll(InheritedConfigs.hosts(topic, Set.of())));
             brokers.stream()
-                    .filter(nodeId -> !set(BROKER, String.valueOf(nodeId)).containsKey(key))
-                    .forEach(nodeId -> ofBroker(nodeId, key, value, risks));
+                    .filter(nodeId -> !currentOverrides(BROKER, String.valueOf(nodeId)).containsKey(key))
+                    .forEach(nodeId -> addBrokerRisks(nodeId, key, value, risks));
         } else {
-            ofBroker(Integer.parseInt(name), key, value, risks);
+            addBrokerRisks(Integer.parseInt(name), key, value, risks);
         }
         return risks.stream()
                 .filter(risk -> risk.risk() != Risk.SAFE || risk.warning().isPresent())
@@ -64,30 +64,31 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                 .toList();
     }
 
-    private void ofBroker(int nodeId, String key, String value, List<ConfigRisk> risks) {
-        Map<String, String> broker = broker(nodeId);
+    /** Adds the risks of setting a value on one broker: those for the broker itself, and those for each topic that inherits the value. */
+    private void addBrokerRisks(int nodeId, String key, String value, List<ConfigRisk> risks) {
+        Map<String, String> broker = brokerConfigs(nodeId);
         Optional<String> now = Optional.ofNullable(broker.get(key))
                 .or(() -> Optional.ofNullable(broker.get(key.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))));
         if (now.filter(value::equals).isEmpty()) {
             risks.addAll(ConfigRisk.ofBroker(key, now, Optional.of(value)));
         }
         InheritedConfigs.topicKey(key).ifPresent(topicKey -> {
-            Map<String, String> defaults = inherited(broker);
+            Map<String, String> defaults = topicDefaults(broker);
             Map<String, String> restored = restoredDefaults(nodeId);
             Map<String, String> from = new HashMap<>(defaults);
             from.keySet().retainAll(Set.of(topicKey));
-            Map<String, String> to = inherited(Map.of(key, value));
+            Map<String, String> to = topicDefaults(Map.of(key, value));
             InheritedConfigs.unseen(target.state()).ifPresent(gap -> ConfigRisk.between(
                             InheritedConfigs.UNSEEN, topicKey, from, to)
                     .forEach(risk -> risks.add(new ConfigRisk(risk.risk(), risk.reason() + "; " + gap.cause()))));
             for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
                 if (InheritedConfigs.hosts(topic, Set.of(nodeId)).contains(nodeId)
-                        && !set(TOPIC, topic.name()).containsKey(topicKey)) {
-                    Map<String, String> before = effective(topic, defaults);
+                        && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {
+                    Map<String, String> before = effectiveTopicConfigs(topic, defaults);
                     before.remove(topicKey); // another broker may have described the topic
                     before.putAll(from);
-                    Map<String, String> after = effective(topic, restored);
-                    after.putAll(written(TOPIC, topic.name()));
+                    Map<String, String> after = effectiveTopicConfigs(topic, restored);
+                    after.putAll(plannedWrites(TOPIC, topic.name()));
                     after.putAll(to);
                     risks.addAll(ConfigRisk.between(topic, topicKey, before, after));
                 }
@@ -95,34 +96,34 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         });
     }
 
-    /** Of a broker that was not read, only the dynamic values are known. */
-    private Map<String, String> broker(int nodeId) {
-        Map<String, String> values = new HashMap<>(set(BROKER, ConfigScope.EVERY_BROKER));
+    /** Returns a broker's current effective configs. If its configs were not read, only the dynamic values are known. */
+    private Map<String, String> brokerConfigs(int nodeId) {
+        Map<String, String> values = new HashMap<>(currentOverrides(BROKER, ConfigScope.EVERY_BROKER));
         target.state()
                 .brokerConfigs()
                 .orElse(Map.of())
                 .getOrDefault(nodeId, UNKNOWN)
                 .values()
                 .forEach((key, value) -> values.put(key, value.value()));
-        values.putAll(set(BROKER, String.valueOf(nodeId)));
+        values.putAll(currentOverrides(BROKER, String.valueOf(nodeId)));
         return values;
     }
 
     private Map<String, String> restoredDefaults(int nodeId) {
-        Map<String, String> broker = broker(nodeId);
-        broker.putAll(written(BROKER, ConfigScope.EVERY_BROKER));
-        broker.putAll(set(BROKER, String.valueOf(nodeId)));
-        broker.putAll(written(BROKER, String.valueOf(nodeId)));
-        return inherited(broker);
+        Map<String, String> broker = brokerConfigs(nodeId);
+        broker.putAll(plannedWrites(BROKER, ConfigScope.EVERY_BROKER));
+        broker.putAll(currentOverrides(BROKER, String.valueOf(nodeId)));
+        broker.putAll(plannedWrites(BROKER, String.valueOf(nodeId)));
+        return topicDefaults(broker);
     }
 
-    /** If the topic's overrides are unknown, so is every config. */
-    private Map<String, String> effective(Topic topic, Map<String, String> defaults) {
+    /** Returns a topic's effective configs under the given broker defaults; empty if the topic's configs were not read. */
+    private Map<String, String> effectiveTopicConfigs(Topic topic, Map<String, String> defaults) {
         Map<String, String> values = new HashMap<>();
         described(topic).forEach((key, value) -> values.put(key, value.value()));
         if (!values.isEmpty()) {
             values.putAll(defaults);
-            values.putAll(set(TOPIC, topic.name()));
+            values.putAll(currentOverrides(TOPIC, topic.name()));
         }
         return values;
     }
@@ -135,7 +136,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                 .values();
     }
 
-    private Map<String, String> set(ConfigScope scope, String name) {
+    private Map<String, String> currentOverrides(ConfigScope scope, String name) {
         return target.cluster()
                 .configs(scope)
                 .orElse(Map.of())
@@ -143,11 +144,11 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                 .values();
     }
 
-    private Map<String, String> written(ConfigScope scope, String name) {
+    private Map<String, String> plannedWrites(ConfigScope scope, String name) {
         return writes.getOrDefault(new OfConfigs(scope, name, Optional.empty()), Map.of());
     }
 
-    private static Map<String, String> inherited(Map<String, String> broker) {
+    private static Map<String, String> topicDefaults(Map<String, String> broker) {
         Map<String, ConfigValue> values = new HashMap<>();
         broker.forEach((key, value) -> values.put(key, new ConfigValue(value, ConfigValue.Source.OTHER)));
         return InheritedConfigs.of(new ConfigSet(values));

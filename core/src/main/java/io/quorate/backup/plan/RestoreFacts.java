@@ -16,10 +16,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What the fingerprint of a restore covers.
+ * Computes the facts of a restore plan, from which its fingerprint is made. An instance is attached to the plan's steps, and holds what the
+ * steps themselves do not.
  *
- * @param topicIds of the target, when the plan was made
- * @param warnings kept with the plan, but no part of the fingerprint
+ * @param topicIds the ids of the target's topics when the plan was made
+ * @param warnings the plan's warnings, which are not part of the fingerprint
  */
 record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
     static RestoreFacts of(ClusterState target, List<String> warnings) {
@@ -32,12 +33,12 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
         RestoreFacts basis =
                 PlannedSteps.basis(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of(), List.of()));
         PlanFacts facts = new PlanFacts("restore", plan.targetId());
-        plan.writes().forEach(step -> basis.add(step, facts));
-        afterStop.forEach(group -> basis.commits(group, any -> Approval.ANY, facts));
+        plan.writes().forEach(step -> basis.addStepFacts(step, facts));
+        afterStop.forEach(group -> basis.addCommitFacts(group, any -> Approval.ANY, facts));
         return facts.toMap();
     }
 
-    private void add(RestoreStep step, PlanFacts facts) {
+    private void addStepFacts(RestoreStep step, PlanFacts facts) {
         if (step instanceof RestoreStep.CreateTopic create) {
             String of = " of topic " + create.topic();
             facts.change("partitions" + of, null, create.replicas().size())
@@ -49,11 +50,11 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
                                     : create.replicationFactor());
             create.configs().forEach((key, value) -> facts.change(key + of, null, value));
         } else if (step instanceof RestoreStep.AddPartitions grow) {
-            topic(grow.topic(), facts);
+            addTopicIdFact(grow.topic(), facts);
             facts.change("partitions of topic " + grow.topic(), grow.from(), grow.to());
         } else if (step instanceof RestoreStep.SetConfigs set) {
             if (set.scope() == ConfigScope.TOPIC) {
-                topic(set.name(), facts);
+                addTopicIdFact(set.name(), facts);
             }
             set.values()
                     .forEach((key, value) -> facts.change(
@@ -68,19 +69,19 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
         } else if (step instanceof RestoreStep.CreateAcl create) {
             facts.acl(create.acl(), "create");
         } else if (step instanceof RestoreStep.CommitOffsets group) {
-            commits(group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
+            addCommitFacts(group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
         }
     }
 
-    private void commits(RestoreStep.CommitOffsets group, Function<TopicPartition, Object> from, PlanFacts facts) {
+    private void addCommitFacts(RestoreStep.CommitOffsets group, Function<TopicPartition, Object> from, PlanFacts facts) {
         group.commits().forEach((partition, commit) -> {
-            topic(partition.topic(), facts);
+            addTopicIdFact(partition.topic(), facts);
             facts.change(
                     "offset of group " + group.group() + " in " + partition, from.apply(partition), commit.offset());
         });
     }
 
-    private void topic(String name, PlanFacts facts) {
+    private void addTopicIdFact(String name, PlanFacts facts) {
         Optional.ofNullable(topicIds.get(name)).ifPresent(id -> facts.topic(name, id));
     }
 }

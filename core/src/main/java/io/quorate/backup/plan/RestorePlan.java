@@ -82,7 +82,8 @@ public record RestorePlan(
         steps.forEach(step -> planned.put(step.item(), step));
         for (RestoreStep step : now.steps) {
             boolean unplanned = !planned.containsKey(step.item()) && step.outcome() != Outcome.SAME;
-            // What other groups are refused for changes all the time, and nothing is written for them.
+            // A new step makes the plan stale, unless it is an offset step that writes nothing and concerns no planned
+            // commit. Such refusals come and go all the time.
             if (unplanned && (step.isWrite() || step.section() != RestoreSection.OFFSETS || isOfPlannedCommit(step))) {
                 differences.add("new since the plan was made: " + step.describe());
             }
@@ -90,6 +91,7 @@ public record RestorePlan(
         return differences;
     }
 
+    /** Returns whether the new step commits a subset of the planned offsets, starting from the same current offsets. */
     private static boolean isRestOf(RestoreStep planned, RestoreStep now) {
         return planned instanceof RestoreStep.CommitOffsets all
                 && now instanceof RestoreStep.CommitOffsets rest
@@ -121,7 +123,7 @@ public record RestorePlan(
                         steps.stream()
                                 .filter(step -> step.outcome() != Outcome.SAME)
                                 .toList(),
-                        RestorePlan::kind,
+                        RestorePlan::groupingKey,
                         RestorePlan::name,
                         RestoreStep::describe)
                 .forEach(line -> text.append("  ").append(line).append('\n'));
@@ -136,14 +138,17 @@ public record RestorePlan(
         return text.append('\n').toString();
     }
 
-    /** Values matter in a write, and in a refusal that a consent can turn into one. */
-    private static String kind(RestoreStep step) {
+    /**
+     * Returns the key by which similar steps are combined into one line. Values must match for writes, and for refusals that a consent can
+     * turn into writes.
+     */
+    private static String groupingKey(RestoreStep step) {
         return step.isWrite() || (step.outcome() == Outcome.REFUSED && step.section() != RestoreSection.OFFSETS)
                 ? Repeats.withoutName(name(step), step.describe())
                 : Repeats.shape(step.subject(), step.describe());
     }
 
-    /** ACLs are equal if they differ only in the name of their resource, unless that stands for all. */
+    /** Returns the name in which steps that share a line may differ. For an ACL that is its resource name, unless it is the wildcard. */
     private static String name(RestoreStep step) {
         if (step.item() instanceof RestoreItem.OfAcl item) {
             String resource = item.acl().pattern().name();

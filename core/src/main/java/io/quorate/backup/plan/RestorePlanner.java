@@ -80,7 +80,10 @@ public final class RestorePlanner {
         return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
     }
 
-    /** Even a group without lag repeats a record, because its saved time is that of the last one. */
+    /**
+     * Warns of Kafka Streams applications with changelogs whose offsets are found by timestamp. Even a group without lag then repeats a
+     * record, because its saved timestamp is that of the last record.
+     */
     private static void warnOfStreamsState(ClusterBackup backup, RestoreTarget target, Steps steps) {
         var streams = new StreamsApplications(
                 backup.groups().orElse(Map.of()).keySet(),
@@ -129,7 +132,10 @@ public final class RestorePlanner {
         void decide(Steps steps);
     }
 
-    /** Earlier backups contain this topic. The target's brokers create their own, and lose track of segments if it gains partitions. */
+    /**
+     * Removes the metadata topic of tiered storage, which earlier backups contain. The target's brokers create their own, and lose track of
+     * segments if it gains partitions.
+     */
     private static ClusterBackup withoutRemoteLogMetadata(ClusterBackup backup) {
         return !backup.topics().orElse(Map.of()).containsKey(Tiering.METADATA_TOPIC)
                 ? backup

@@ -18,7 +18,10 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
     static final Set<RestoreSection> SECTIONS =
             Set.of(RestoreSection.TOPICS, RestoreSection.CONFIGS, RestoreSection.OFFSETS);
 
-    /** Returns what one of the {@link #SECTIONS} restores. Offsets need the ids of all topics. */
+    /**
+     * Returns the part of the backup that one of the {@link #SECTIONS} restores. For offsets, all topics stay in it, because their ids are
+     * needed. Throws if a selected name is not in the backup.
+     */
     ClusterBackup of(ClusterBackup backup, RestoreSection section) {
         requireSaved("topic", topics, backup.topics());
         requireSaved("group", groups, backup.groups());

@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Collects what is decided. */
+/**
+ * Collects the steps, warnings, kept items and accepted risks of a restore plan, while {@link RestorePlanner} runs the rules of each
+ * section.
+ */
 final class Steps {
     static final String SEE = "make sure that the principal can read it, and plan again";
 
@@ -61,12 +64,12 @@ final class Steps {
         steps.add(new RestoreStep.NotPossible(item, reason));
     }
 
-    /** Something that is on the target only, and stays there. */
+    /** Lists something that the restore leaves as it is at the target. */
     void keep(String what) {
         kept.add(what);
     }
 
-    /** The same for a whole topic or group. A limited restore does not list all that it leaves out. */
+    /** Lists a topic or group that only the target has. A restore that is limited to named topics and groups does not list these. */
     void keepOther(String what) {
         if (options.selection().isEmpty()) {
             keep(what);
@@ -74,7 +77,8 @@ final class Steps {
     }
 
     /**
-     * Returns what the backup has, and says what it lacks. What the cluster of the backup did not have is not lacking.
+     * Returns a section's content in the backup, and adds a {@code NotPossible} step for each of its gaps. A feature that the backed-up
+     * cluster did not support is not reported, because there was nothing to save.
      */
     <T> Optional<T> saved(RestoreSection section, Observed<T> saved) {
         for (Gap gap : saved.gaps()) {
@@ -87,7 +91,7 @@ final class Steps {
         return saved.value();
     }
 
-    /** Returns what the target has; if nobody knows, the whole section is refused. */
+    /** Returns a section's content at the target. If none of it could be read, adds a refusal of the whole section. */
     <T> Optional<T> seen(RestoreSection section, Observed<T> seen) {
         if (seen.value().isEmpty()) {
             Gap gap = seen.gaps().get(0);
@@ -104,7 +108,10 @@ final class Steps {
         return gap.kind() == Gap.Kind.UNSUPPORTED ? "enable it at the target, or exclude the section" : SEE;
     }
 
-    /** Something is not among what was seen: is it not there, or could it just not be seen? */
+    /**
+     * For an item that was not found at the target, returns whether it is certainly absent. If the target was read only in part, the item
+     * may exist, so this method adds a refusal and returns false.
+     */
     boolean isAbsent(RestoreItem item, Observed<?> seen) {
         if (seen.isComplete()) {
             return true;
@@ -140,6 +147,7 @@ final class Steps {
         return List.copyOf(warnings);
     }
 
+    /** Records the risks that the caller has accepted for an item, as terms of the plan's approval. */
     void accept(RestoreItem item, List<Risk> risks) {
         risks.forEach(risk -> terms.add("risk " + risk.name() + " for " + item.subject()));
     }

@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Which topics are created, and what is wrong with those that are there. */
+/**
+ * Plans the topics for {@link RestorePlanner}: creates missing topics, and compares the partition count and replication factor of existing
+ * ones with the backup. Adding partitions needs consent; any other difference is only reported.
+ */
 final class TopicRestoreRules {
     private static final RestoreSection SECTION = RestoreSection.TOPICS;
 
@@ -51,12 +54,12 @@ final class TopicRestoreRules {
         saved.get().forEach((name, topic) -> {
             Topic there = target.state().topics().orElse(Map.of()).get(name);
             if (there != null) {
-                compare(topic, there, steps);
+                planExistingTopic(topic, there, steps);
                 if (topic.replicas().size() > there.partitionCount()) {
-                    nameStreamsApplications(name, seen.get().keySet(), steps);
+                    warnOfStreamsApplications(name, seen.get().keySet(), steps);
                 }
             } else if (steps.isAbsent(new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
-                create(name, topic, steps);
+                planMissingTopic(name, topic, steps);
             }
         });
         seen.get().keySet().stream()
@@ -64,7 +67,7 @@ final class TopicRestoreRules {
                 .forEach(name -> steps.keepOther(Phrases.topic(name)));
     }
 
-    private void nameStreamsApplications(String topic, Set<String> topics, Steps steps) {
+    private void warnOfStreamsApplications(String topic, Set<String> topics, Steps steps) {
         var groups = target.cluster().groups().orElse(Map.of());
         List<String> readers = groups.entrySet().stream()
                 .filter(group -> group.getValue().offsets().orElse(Map.of()).keySet().stream()
@@ -76,7 +79,7 @@ final class TopicRestoreRules {
                 .forEach(warning -> steps.warn(new RestoreItem.OfTopic(topic), warning));
     }
 
-    private void create(String name, TopicBackup topic, Steps steps) {
+    private void planMissingTopic(String name, TopicBackup topic, Steps steps) {
         RestoreItem item = new RestoreItem.OfTopic(name);
         ConfigBackup configs =
                 backup.configs(ConfigScope.TOPIC).orElse(Map.of()).get(name);
@@ -117,7 +120,7 @@ final class TopicRestoreRules {
         }
     }
 
-    private void compare(TopicBackup topic, Topic there, Steps steps) {
+    private void planExistingTopic(TopicBackup topic, Topic there, Steps steps) {
         RestoreItem item = new RestoreItem.OfTopic(there.name());
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
@@ -167,25 +170,28 @@ final class TopicRestoreRules {
         if (there.replicaGap().isPresent() && !topic.replicas().contains(List.of())) {
             steps.keep("the replication factor of " + item.subject() + ", which the cluster does not report");
         }
-        List<Integer> thinner = there.partitions().stream()
+        List<Integer> partitionsWithFewerReplicas = there.partitions().stream()
                 .map(partition -> partition.index())
                 .filter(index -> index < wanted
                         && there.replicationFactor(index) > 0
                         && there.targetReplicationFactor(index)
                                 < topic.replicas().get(index).size())
                 .toList();
-        if (!thinner.isEmpty()) {
-            int first = thinner.get(0);
+        if (!partitionsWithFewerReplicas.isEmpty()) {
+            int first = partitionsWithFewerReplicas.get(0);
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
-                    "fewer replicas than in the backup in " + Text.named("partition", thinner) + " (partition " + first
+                    "fewer replicas than in the backup in " + Text.named("partition", partitionsWithFewerReplicas) + " (partition " + first
                             + " has " + there.targetReplicationFactor(first) + " instead of "
                             + topic.replicas().get(first).size() + ")",
                     "raise the replication factor by reassignment");
         }
     }
 
-    /** Neither the denial of another topic nor unreported or unconfirmed replica lists say anything about whether this topic exists. */
+    /**
+     * Returns the gaps that could hide this topic at the target. Neither the denial of another topic nor unreported or unconfirmed replica
+     * lists say anything about whether this topic exists.
+     */
     List<Gap> gapsThatMayHide(String name) {
         return target.cluster().topics().gaps().stream()
                 .filter(gap -> !replicaGap.equals(Optional.of(gap)))

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe, because the consumer is not. The caller owns the {@code Admin} and the consumer and closes them.
  */
 public final class CutoverObserver {
-    /** Classic consumers, and groups that only commit: a group without members has no protocol. */
+    /** The protocols of classic consumer groups. The protocol is empty for a group that only commits offsets and has no members. */
     private static final Set<String> CONSUMER_PROTOCOLS = Set.of("consumer", "");
 
     private final AdminCalls calls;
@@ -97,7 +97,7 @@ public final class CutoverObserver {
                 .observe();
         LogReader logs = new LogReader(calls, partitions(state));
         Observed<Map<TopicPartition, Long>> before = logs.ends();
-        long lookedAt = time.nanos();
+        long firstSampleNanos = time.nanos();
 
         var acls = calls.access().acls(AclBindingFilter.ANY).map(Set::copyOf).later("ACLs");
         var quotas = calls.access().quotas().map(Map::copyOf).later("quotas");
@@ -105,17 +105,17 @@ public final class CutoverObserver {
                 .callTimeout(callTimeout)
                 .groups(groups)
                 .build();
-        pause(settle.minusNanos(time.nanos() - lookedAt));
+        pause(settle.minusNanos(time.nanos() - firstSampleNanos));
         // Commits are read after the starts and before the ends, or a busy group seems to be outside its log.
         Observed<Map<TopicPartition, Long>> starts = logs.starts();
         Observed<Map<String, ConsumerGroup>> seenGroups = consumerGroups.observe();
         SeenCluster.Builder seen = SeenCluster.builder(state)
                 .groups(seenGroups)
-                .members(members(consumerGroups.list()))
+                .members(observeMembers(consumerGroups.list()))
                 .acls(acls.get())
                 .quotas(quotas.get());
 
-        Duration between = Duration.ofNanos(time.nanos() - lookedAt);
+        Duration between = Duration.ofNanos(time.nanos() - firstSampleNanos);
         RecordReader records = new RecordReader(consumer, time, callTimeout);
         SeenLogs seenLogs = new SeenLogs(between, logs.again(before, starts, records));
         List<RecordPosition> commits = commits(seenGroups);
@@ -126,8 +126,11 @@ public final class CutoverObserver {
                 .build();
     }
 
-    /** Workers of Connect, MirrorMaker's own among them, are in groups that read nothing: they need not stop. */
-    private Observed<Map<String, Observed<GroupDescription>>> members(Observed<Map<String, ListedGroup>> listed) {
+    /**
+     * Reads the members of the selected groups. Leaves out groups of Connect workers, including MirrorMaker's own: they consume nothing, so
+     * they need not stop.
+     */
+    private Observed<Map<String, Observed<GroupDescription>>> observeMembers(Observed<Map<String, ListedGroup>> listed) {
         Set<String> workers = new HashSet<>();
         listed.orElse(Map.of()).forEach((id, group) -> {
             if (group.type() == GroupType.CLASSIC && !CONSUMER_PROTOCOLS.contains(group.protocol())) {

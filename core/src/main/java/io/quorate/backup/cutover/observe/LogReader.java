@@ -17,7 +17,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at where logs start and end. */
+/** Reads the start and end offsets of partitions for {@link CutoverObserver}. */
 final class LogReader {
     private final AdminCalls calls;
     private final List<TopicPartition> partitions;
@@ -35,7 +35,9 @@ final class LogReader {
         return offsets(OffsetQuery.START);
     }
 
-    /** The second look: what was not seen at the first is not seen. */
+    /**
+     * Reads the end offsets a second time, and the last record of each log. Leaves out a partition if its start or either end is unknown.
+     */
     Observed<Map<TopicPartition, SeenLog>> again(
             Observed<Map<TopicPartition, Long>> before,
             Observed<Map<TopicPartition, Long>> starts,

@@ -22,12 +22,15 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the last record of a log, the one that a group reads next, and samples. */
+/** Fetches records for {@link CutoverObserver}: the last of each log, the next at each committed offset, and samples. */
 final class RecordReader {
-    /** A log may end with markers of transactions, and compaction may leave holes: the search goes back so far. */
-    private static final long[] BACK = {1, 16, 256, 4096};
+    /**
+     * How many offsets before the log end each attempt to find the last record starts. One is not always enough, because a log may end with
+     * transaction markers, and compaction may leave holes.
+     */
+    private static final long[] TAIL_LENGTHS = {1, 16, 256, 4096};
 
-    private static final int CHUNK = 100;
+    private static final int PARTITIONS_PER_SCAN = 100;
     private static final int SHORTEST_RUN = 16;
 
     private final @Nullable Consumer<byte[], byte[]> consumer;
@@ -40,14 +43,14 @@ final class RecordReader {
         this.timeout = timeout;
     }
 
-    /** A part of a log: from an offset to before another. */
+    /** The offsets from {@code from} (inclusive) to {@code end} (exclusive). */
     record Range(long from, long end) {}
 
     /** The last record of each log, or none if it has none. */
     Map<TopicPartition, Observed<Optional<RecordStamp>>> last(Map<TopicPartition, Range> logs) {
         Map<TopicPartition, Observed<Optional<RecordStamp>>> found = new HashMap<>();
         Map<TopicPartition, Range> open = new HashMap<>(logs);
-        for (long back : BACK) {
+        for (long back : TAIL_LENGTHS) {
             Map<TopicPartition, Range> tails = new HashMap<>();
             open.forEach((partition, log) ->
                     tails.put(partition, new Range(Math.max(log.from(), log.end() - back), log.end())));
@@ -56,6 +59,7 @@ final class RecordReader {
                         ? Observed.present(run.orElseThrow().stream().reduce((earlier, later) -> later))
                         : Observed.unavailable(run.gaps().get(0));
                 boolean whole = tails.getOrDefault(partition, new Range(0, 0)).equals(logs.get(partition));
+                // The search ends if the read failed, found a record, or covered the whole log.
                 if (seen.value().isEmpty() || seen.value().get().isPresent() || whole) {
                     found.put(partition, seen);
                     open.remove(partition);
@@ -67,15 +71,15 @@ final class RecordReader {
                 Observed.unavailable(new Gap(
                         "last record of " + partition,
                         Gap.Kind.FAILED,
-                        "none among the " + BACK[BACK.length - 1] + " offsets before " + log.end()))));
+                        "none among the " + TAIL_LENGTHS[TAIL_LENGTHS.length - 1] + " offsets before " + log.end()))));
         return found;
     }
 
-    /** The record at each position or behind it. Positions in logs that were not seen, and at their ends, are left out. */
+    /** Reads the first record at or after each position. Leaves out positions at or beyond the log end, and those in unknown logs. */
     Observed<Map<RecordPosition, Optional<RecordStamp>>> next(
             List<RecordPosition> positions, Map<TopicPartition, SeenLog> logs) {
         Map<RecordPosition, Optional<RecordStamp>> found = new HashMap<>();
-        Observed<Map<RecordPosition, List<RecordStamp>>> runs = runs(positions, logs, 1);
+        Observed<Map<RecordPosition, List<RecordStamp>>> runs = readRuns(positions, logs, 1);
         runs.orElse(Map.of())
                 .forEach((position, run) -> found.put(position, run.stream().findFirst()));
         return Observed.of(found, runs.gaps());
@@ -97,10 +101,10 @@ final class RecordReader {
             long from = Math.min(centre.offset() - length / 2, log.end() - length);
             starts.add(new RecordPosition(centre.partition(), Math.max(log.start(), from)));
         }
-        return runs(List.copyOf(starts), readable, length);
+        return readRuns(List.copyOf(starts), readable, length);
     }
 
-    private Observed<Map<RecordPosition, List<RecordStamp>>> runs(
+    private Observed<Map<RecordPosition, List<RecordStamp>>> readRuns(
             List<RecordPosition> positions, Map<TopicPartition, SeenLog> logs, int length) {
         Map<RecordPosition, List<RecordStamp>> found = new HashMap<>();
         List<Gap> gaps = new ArrayList<>();
@@ -109,8 +113,7 @@ final class RecordReader {
             @Nullable SeenLog log = logs.get(position.partition());
             return log == null || position.offset() >= log.end();
         });
-        // A consumer is at one place in a partition: groups that continue at different ones are read one after the
-        // other.
+        // A consumer has only one position in a partition, so each round reads one position of each partition.
         while (!open.isEmpty()) {
             Map<TopicPartition, RecordPosition> round = new HashMap<>();
             open.removeIf(position -> round.putIfAbsent(position.partition(), position) == null);
@@ -138,8 +141,8 @@ final class RecordReader {
         Map<TopicPartition, Observed<List<RecordStamp>>> found = new HashMap<>();
         List<TopicPartition> inOrder =
                 ranges.keySet().stream().sorted(ByPartition.ORDER).toList();
-        for (int from = 0; from < inOrder.size(); from += CHUNK) {
-            List<TopicPartition> chunk = inOrder.subList(from, Math.min(from + CHUNK, inOrder.size()));
+        for (int from = 0; from < inOrder.size(); from += PARTITIONS_PER_SCAN) {
+            List<TopicPartition> chunk = inOrder.subList(from, Math.min(from + PARTITIONS_PER_SCAN, inOrder.size()));
             Map<TopicPartition, Range> part = new HashMap<>(ranges);
             part.keySet().retainAll(chunk);
             if (consumer == null) {

@@ -24,7 +24,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
-/** One passage of a consumer over parts of some logs. */
+/**
+ * Reads one offset range of each of several partitions with a consumer, and keeps a {@link RecordStamp} of each record.
+ * {@link RecordReader} creates an instance for each scan.
+ */
 final class RecordScan {
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -88,7 +91,7 @@ final class RecordScan {
             for (TopicPartition partition : List.copyOf(open.keySet())) {
                 RecordReader.Range range = open.get(partition);
                 if (range != null
-                        && (take(partition, records.records(partition), range.end()) || isAt(partition, range.end()))) {
+                        && (collectRecords(partition, records.records(partition), range.end()) || hasReached(partition, range.end()))) {
                     open.remove(partition);
                     consumer.pause(List.of(partition));
                 }
@@ -96,8 +99,10 @@ final class RecordScan {
         }
     }
 
-    /** Returns whether no other record of the partition is wanted. */
-    private boolean take(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records, long end) {
+    /**
+     * Keeps the stamps of the fetched records. Returns whether the partition is finished, because the range's end or the limit was reached.
+     */
+    private boolean collectRecords(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records, long end) {
         List<RecordStamp> run = Objects.requireNonNull(kept.get(partition));
         for (ConsumerRecord<byte[], byte[]> record : records) {
             if (record.offset() >= end) {
@@ -112,8 +117,8 @@ final class RecordScan {
         return false;
     }
 
-    /** Markers of transactions move the position, and are not among the records. */
-    private boolean isAt(TopicPartition partition, long end) {
+    /** Asks for the consumer's position, because transaction markers advance it without being returned as records. */
+    private boolean hasReached(TopicPartition partition, long end) {
         return consumer.position(partition, POLL) >= end;
     }
 
