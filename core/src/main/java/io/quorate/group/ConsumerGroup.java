@@ -117,7 +117,10 @@ public record ConsumerGroup(
                 + lag().map(sum -> sum.describe(lossText())).orElse("unknown");
     }
 
-    /** A group that has read every record of a transaction may commit the offset of its marker, which expires later. */
+    /**
+     * Returns the words for offsets below the log start. If no partition has lost more than one offset, no record need be lost: a group
+     * that has read every record of a transaction may commit the offset of its marker, which expires later.
+     */
     private String lossText() {
         boolean moreThanAMarker = partitions.orElse(Map.of()).values().stream()
                 .anyMatch(one -> one.lag() instanceof PartitionLag.BelowLogStart below && below.lost() > 1);

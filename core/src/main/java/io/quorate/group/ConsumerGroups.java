@@ -130,7 +130,7 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<ConsumerGroup> observe(String groupId) {
-        return oneGroup().read(groupId);
+        return singleGroupReader().read(groupId);
     }
 
     /**
@@ -144,7 +144,7 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTable(String groupId) {
-        return oneGroup().table(groupId);
+        return singleGroupReader().table(groupId);
     }
 
     /**
@@ -156,10 +156,10 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTableOrThrow(String groupId) {
-        return oneGroup().tableOrThrow(groupId);
+        return singleGroupReader().tableOrThrow(groupId);
     }
 
-    private OneGroup oneGroup() {
+    private OneGroup singleGroupReader() {
         return new OneGroup(calls, new GroupReader(calls, readCommitted, partitionCounts, selection));
     }
 

@@ -19,7 +19,10 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.GroupType;
 
-/** Groups with their members; each type has a call of its own, and all of them an answer for each group. */
+/**
+ * Describes groups with their members, for the readers of lag and of resets. Each group type needs its own Admin call, and every call
+ * returns a separate result for each group.
+ */
 final class DescribedGroups {
 
     private final AdminCalls calls;
@@ -35,18 +38,18 @@ final class DescribedGroups {
         STREAMS
     }
 
-    /** Asks for all at the same time. A group that cannot be described has its gap in its place. */
+    /** Describes all groups in parallel and waits for the results. A group that cannot be described maps to a gap. */
     Map<String, Observed<GroupDescription>> read(Collection<ListedGroup> groups) {
         Map<String, Observed<GroupDescription>> answers = new TreeMap<>();
         ask(groups).forEach((id, answer) -> answers.put(id, answer.get()));
         return answers;
     }
 
-    /** Sends the questions, and returns what waits for each answer. */
+    /** Sends the requests without waiting. The supplier of each group blocks until its response has arrived. */
     Map<String, Supplier<Observed<GroupDescription>>> ask(Collection<ListedGroup> groups) {
         Map<Call, List<String>> byCall = new EnumMap<>(Call.class);
         groups.forEach(group ->
-                byCall.computeIfAbsent(call(group), any -> new ArrayList<>()).add(group.groupId()));
+                byCall.computeIfAbsent(callFor(group), any -> new ArrayList<>()).add(group.groupId()));
         Map<String, Supplier<Observed<GroupDescription>>> asked = new TreeMap<>();
         GroupCalls groupCalls = calls.groups()
                 .batchedIfSupported(groups.stream().map(ListedGroup::type).toList());
@@ -54,7 +57,10 @@ final class DescribedGroups {
         return asked;
     }
 
-    /** What a listing would say of these groups. Leaves out a group after any error, and a classic one of another protocol, such as Connect's. */
+    /**
+     * Builds the listing entries of these groups by describing them, which avoids listing all groups. Leaves out a group after any error,
+     * and a classic group of another protocol, such as Connect's.
+     */
     Map<String, ListedGroup> identify(Collection<String> ids) {
         Map<String, ListedGroup> groups = new TreeMap<>();
         calls.groups()
@@ -67,8 +73,8 @@ final class DescribedGroups {
                                 phase(group)))
                 .forEach((id, reply) -> {
                     Observed<ListedGroup> consumer = reply.observed(subject(id));
-                    // Brokers before 4.0 describe a missing group as dead. Later ones do not find it, nor one of
-                    // another type.
+                    // Brokers before 4.0 describe a missing group as dead. Later ones report "not found", also for a
+                    // group of another type, so the other types are tried next.
                     Optional<ListedGroup> found =
                             consumer.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.VANISHED)
                                     ? identify(id, "share").or(() -> identify(id, "streams"))
@@ -78,7 +84,10 @@ final class DescribedGroups {
         return groups;
     }
 
-    /** The client logs an error if it asks for a type that the cluster has not enabled. */
+    /**
+     * Tries to describe the group as a share or streams group. Checks the cluster's features first, because the client logs an error if it
+     * asks for a type that the cluster has not enabled.
+     */
     private Optional<ListedGroup> identify(String id, String type) {
         return calls.cluster()
                 .features()
@@ -91,13 +100,13 @@ final class DescribedGroups {
                 .map(group -> new ListedGroup(id, group.type(), type, group.phase()));
     }
 
-    private static Call call(ListedGroup group) {
+    private static Call callFor(ListedGroup group) {
         return switch (group.type().name()) {
-            // Workers of Connect are classic groups and no consumer groups: only the call for classic ones knows them.
+            // Connect workers form classic groups that are not consumer groups. Only describeClassicGroups finds them.
             case "CLASSIC" -> ClientFeature.GROUPS_OF_EVERY_TYPE.isAvailable() ? Call.CLASSIC : Call.CONSUMER;
             case "SHARE" -> Call.SHARE;
             case "STREAMS" -> Call.STREAMS;
-            // A client may not know the type yet.
+            // An older client may not know the type STREAMS, but still reports the protocol.
             default -> group.protocol().equals("streams") ? Call.STREAMS : Call.CONSUMER;
         };
     }
@@ -110,7 +119,7 @@ final class DescribedGroups {
         }
         Replies<String, GroupDescription> answers =
                 switch (call) {
-                    case CONSUMER -> consumer(calls, ids);
+                    case CONSUMER -> describeConsumerGroups(calls, ids);
                     case CLASSIC -> EveryGroup.classic(calls, ids);
                     case SHARE -> EveryGroup.share(calls, ids);
                     case STREAMS -> StreamsGroups.describe(calls, ids);
@@ -122,7 +131,7 @@ final class DescribedGroups {
         return "group " + groupId;
     }
 
-    private static Replies<String, GroupDescription> consumer(GroupCalls calls, List<String> ids) {
+    private static Replies<String, GroupDescription> describeConsumerGroups(GroupCalls calls, List<String> ids) {
         return calls.describeConsumerGroups(
                 ids,
                 group -> new GroupDescription(

@@ -16,18 +16,24 @@ import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.admin.ShareMemberDescription;
 import org.apache.kafka.common.GroupType;
 
-/** What {@link ClientFeature#GROUPS_OF_EVERY_TYPE} brings; used only where it is available. */
+/**
+ * Converts group listings, and describes classic and share groups, with the types that kafka-clients 4.0 added. Use this class only if
+ * {@link ClientFeature#GROUPS_OF_EVERY_TYPE} is available.
+ */
 final class EveryGroup {
-    /** By name: a client may have fewer types, or more. */
+    /** The group types that Quorate can read. They are names, because a client's enum may have fewer constants, or more. */
     private static final Set<String> TYPES = Set.of("CLASSIC", "CONSUMER", "SHARE", "STREAMS");
 
     private EveryGroup() {}
 
-    /** Brokers before 3.8 report no type, which a {@link ListedGroup} does not distinguish from an unknown one. */
-    static Function<GroupListing, ListedGroup> translator(Consumer<String> ofUnknownType) {
+    /**
+     * Returns a converter that also passes the id of each group of an unsupported type to the callback. A {@link ListedGroup} cannot show
+     * that: it does not distinguish an unknown type from none, which is what brokers before 3.8 report.
+     */
+    static Function<GroupListing, ListedGroup> translator(Consumer<String> onUnknownType) {
         return listing -> {
             if (listing.type().filter(type -> !TYPES.contains(type.name())).isPresent()) {
-                ofUnknownType.accept(listing.groupId());
+                onUnknownType.accept(listing.groupId());
             }
             return listed(listing);
         };

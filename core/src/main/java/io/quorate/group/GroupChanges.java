@@ -188,6 +188,7 @@ public final class GroupChanges {
         return OperationResult.allOf(run.apply(List.copyOf(plans)));
     }
 
+    /** Returns the check of whether a write was applied to a key. The outcome is unknown unless the state was read completely. */
     static <K, S> Function<K, Recheck> recheck(Observed<S> state, BiFunction<S, K, Recheck> check) {
         return key -> state.isComplete() ? check.apply(state.value().orElseThrow(), key) : Recheck.UNKNOWN;
     }
@@ -214,7 +215,7 @@ public final class GroupChanges {
             if (AdminErrors.classify(e) != AdminErrors.Kind.NOT_FOUND) {
                 throw e;
             }
-            // Kafka says the same of a group of another type, which the listing has.
+            // Kafka also reports "not found" for a group of another type, so confirm the deletion in the listing.
             return GroupChanges.<String, Map<String, ListedGroup>>recheck(
                             new GroupListings(calls).read(groupId::equals),
                             (listed, id) -> Recheck.appliedIf(listed.isEmpty()))
@@ -290,7 +291,7 @@ public final class GroupChanges {
      */
     public List<Gap> removeMembers(String groupId, Set<String> instanceIds, String reason) {
         if (instanceIds.isEmpty()) {
-            // Without names, Kafka would remove everybody.
+            // Without instance ids, Kafka would remove all members.
             return List.of();
         }
         return AdminErrors.gaps(
@@ -317,7 +318,7 @@ public final class GroupChanges {
         try {
             ConsumerGroupDescription group = describe(groupId);
             if (DescribedGroups.phase(group) == GroupPhase.DEAD) {
-                // What brokers before 4.0 say of a group that does not exist.
+                // Brokers before 4.0 describe a missing group as dead.
                 return List.of(new Gap(
                         subject,
                         Gap.Kind.VANISHED,

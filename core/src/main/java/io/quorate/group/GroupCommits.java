@@ -17,7 +17,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Where groups continue. Streams groups commit as consumers do; of share groups the brokers keep it, which has a call of its own. */
+/**
+ * Fetches the offsets at which groups resume. Streams groups commit offsets as consumer groups do. For a share group the brokers keep a
+ * start offset instead, which needs a different Admin call.
+ */
 final class GroupCommits {
 
     private final AdminCalls calls;
@@ -27,11 +30,10 @@ final class GroupCommits {
     }
 
     /**
-     * Where a group continues in a partition.
+     * The position of a group in one partition.
      *
-     * @param commit the next offset to read; of a share group the first that is not done with, and empty where it has not begun
-     * @param lag how far behind the brokers say that it is, which they do of share groups only: records after its offset may be done
-     *     with, too
+     * @param commit the next offset to read. For a share group this is its start offset, which is empty if it has not begun the partition
+     * @param lag the lag that the brokers report, for share groups only; it excludes acknowledged records after the start offset
      * @param pending whether the commit is below the log start, and an unfinished transaction may replace it
      */
     record Commit(Optional<CommittedOffset> commit, OptionalLong lag, boolean pending) {
@@ -40,7 +42,7 @@ final class GroupCommits {
         }
     }
 
-    /** Asks for all partitions in which each group has a commit. */
+    /** Requests all committed offsets of each group without waiting. Each supplier blocks until its response has arrived. */
     Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> ask(Map<String, ListedGroup> groups) {
         List<String> share = new ArrayList<>();
         List<String> others = new ArrayList<>();
@@ -77,7 +79,7 @@ final class GroupCommits {
                         groups.values().stream().map(ListedGroup::type).toList());
     }
 
-    /** By name: old clients do not have the type. */
+    /** Compares the type by name, because older clients lack the constant. */
     static boolean isShare(ListedGroup group) {
         return group.type().name().equals("SHARE");
     }

@@ -23,25 +23,25 @@ import org.apache.kafka.clients.admin.ConsumerGroupListing;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
 
-/** Reads which groups there are. */
+/** Lists the groups of a cluster, or finds given groups by id, with their type, protocol and state. */
 final class GroupListings {
     private final AdminCalls calls;
-    private final Consumer<String> ofUnknownType;
+    private final Consumer<String> onUnknownType;
 
     GroupListings(AdminCalls calls) {
         this(calls, id -> {});
     }
 
     /** Passes on the id of each group, wanted or not, for which the brokers report a type that Quorate cannot read. */
-    GroupListings(AdminCalls calls, Consumer<String> ofUnknownType) {
+    GroupListings(AdminCalls calls, Consumer<String> onUnknownType) {
         this.calls = calls;
-        this.ofUnknownType = ofUnknownType;
+        this.onUnknownType = onUnknownType;
     }
 
-    /** The listing, with a gap if it may lack groups that the principal may not see. */
+    /** Lists the wanted groups. Adds a gap if groups may be missing because their coordinator is offline or ACLs hide them. */
     Observed<Map<String, ListedGroup>> readAll(Predicate<String> wanted, LeaderCalls leaders) {
         Observed<Map<String, ListedGroup>> listed = read(wanted);
-        // It is known to be partial then, and more requests would only wait for the same brokers.
+        // The listing is already known to be incomplete, and more requests would only wait for the same brokers.
         if (listed.value().isEmpty() || listed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
             return listed;
         }
@@ -60,7 +60,7 @@ final class GroupListings {
         return Visibility.with(listed, new Visibility(calls).groups().stream().toList());
     }
 
-    /** Asks the group's coordinator. Only if that does not describe it are all groups listed, which other ACLs allow. */
+    /** Asks the group's coordinator to describe it. Only if that fails are all groups listed, which different ACLs may allow. */
     Observed<Map<String, ListedGroup>> find(String groupId) {
         return find(Set.of(groupId));
     }
@@ -80,13 +80,13 @@ final class GroupListings {
 
     Observed<Map<String, ListedGroup>> read(Predicate<String> wanted) {
         if (ClientFeature.GROUPS_OF_EVERY_TYPE.isAvailable()) {
-            return read(calls.groups()::list, EveryGroup.translator(ofUnknownType), wanted, List.of());
+            return read(calls.groups()::list, EveryGroup.translator(onUnknownType), wanted, List.of());
         }
         Gap others = ClientFeature.GROUPS_OF_EVERY_TYPE.gap("groups other than consumer groups");
         return read(calls.groups()::listConsumerGroups, GroupListings::listed, wanted, List.of(others));
     }
 
-    /** It has no protocol if it only commits. */
+    /** Converts the listing of a client before 4.0. A group that only commits offsets has no protocol. */
     @SuppressWarnings({"deprecation", "removal"})
     private static ListedGroup listed(ConsumerGroupListing listing) {
         return new ListedGroup(

@@ -28,12 +28,15 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Reads groups: who there is, what they have committed, then how long the logs are. */
+/**
+ * Reads groups with their lag, for {@link ConsumerGroups}. It lists the groups, then reads their members and committed offsets, and only
+ * then the start and end offsets of the logs.
+ */
 final class GroupReader {
     /** Classic consumers, and groups that only commit: a group without members has no protocol. */
     private static final Set<String> CONSUMER_PROTOCOLS = Set.of("consumer", "");
 
-    /** By name: old clients do not have them. */
+    /** The types that are read only on request. They are names, because older clients lack the constants. */
     private static final Set<String> NEWER_TYPES = Set.of("SHARE", "STREAMS");
 
     private final AdminCalls calls;
@@ -53,7 +56,10 @@ final class GroupReader {
         this.partitionCounts = partitionCounts;
     }
 
-    /** Protocols are looked at here, not by the brokers: releases before 3.8 refuse to filter by type. */
+    /**
+     * Lists the groups that consume partitions; share and Streams groups only with {@code everyType}. The filter runs here, because brokers
+     * before 3.8 refuse to filter by type.
+     */
     static Observed<Map<String, ListedGroup>> list(
             AdminCalls calls, Predicate<String> wanted, boolean everyType, LeaderCalls leaders) {
         Set<String> unknown = new TreeSet<>();
@@ -67,7 +73,7 @@ final class GroupReader {
                                     ? !everyType
                                     // Workers of Connect are classic groups that read no partitions.
                                     : !CONSUMER_PROTOCOLS.contains(group.protocol()));
-                    // What an old client cannot list are no consumer groups.
+                    // An old client lists all consumer groups, so its gap matters only if every type is wanted.
                     List<Gap> gaps = new ArrayList<>(all.gaps());
                     gaps.removeIf(gap -> !everyType && gap.needsNewerClient());
                     if (everyType && !unknown.isEmpty()) {
@@ -84,15 +90,15 @@ final class GroupReader {
                 new DescribedGroups(calls).ask(listed.values());
         Map<String, Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>>> commits =
                 new GroupCommits(calls).ask(listed);
-        List<SeenGroup> seen = new ArrayList<>();
+        List<SeenGroup> observed = new ArrayList<>();
         listed.forEach((id, listing) ->
-                seen.add(SeenGroup.of(listing, answer(descriptions.get(id), id), answer(commits.get(id), id))));
-        seen.replaceAll(selection);
+                observed.add(SeenGroup.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
+        observed.replaceAll(selection);
 
-        // Only now: every commit is here.
+        // Request the log offsets only after all commits have arrived, or a busy group could seem ahead of its log.
         Map<IsolationLevel, ByPartition<TopicPartition>> wanted = new EnumMap<>(IsolationLevel.class);
         Set<String> committedTopics = new HashSet<>();
-        for (SeenGroup group : seen) {
+        for (SeenGroup group : observed) {
             group.commits().orElse(Map.of()).keySet().forEach(partition -> committedTopics.add(partition.topic()));
             ByPartition<TopicPartition> partitions =
                     wanted.computeIfAbsent(isolation(group.id()), any -> new ByPartition<>());
@@ -106,19 +112,19 @@ final class GroupReader {
 
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
-        if (!seen.isEmpty()) {
+        if (!observed.isEmpty()) {
             new Visibility(calls).commits().ifPresent(gaps::add);
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
-        for (SeenGroup group : seen) {
+        for (SeenGroup group : observed) {
             groups.put(group.id(), group.with(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
         }
         // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read
         // after the log start proves a loss, and it must in turn be compared with a later end.
-        List<SeenGroup> suspects = seen.stream()
+        List<SeenGroup> suspects = observed.stream()
                 .filter(group -> isBelowLogStart(Objects.requireNonNull(groups.get(group.id()))))
                 .toList();
-        for (SeenGroup group : withChangedCommits(suspects, ends)) {
+        for (SeenGroup group : rereadChangedCommits(suspects, ends)) {
             IsolationLevel isolation = isolation(group.id());
             LogEnds later =
                     Objects.requireNonNull(ends.get(isolation)).withLaterEnds(leaders, group.partitions(), isolation);
@@ -135,7 +141,7 @@ final class GroupReader {
     }
 
     /** Reads the commits again, and returns the groups whose answer differs. */
-    private List<SeenGroup> withChangedCommits(List<SeenGroup> groups, Map<IsolationLevel, LogEnds> ends) {
+    private List<SeenGroup> rereadChangedCommits(List<SeenGroup> groups, Map<IsolationLevel, LogEnds> ends) {
         if (groups.isEmpty()) {
             return List.of();
         }
@@ -157,7 +163,7 @@ final class GroupReader {
         return readCommitted.test(groupId) ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     }
 
-    private static <T> Observed<T> answer(@Nullable Supplier<Observed<T>> asked, String groupId) {
+    private static <T> Observed<T> awaitReply(@Nullable Supplier<Observed<T>> asked, String groupId) {
         return asked == null
                 ? Observed.unavailable(
                         new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response"))

@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** Where the logs of partitions start and end. A partition without a leader has no answer, and holds up no other. */
+/**
+ * The start and end offsets of partitions' logs, from which lag and resets are computed. Creating an instance sends the requests, and each
+ * lookup waits for its response. A partition without a leader gets a gap, and does not delay the others.
+ */
 final class LogEnds {
     private final ByPartition<Supplier<Observed<Long>>> starts;
     private final ByPartition<Supplier<Observed<Long>>> ends;
@@ -45,7 +48,6 @@ final class LogEnds {
         return new LogEnds(starts, leaders, partitions, isolation);
     }
 
-    /** Where the log of a partition begins and ends. */
     Observed<SeenForReset.Range> range(TopicPartition partition) {
         Observed<Long> start = starts.get(partition).get();
         Observed<Long> end = ends.get(partition).get();

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The layout of an offsets file. One row fixes it for all, so that a missing value cannot shift the others.
+ * The column layout of a file that {@link OffsetsCsv} reads. The header or the first data row fixes it for all rows, so that a missing
+ * value cannot shift the others.
  *
  * @param indexes the columns of the group, if there is one, and of topic, partition and offset
  */
@@ -22,7 +23,7 @@ record OffsetColumns(List<Integer> indexes) {
 
     /** Empty unless the row consists of the columns' names, in any order. */
     static Optional<OffsetColumns> ofHeader(Line row) {
-        List<Integer> filled = filled(row);
+        List<Integer> filled = filledColumns(row);
         List<Integer> named = new ArrayList<>();
         for (String name : NAMES.subList(filled.size() == 4 ? 0 : 1, 4)) {
             filled.stream()
@@ -37,7 +38,7 @@ record OffsetColumns(List<Integer> indexes) {
     }
 
     static Optional<OffsetColumns> ofData(Line row) {
-        List<Integer> filled = new ArrayList<>(filled(row));
+        List<Integer> filled = new ArrayList<>(filledColumns(row));
         if (filled.size() == 3 && filled.get(0) > 0) {
             // Old clients can commit with an empty group id.
             filled.add(0, filled.get(0) - 1);
@@ -45,9 +46,14 @@ record OffsetColumns(List<Integer> indexes) {
         return filled.size() == 3 || filled.size() == 4 ? Optional.of(new OffsetColumns(filled)) : Optional.empty();
     }
 
-    /** Whether the row cannot be data, not even with missing values or another separator. */
+    /**
+     * Whether the row is a caption that may be skipped: it cannot be data, not even with missing values or another separator.
+     *
+     * <p>Above a header, a caption has fewer than three cells and no number, or is one cell of several words with one number. Elsewhere it
+     * must be one cell with a space and no number. A time of day does not count as a number.
+     */
     static boolean isTitle(Line row, boolean aboveHeader) {
-        List<String> cells = filled(row).stream().map(row.fields()::get).toList();
+        List<String> cells = filledColumns(row).stream().map(row.fields()::get).toList();
         List<String> words = WORDS.splitAsStream(String.join(" ", cells)).toList();
         long numbers = words.stream()
                 .filter(NUMBER.asMatchPredicate().and(TIME.asMatchPredicate().negate()))
@@ -60,15 +66,15 @@ record OffsetColumns(List<Integer> indexes) {
                 : cells.size() == 1 && cells.get(0).contains(" ");
     }
 
-    /** The row's values; none if it lacks a column, or has a value in another one. */
+    /** Returns the row's values in the order of the layout; none if the row has a stray quote, lacks a column, or fills another one. */
     List<String> cells(Line row) {
         boolean fits = !row.strayQuote()
-                && indexes.containsAll(filled(row))
+                && indexes.containsAll(filledColumns(row))
                 && indexes.stream().allMatch(index -> index < row.fields().size());
         return fits ? indexes.stream().map(row.fields()::get).toList() : List.of();
     }
 
-    private static List<Integer> filled(Line row) {
+    private static List<Integer> filledColumns(Line row) {
         return IntStream.range(0, row.fields().size())
                 .filter(index -> !row.fields().get(index).isEmpty())
                 .boxed()

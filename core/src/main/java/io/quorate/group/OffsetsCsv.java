@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
     private static final Pattern SEPARATOR = Pattern.compile("\\d\"?(?: *+(?=[;|:\\t]))?([;|:\\t ]) *+\"?\\d++\"?$");
-    private static final int SHOWN = 10;
+    private static final int MAX_PROBLEMS_SHOWN = 10;
 
     private OffsetsCsv() {}
 
@@ -52,7 +52,7 @@ public final class OffsetsCsv {
         // An empty first column names no group.
         ResetTarget.Offsets offsets = groups.get(groups.size() == 1 && groups.containsKey("") ? "" : groupId);
         if (offsets == null) {
-            throw wrong(file, "it has no line for group " + groupId + ", only for " + groups.keySet());
+            throw invalidFile(file, "it has no line for group " + groupId + ", only for " + groups.keySet());
         }
         return offsets;
     }
@@ -120,15 +120,15 @@ public final class OffsetsCsv {
     private static Map<String, ResetTarget.Offsets> parse(Path file, Optional<String> onlyGroup) throws IOException {
         Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        try (CsvReader reader = CsvReader.open(file, false, why -> wrong(file, why))) {
+        try (CsvReader reader = CsvReader.open(file, false, why -> invalidFile(file, why))) {
             var header = reader.start(3).stream()
                     .filter(row -> OffsetColumns.ofHeader(row).isPresent())
                     .findFirst();
             int headerLine = header.map(CsvReader.Line::number).orElse(0);
             Optional<OffsetColumns> layout = Optional.empty();
-            boolean named = false;
-            int blankLine = 0;
-            for (var row = reader.next(); row != null && problems.size() < SHOWN; row = reader.next()) {
+            boolean anyGroupNamed = false;
+            int firstLineWithBlankGroup = 0;
+            for (var row = reader.next(); row != null && problems.size() < MAX_PROBLEMS_SHOWN; row = reader.next()) {
                 int line = row.number();
                 if (layout.isEmpty()) {
                     layout = OffsetColumns.ofHeader(row);
@@ -142,25 +142,25 @@ public final class OffsetsCsv {
                         ? 4
                         : layout.map(found -> found.indexes().size()).orElse(3);
                 Optional<String> problem = cells.size() == columns
-                        ? add(
+                        ? addOffset(
                                 cells,
                                 groups.computeIfAbsent(
                                         columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), any -> new HashMap<>()))
                         : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
-                                + separator(String.join(",", row.fields())));
+                                + wrongSeparatorHint(String.join(",", row.fields())));
                 problem.ifPresent(text -> problems.add("line " + line + ": " + text));
                 if (cells.size() == 4) {
                     boolean blank = isBlank(cells.get(0));
-                    named |= !blank;
-                    if (blank && blankLine == 0 && (named || header.isPresent())) {
-                        blankLine = line;
+                    anyGroupNamed |= !blank;
+                    if (blank && firstLineWithBlankGroup == 0 && (anyGroupNamed || header.isPresent())) {
+                        firstLineWithBlankGroup = line;
                     }
                 }
             }
-            if (named && blankLine > 0) {
+            if (anyGroupNamed && firstLineWithBlankGroup > 0) {
                 problems.add(
                         0,
-                        "line " + blankLine + ": the group is blank; unmerge the cells, and name the group on every"
+                        "line " + firstLineWithBlankGroup + ": the group is blank; unmerge the cells, and name the group on every"
                                 + " row (if its id is really empty, put its rows first in a file without a header)");
             }
             if (header.isPresent() && groups.isEmpty() && problems.isEmpty()) {
@@ -168,7 +168,7 @@ public final class OffsetsCsv {
             }
         }
         if (!problems.isEmpty() || groups.isEmpty()) {
-            throw wrong(file, problems.isEmpty() ? "it is empty" : String.join("; ", problems));
+            throw invalidFile(file, problems.isEmpty() ? "it is empty" : String.join("; ", problems));
         }
         Map<String, ResetTarget.Offsets> targets = new TreeMap<>();
         groups.forEach((group, offsets) -> targets.put(group, new ResetTarget.Offsets(offsets)));
@@ -179,8 +179,8 @@ public final class OffsetsCsv {
         return group.replace('\u00A0', ' ').isBlank();
     }
 
-    /** Names what stands between the last two numbers of a row, unless it is a comma. */
-    private static String separator(String row) {
+    /** Returns the part of an error message that names a wrong separator between the row's last two numbers; empty if there is none. */
+    private static String wrongSeparatorHint(String row) {
         Matcher found = SEPARATOR.matcher(row);
         return found.find()
                 ? ", but the separator is " + (found.group(1).equals("\t") ? "a tab" : "'" + found.group(1) + "'")
@@ -188,8 +188,8 @@ public final class OffsetsCsv {
                 : "";
     }
 
-    /** Returns what is wrong with the line. */
-    private static Optional<String> add(List<String> line, Map<TopicPartition, Long> offsets) {
+    /** Adds the row's offset to the map. Returns what is wrong with the row, if anything. */
+    private static Optional<String> addOffset(List<String> line, Map<TopicPartition, Long> offsets) {
         List<String> cells = line.subList(line.size() - 3, line.size());
         try {
             TopicPartition partition = new TopicPartition(cells.get(0), Integer.parseInt(cells.get(1)));
@@ -206,7 +206,7 @@ public final class OffsetsCsv {
         }
     }
 
-    private static IllegalArgumentException wrong(Path file, String why) {
+    private static IllegalArgumentException invalidFile(Path file, String why) {
         return new IllegalArgumentException("Could not read offsets from " + file + ": " + why + ".");
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** Reads a group by its id, and shows it as a table. */
+/** Reads one group by its id for {@link ConsumerGroups}, and formats it as a table. */
 final class OneGroup {
     private final AdminCalls calls;
     private final GroupReader reader;
@@ -37,12 +37,13 @@ final class OneGroup {
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(groupId);
         ListedGroup group = listed.orElse(Map.of()).get(groupId);
         if (group == null) {
-            // A listing silently leaves out a group that is denied, or whose coordinator is offline.
-            List<Gap> ofCommits = new Visibility(calls.briefly()).hasNoGroups()
+            // A listing silently leaves out a group that is denied, or whose coordinator is offline. A request for its
+            // offsets reports those errors, and so tells them from a group that does not exist.
+            List<Gap> commitGaps = new Visibility(calls.briefly()).hasNoGroups()
                     ? List.of()
                     : new ResetReader(calls, Time.system()).commits(groupId).gaps();
             return Observed.unavailable(
-                    Stream.concat(ofCommits.stream(), listed.gaps().stream().filter(gap -> !gap.needsNewerClient()))
+                    Stream.concat(commitGaps.stream(), listed.gaps().stream().filter(gap -> !gap.needsNewerClient()))
                             .findFirst()
                             .orElse(new Gap(
                                     "group " + groupId,
@@ -61,17 +62,17 @@ final class OneGroup {
     }
 
     String tableOrThrow(String groupId) {
-        Observed<ConsumerGroup> seen = read(groupId);
-        Observed<?> needed = seen.value().isPresent() ? seen.value().get().partitions() : seen;
+        Observed<ConsumerGroup> observed = read(groupId);
+        Observed<?> needed = observed.value().isPresent() ? observed.value().get().partitions() : observed;
         if (needed.value().isEmpty()) {
             throw new ClusterReadException(needed.gaps().get(0), null);
         }
-        return table(seen);
+        return table(observed);
     }
 
-    private String table(Observed<ConsumerGroup> seen) {
-        Set<Gap> gaps = new LinkedHashSet<>(seen.gaps());
-        return seen.value().map(group -> table(group, gaps)).orElse("")
+    private String table(Observed<ConsumerGroup> observed) {
+        Set<Gap> gaps = new LinkedHashSet<>(observed.gaps());
+        return observed.value().map(group -> table(group, gaps)).orElse("")
                 + gaps.stream()
                         .map(gap -> "Could not read " + Text.printable(gap.describe()) + "\n")
                         .collect(Collectors.joining());

@@ -16,12 +16,12 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How many partitions topics have. A group has commits where it has read something, so the others of the same topics are found
- * only by their number. A topic that could not be described has a gap, unless it was deleted.
+ * The partition counts of topics. They reveal the partitions in which a group has no committed offset, which its commits do not mention. A
+ * topic that could not be described has a gap, unless it was deleted.
  */
 record PartitionCounts(Map<String, Integer> counts, List<Gap> gaps) {
 
-    /** Asks the brokers for those that {@code known} does not know. */
+    /** Takes each count from {@code known} if it is there, and asks the brokers for the rest. */
     static PartitionCounts ask(LeaderCalls leaders, Set<String> topics, Function<String, OptionalInt> known) {
         Map<String, Integer> counts = new HashMap<>();
         Set<String> unknown = new HashSet<>();

@@ -16,125 +16,132 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what a reset does, or why it must not be done. Pure. */
+/**
+ * Computes the plan of an offset reset from what {@link ResetReader} has read: the new offset of each partition, or the problems that
+ * refuse the reset. {@link ResetRun} also uses it to check a plan again right before the write. It sends no requests.
+ */
 final class ResetDecision {
     private final ResetRequest request;
-    private final SeenForReset seen;
+    private final SeenForReset observed;
     private final boolean inFuture;
-    private final boolean findsARecord;
-    private final Map<TopicPartition, Long> done = new HashMap<>();
+    private final boolean anyPartitionHasRecordSinceTime;
+    /** For a share group, how many offsets after its start offset it has acknowledged in each partition. */
+    private final Map<TopicPartition, Long> acknowledged = new HashMap<>();
     private final List<OffsetChange> changes = new ArrayList<>();
     private final List<ResetProblem> problems = new ArrayList<>();
 
-    private ResetDecision(ResetRequest request, SeenForReset seen, boolean inFuture) {
+    private ResetDecision(ResetRequest request, SeenForReset observed, boolean inFuture) {
         this.inFuture = inFuture;
-        this.findsARecord = seen.atTime().values().stream()
+        this.anyPartitionHasRecordSinceTime = observed.atTime().values().stream()
                 .filter(found -> found.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
                 .anyMatch(found -> found.orElse(-1L) >= 0);
         this.request = request;
-        this.seen = seen;
+        this.observed = observed;
     }
 
-    static ResetPlan of(ResetRequest request, SeenForReset seen, Instant now) {
+    static ResetPlan of(ResetRequest request, SeenForReset observed, Instant now) {
         boolean inFuture = (request.target() instanceof ResetTarget.Timestamp at
                         && at.time().isAfter(now))
                 || (request.target() instanceof ResetTarget.Ago ago && ago.ago().isNegative());
-        ResetDecision decision = new ResetDecision(request, seen, inFuture);
-        decision.group();
-        if (seen.commits().value().isEmpty()) {
-            decision.problem(
+        ResetDecision decision = new ResetDecision(request, observed, inFuture);
+        decision.addGroupProblems();
+        if (observed.commits().value().isEmpty()) {
+            decision.addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     "committed offsets of group " + request.groupId(),
-                    seen.commits().gaps().get(0).describe());
-        } else if (seen.logs().isEmpty()) {
-            decision.problem(
+                    observed.commits().gaps().get(0).describe());
+        } else if (observed.logs().isEmpty()) {
+            decision.addProblem(
                     ResetProblem.Kind.NOTHING_MEANT,
                     "group " + request.groupId(),
-                    decision.whyNothing() + "; name the topics or partitions in the request");
+                    decision.whyNothingIsSelected() + "; name the topics or partitions in the request");
         } else {
-            seen.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::partition);
+            observed.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::planPartition);
         }
         return new ResetPlan(
-                request.withDone(decision.done),
+                request.withDone(decision.acknowledged),
                 decision.changes,
                 decision.problems,
-                ResetNotes.of(request, seen, decision.done, decision.changes));
+                ResetNotes.of(request, observed, decision.acknowledged, decision.changes));
     }
 
-    private String whyNothing() {
+    private String whyNothingIsSelected() {
         if (request.selects()) {
             return "the request selects no topic and no partition";
         }
         return request.target() instanceof ResetTarget.Offsets
                 ? "the target has no offsets"
                 : "it has no committed offsets"
-                        + (seen.commits().isComplete() ? "" : " in topics that this principal may describe");
+                        + (observed.commits().isComplete() ? "" : " in topics that this principal may describe");
     }
 
-    /** What has changed since a plan was made: the group, a commit, or a log that is shorter now. */
-    static List<ResetProblem> since(ResetPlan plan, SeenForReset seen) {
-        ResetDecision decision = new ResetDecision(plan.request(), seen, false);
-        decision.group();
-        Map<TopicPartition, Long> commits = seen.commits().orElse(Map.of());
-        if (seen.commits().value().isEmpty()) {
-            decision.problem(
+    /**
+     * Returns why a plan may no longer be applied: the group is missing or has members, its position has changed, a target is outside its
+     * log, or one of these facts cannot be read.
+     */
+    static List<ResetProblem> since(ResetPlan plan, SeenForReset observed) {
+        ResetDecision decision = new ResetDecision(plan.request(), observed, false);
+        decision.addGroupProblems();
+        Map<TopicPartition, Long> commits = observed.commits().orElse(Map.of());
+        if (observed.commits().value().isEmpty()) {
+            decision.addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     "committed offsets of group " + plan.request().groupId(),
-                    seen.commits().gaps().get(0).describe());
+                    observed.commits().gaps().get(0).describe());
             return decision.problems;
         }
         for (OffsetChange change : plan.changes()) {
-            OptionalLong now = number(commits.get(change.partition()));
+            OptionalLong now = optionalOffset(commits.get(change.partition()));
             OptionalLong planned = plan.request().stored(change);
             if (!now.equals(planned)) {
-                decision.problem(
+                decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
-                        "its committed offset has changed from " + shown(planned) + " to " + shown(now)
+                        "its committed offset has changed from " + describeOffset(planned) + " to " + describeOffset(now)
                                 + "; plan again");
             }
-            if (decision.goesUnchecked(change.partition(), planned, change.to())) {
+            if (decision.skipsRangeCheck(change.partition(), planned, change.to())) {
                 continue;
             }
-            Optional<SeenForReset.Range> log = decision.range(change.partition());
+            Optional<SeenForReset.Range> log = decision.rangeOrAddProblem(change.partition());
             if (now.equals(planned)
                     && log.filter(range -> range.done() > plan.request().done(change.partition()))
                             .isPresent()) {
-                decision.problem(
+                decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
                         "the group has acknowledged more records since the plan was made; plan again");
             }
             log.filter(range -> change.to() < range.start() || change.to() > range.end())
-                    .filter(range -> !decision.keeps(planned, change.to()))
-                    .ifPresent(range -> decision.outOfRange(change.partition(), change.to(), range));
+                    .filter(range -> !decision.keepsCurrentCommit(planned, change.to()))
+                    .ifPresent(range -> decision.addOutOfRangeProblem(change.partition(), change.to(), range));
         }
         return decision.problems;
     }
 
-    private static OptionalLong number(@Nullable Long value) {
+    private static OptionalLong optionalOffset(@Nullable Long value) {
         return value == null ? OptionalLong.empty() : OptionalLong.of(value);
     }
 
-    private static String shown(OptionalLong offset) {
+    private static String describeOffset(OptionalLong offset) {
         return offset.isPresent() ? String.valueOf(offset.getAsLong()) : "none";
     }
 
-    private void problem(ResetProblem.Kind kind, String subject, String detail) {
+    private void addProblem(ResetProblem.Kind kind, String subject, String detail) {
         problems.add(new ResetProblem(kind, subject, detail));
     }
 
-    private void group() {
+    private void addGroupProblems() {
         String subject = "group " + request.groupId();
-        Observed<Optional<SeenForReset.Standing>> group = seen.group();
+        Observed<Optional<SeenForReset.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
-            problem(ResetProblem.Kind.UNREADABLE, subject, group.gaps().get(0).describe());
+            addProblem(ResetProblem.Kind.UNREADABLE, subject, group.gaps().get(0).describe());
             return;
         }
         Optional<SeenForReset.Standing> standing = group.value().get();
         if (standing.isEmpty()) {
             if (!request.mayCreate()) {
-                problem(
+                addProblem(
                         ResetProblem.Kind.GROUP_MISSING,
                         subject,
                         "the group does not exist; correct the name, or use createGroup() in the request. That creates a"
@@ -145,7 +152,7 @@ final class ResetDecision {
         GroupPhase phase = standing.get().phase();
         int members = standing.get().members();
         if (phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD) {
-            problem(
+            addProblem(
                     ResetProblem.Kind.GROUP_NOT_EMPTY,
                     subject,
                     "it is " + phase + " with " + (members < 0 ? "unknown members" : Text.count(members, "member"))
@@ -153,22 +160,22 @@ final class ResetDecision {
         }
     }
 
-    private Optional<SeenForReset.Range> range(TopicPartition partition) {
-        Observed<SeenForReset.Range> log = seen.logs().get(partition);
+    private Optional<SeenForReset.Range> rangeOrAddProblem(TopicPartition partition) {
+        Observed<SeenForReset.Range> log = observed.logs().get(partition);
         if (log == null || log.value().isEmpty()) {
-            problem(
+            addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
                     log == null
                             ? "its log offsets were not requested"
-                            : why(log.gaps().get(0)));
+                            : describeUnreadableLog(log.gaps().get(0)));
             return Optional.empty();
         }
         return log.value();
     }
 
     /** Kafka says "This server does not host this topic-partition" for a misspelt topic. */
-    private static String why(Gap gap) {
+    private static String describeUnreadableLog(Gap gap) {
         String text = gap.describe()
                 + switch (gap.kind()) {
                     case VANISHED -> "; check that the topic and the partition exist";
@@ -180,19 +187,22 @@ final class ResetDecision {
         return Reasons.from(text, gap.cause());
     }
 
-    /** Whether the log is out of reach, and the change needs no check against it or the request waives that. */
-    private boolean goesUnchecked(TopicPartition partition, OptionalLong from, long to) {
-        Observed<SeenForReset.Range> log = seen.logs().get(partition);
+    /**
+     * Whether the offset is committed without a check against the log. The log must be unreachable and the target known (not negative).
+     * Also, the request must allow unchecked offsets, or the commit must stay as it is.
+     */
+    private boolean skipsRangeCheck(TopicPartition partition, OptionalLong from, long to) {
+        Observed<SeenForReset.Range> log = observed.logs().get(partition);
         return log != null
                 && log.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
                 && to >= 0
-                && (request.allowsUnchecked() || keeps(from, to));
+                && (request.allowsUnchecked() || keepsCurrentCommit(from, to));
     }
 
-    private void partition(TopicPartition partition) {
-        OptionalLong from = number(seen.commits().orElse(Map.of()).get(partition));
+    private void planPartition(TopicPartition partition) {
+        OptionalLong from = optionalOffset(observed.commits().orElse(Map.of()).get(partition));
         ResetTarget target = request.target();
-        // The other targets need the log.
+        // The target offset if it is known without the log, and otherwise -1.
         long given = target instanceof ResetTarget.Offset one
                 ? one.offset()
                 : target instanceof ResetTarget.Offsets each
@@ -200,43 +210,47 @@ final class ResetDecision {
                         : target instanceof ResetTarget.Shift shift && from.isPresent()
                                 ? from.getAsLong() + shift.by()
                                 : target instanceof ResetTarget.Current ? from.orElse(-1) : -1;
-        if (goesUnchecked(partition, from, given)) {
+        if (skipsRangeCheck(partition, from, given)) {
             changes.add(new OffsetChange(partition, from, given, -1, -1));
             return;
         }
-        range(partition).ifPresent(range -> wanted(partition, from, range)
-                .ifPresent(wanted -> change(partition, from, wanted, range)));
+        rangeOrAddProblem(partition).ifPresent(range -> resolveTarget(partition, from, range)
+                .ifPresent(wanted -> addChangeOrRangeProblem(partition, from, wanted, range)));
     }
 
-    private void change(TopicPartition partition, OptionalLong from, long wanted, SeenForReset.Range range) {
+    private void addChangeOrRangeProblem(TopicPartition partition, OptionalLong from, long wanted, SeenForReset.Range range) {
         boolean refuses = request.outOfRange() == ResetRequest.OutOfRange.REFUSE;
-        long to = refuses && keeps(from, wanted) ? wanted : Math.max(range.start(), Math.min(wanted, range.end()));
+        long to = refuses && keepsCurrentCommit(from, wanted) ? wanted : Math.max(range.start(), Math.min(wanted, range.end()));
         if (to != wanted && refuses) {
-            outOfRange(partition, wanted, range);
+            addOutOfRangeProblem(partition, wanted, range);
         } else {
             if (range.done() > 0) {
-                done.put(partition, range.done());
+                acknowledged.put(partition, range.done());
             }
             OptionalLong reached = from.isPresent() ? OptionalLong.of(from.getAsLong() + range.done()) : from;
             changes.add(new OffsetChange(partition, reached, to, range.start(), range.end()));
         }
     }
 
-    /** A commit that retention has overtaken must not stop an export, or the import of that file. */
-    private boolean keeps(OptionalLong commit, long to) {
+    /**
+     * Whether the reset only writes the current commit again, as an export or the import of that file does. Such an offset may be outside
+     * the log: a commit that retention has overtaken must not stop either of them.
+     */
+    private boolean keepsCurrentCommit(OptionalLong commit, long to) {
         return commit.equals(OptionalLong.of(to))
                 && (request.target() instanceof ResetTarget.Current || request.target() instanceof ResetTarget.Offsets);
     }
 
-    private void outOfRange(TopicPartition partition, long wanted, SeenForReset.Range range) {
-        problem(
+    private void addOutOfRangeProblem(TopicPartition partition, long wanted, SeenForReset.Range range) {
+        addProblem(
                 ResetProblem.Kind.OUT_OF_RANGE,
                 partition.toString(),
                 "offset " + wanted + " is outside the log (" + range.start() + " to " + range.end()
                         + "); choose another offset, or use OutOfRange.CLAMP");
     }
 
-    private Optional<Long> wanted(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
+    /** Returns the offset that the target asks for, which may be outside the log. If there is none, adds a problem and returns empty. */
+    private Optional<Long> resolveTarget(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
         ResetTarget target = request.target();
         if (target instanceof ResetTarget.Earliest) {
             return Optional.of(range.start());
@@ -245,19 +259,19 @@ final class ResetDecision {
         } else if (target instanceof ResetTarget.Offset one) {
             return Optional.of(one.offset());
         } else if (target instanceof ResetTarget.Offsets each) {
-            return ofBackup(partition, each);
+            return resolveListedOffset(partition, each);
         } else if (target instanceof ResetTarget.Shift shift) {
-            return shifted(partition, from, shift.by());
+            return resolveShift(partition, from, shift.by());
         } else if (target instanceof ResetTarget.Current) {
-            return shifted(partition, from, 0);
+            return resolveShift(partition, from, 0);
         }
-        return atTime(partition, from, range);
+        return resolveTime(partition, from, range);
     }
 
-    private Optional<Long> ofBackup(TopicPartition partition, ResetTarget.Offsets each) {
+    private Optional<Long> resolveListedOffset(TopicPartition partition, ResetTarget.Offsets each) {
         Long offset = each.offsets().get(partition);
         if (offset == null) {
-            problem(
+            addProblem(
                     ResetProblem.Kind.NO_COMMIT,
                     partition.toString(),
                     "the target has no offset for this partition; remove it from the request");
@@ -265,9 +279,9 @@ final class ResetDecision {
         return Optional.ofNullable(offset);
     }
 
-    private Optional<Long> shifted(TopicPartition partition, OptionalLong from, long by) {
+    private Optional<Long> resolveShift(TopicPartition partition, OptionalLong from, long by) {
         if (from.isEmpty()) {
-            problem(
+            addProblem(
                     ResetProblem.Kind.NO_COMMIT,
                     partition.toString(),
                     "there is no committed offset to start from; remove the partition from the request, or reset it"
@@ -280,10 +294,10 @@ final class ResetDecision {
         return Optional.of(wanted);
     }
 
-    private Optional<Long> atTime(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
-        Observed<Long> found = seen.atTime().get(partition);
+    private Optional<Long> resolveTime(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
+        Observed<Long> found = observed.atTime().get(partition);
         if (found == null || found.value().isEmpty()) {
-            problem(
+            addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
                     found == null
@@ -293,7 +307,7 @@ final class ResetDecision {
         }
         if (found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
                 && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
-            problem(
+            addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
                     found.gaps().get(0).cause() + ", so the age of its records is unknown; reset it to an offset,"
@@ -304,17 +318,18 @@ final class ResetDecision {
         if (offset >= 0) {
             return Optional.of(offset);
         }
-        boolean hasOneOffsetOnly = range.start() == range.end();
-        if (hasOneOffsetOnly || request.outOfRange() == ResetRequest.OutOfRange.CLAMP) {
+        // Every record is older than the time, so the only possible target is the log end.
+        boolean logIsEmpty = range.start() == range.end();
+        if (logIsEmpty || request.outOfRange() == ResetRequest.OutOfRange.CLAMP) {
             return Optional.of(range.end());
         }
-        // A quiet partition is normal. A time that finds nothing anywhere and only skips records is more likely a
-        // mistake.
+        // A quiet partition is normal, so a past time is accepted if another partition has a record that new, or if no
+        // unread record is skipped. Otherwise the time is more likely a mistake.
         boolean skips = from.orElse(range.start()) + range.done() < range.end();
-        if (!inFuture && (!skips || findsARecord)) {
+        if (!inFuture && (!skips || anyPartitionHasRecordSinceTime)) {
             return Optional.of(range.end());
         }
-        problem(
+        addProblem(
                 ResetProblem.Kind.AFTER_LAST_RECORD,
                 partition.toString(),
                 inFuture

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a reset does not do although one might think so. Pure. */
+/** Writes the notes of a reset plan: caveats that do not refuse the reset, such as partitions that it leaves out. */
 final class ResetNotes {
     private static final String HIDDEN = "the group may have more commits, which are not reset, in ";
     private static final String UNDATED = "records of unknown age are read, not skipped: ";
@@ -28,39 +28,39 @@ final class ResetNotes {
     }
 
     static List<String> of(
-            ResetRequest request, SeenForReset seen, Map<TopicPartition, Long> done, List<OffsetChange> changes) {
+            ResetRequest request, SeenForReset observed, Map<TopicPartition, Long> acknowledged, List<OffsetChange> changes) {
         List<String> notes = new ArrayList<>();
-        if (seen.commits().value().isPresent()) {
-            seen.commits().gaps().forEach(gap -> notes.add(HIDDEN + gap.describe()));
+        if (observed.commits().value().isPresent()) {
+            observed.commits().gaps().forEach(gap -> notes.add(HIDDEN + gap.describe()));
         }
-        Map<TopicPartition, Long> commits = seen.commits().orElse(Map.of());
-        names(seen.leftOut(), partition -> !commits.containsKey(partition))
+        Map<TopicPartition, Long> commits = observed.commits().orElse(Map.of());
+        joinMatching(observed.leftOut(), partition -> !commits.containsKey(partition))
                 .ifPresent(names -> notes.add("not reset, because the group has no committed offset there: " + names
                         + ". Its consumers start there according to auto.offset.reset, and latest skips the existing"
                         + " records. To include them, name the topics in the request"));
-        names(seen.leftOut(), commits::containsKey)
+        joinMatching(observed.leftOut(), commits::containsKey)
                 .ifPresent(names -> notes.add("not reset, because the target has no offsets for them: " + names));
         Set<TopicPartition> outside = changes.stream()
                 .filter(change -> change.logEnd() >= 0)
                 // The brokers move a share group to the log start.
-                .filter(change -> (change.to() < change.logStart() && !seen.isShare()) || change.to() > change.logEnd())
+                .filter(change -> (change.to() < change.logStart() && !observed.isShare()) || change.to() > change.logEnd())
                 .map(OffsetChange::partition)
                 .collect(Collectors.toSet());
-        names(outside, partition -> true)
+        joinMatching(outside, partition -> true)
                 .ifPresent(
                         names -> notes.add(
                                 "the committed offset stays outside the log in " + names
                                         + ", so auto.offset.reset decides where the group resumes; OutOfRange.CLAMP moves it into the log"));
         changes.stream()
                 .flatMap(
-                        change -> seen.atTime().getOrDefault(change.partition(), Observed.present(-1L)).gaps().stream())
+                        change -> observed.atTime().getOrDefault(change.partition(), Observed.present(-1L)).gaps().stream())
                 .distinct()
                 .forEach(gap -> notes.add((gap.kind() == Gap.Kind.NOT_ASKED ? UNCHECKED : UNDATED) + gap.describe()));
-        names(done.keySet(), partition -> true)
+        joinMatching(acknowledged.keySet(), partition -> true)
                 .ifPresent(names -> notes.add("the group has acknowledged records after its stored start offset in "
                         + names + ". Kafka reports how many, not which, so they are counted as if they came first"));
-        Optional<SeenForReset.Standing> standing = seen.group().value().flatMap(found -> found);
-        // By name: old clients do not have the type.
+        Optional<SeenForReset.Standing> standing = observed.group().value().flatMap(found -> found);
+        // Compare by name, because older clients lack the constant.
         if (standing.filter(found -> found.type().name().equals("STREAMS")).isPresent()) {
             notes.add(
                     "the application's state stores and internal topics are not reset, so reprocessed records would"
@@ -84,7 +84,7 @@ final class ResetNotes {
         return notes;
     }
 
-    private static Optional<String> names(Set<TopicPartition> partitions, Predicate<TopicPartition> wanted) {
+    private static Optional<String> joinMatching(Set<TopicPartition> partitions, Predicate<TopicPartition> wanted) {
         return Optional.of(partitions.stream()
                         .filter(wanted)
                         .sorted(ByPartition.ORDER)

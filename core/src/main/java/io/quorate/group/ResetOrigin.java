@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class ResetOrigin {
     private ResetOrigin() {}
 
-    /** Gives the present origin of each of these plans. Sends nothing if there are none. */
+    /** Reads the current cluster id and topic ids, and returns a lookup of them by plan. Sends nothing if there are no plans. */
     static Function<ResetPlan, Observed<PlanOrigin>> read(AdminCalls calls, List<ResetPlan> plans) {
         if (plans.isEmpty()) {
             return plan -> Observed.present(PlanOrigin.UNKNOWN);

@@ -96,7 +96,7 @@ public record ResetPlan(
                 .terms(request.allowsUnchecked() ? List.of("allowUncheckedOffsets") : List.of());
     }
 
-    /** Whether the group's members are all that stands against it. */
+    /** Whether the only problem is that the group has members, so that the plan can be applied once they have stopped. */
     boolean needsOnlyAStop() {
         return problems.size() == 1 && problems.get(0).kind() == ResetProblem.Kind.GROUP_NOT_EMPTY;
     }

@@ -36,7 +36,10 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads what a reset is decided by. */
+/**
+ * Reads what {@link ResetDecision} needs to plan an offset reset or to check it again: the group's state, its committed offsets, and the
+ * ranges of the logs. {@link GroupChanges} and {@link OneGroup} also read committed offsets through it.
+ */
 final class ResetReader {
     private final AdminCalls calls;
     private final Time time;
@@ -50,18 +53,18 @@ final class ResetReader {
     Function<ResetRequest, SeenForReset> read(List<ResetRequest> requests, PrecedingRecords preceding) {
         Set<String> ids = requests.stream().map(ResetRequest::groupId).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(ids);
-        var positions = positions(listed, ids);
+        var positions = readPositions(listed, ids);
         LeaderCalls leaders = calls.leaders(List.of());
-        Map<String, Set<TopicPartition>> meant = new HashMap<>();
-        requests.forEach(request -> meant.put(
+        Map<String, Set<TopicPartition>> toReset = new HashMap<>();
+        requests.forEach(request -> toReset.put(
                 request.groupId(),
-                meant(leaders, request, offsets(of(positions, request)).orElse(Map.of()))));
-        LogEnds ends = settledLogs(leaders, listed, positions, meant);
+                partitionsToReset(leaders, request, offsets(entryFor(positions, request)).orElse(Map.of()))));
+        LogEnds ends = readLogsAndSettlePositions(leaders, listed, positions, toReset);
         Map<String, Observed<GroupDescription>> described =
                 new DescribedGroups(calls).read(listed.orElse(Map.of()).values());
         // A reset of all commits misses those in topics that the principal may not describe.
         Predicate<ResetRequest> takesAll =
-                request -> !request.selects() && of(positions, request).value().isPresent();
+                request -> !request.selects() && entryFor(positions, request).value().isPresent();
         List<Gap> hidden = requests.stream().anyMatch(takesAll)
                 ? new Visibility(calls).topics().or(this::hiddenTopics).stream().toList()
                 : List.of();
@@ -69,43 +72,46 @@ final class ResetReader {
         requests.stream()
                 .collect(Collectors.groupingBy(
                         ResetRequest::target,
-                        Collectors.flatMapping(request -> of(meant, request).stream(), Collectors.toSet())))
-                .forEach((target, partitions) -> atTime.put(target, atTime(leaders, target, partitions, preceding)));
+                        Collectors.flatMapping(request -> entryFor(toReset, request).stream(), Collectors.toSet())))
+                .forEach((target, partitions) -> atTime.put(target, readOffsetsAtTime(leaders, target, partitions, preceding)));
         return request -> {
-            Observed<Map<TopicPartition, Long>> commits = offsets(of(positions, request));
-            var logs = ranges(ends, of(meant, request));
+            Observed<Map<TopicPartition, Long>> commits = offsets(entryFor(positions, request));
+            var logs = ranges(ends, entryFor(toReset, request));
             request.topics().forEach(topic -> leaders.partitionCounts(Set.of(topic))
                     .gaps()
                     .forEach(gap -> logs.putIfAbsent(new TopicPartition(topic, 0), Observed.unavailable(gap))));
-            countDone(of(positions, request), logs);
+            addAcknowledgedCounts(entryFor(positions, request), logs);
             var ofTarget = atTime.getOrDefault(request.target(), Map.of());
-            Map<TopicPartition, Observed<Long>> times = of(meant, request).stream()
+            Map<TopicPartition, Observed<Long>> times = entryFor(toReset, request).stream()
                     .filter(ofTarget::containsKey)
                     .collect(Collectors.toMap(one -> one, ofTarget::get));
             return new SeenForReset(
                     standing(request.groupId(), listed, described, commits.gaps()),
                     takesAll.test(request) ? Observed.of(commits.orElse(Map.of()), hidden) : commits,
                     logs,
-                    leftOut(leaders, request, of(meant, request)),
+                    partitionsLeftOut(leaders, request, entryFor(toReset, request)),
                     times);
         };
     }
 
-    private static <T> T of(Map<String, T> byGroup, ResetRequest request) {
+    private static <T> T entryFor(Map<String, T> byGroup, ResetRequest request) {
         return Objects.requireNonNull(byGroup.get(request.groupId()));
     }
 
-    /** Replaces the positions that are below a log start, because their group may have committed and purged the log between the two reads. */
-    private LogEnds settledLogs(
+    /**
+     * Reads the ranges of the logs. If a group's commit is below a log start, the group may have committed and purged the log between the
+     * two reads. Its entry in {@code positions} is then replaced by a new read, and the log ends are read again.
+     */
+    private LogEnds readLogsAndSettlePositions(
             LeaderCalls leaders,
             Observed<Map<String, ListedGroup>> listed,
             Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions,
-            Map<String, Set<TopicPartition>> meant) {
-        Set<TopicPartition> all = meant.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+            Map<String, Set<TopicPartition>> toReset) {
+        Set<TopicPartition> all = toReset.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
         LogEnds ends = LogEnds.ask(leaders, all);
         Map<String, ListedGroup> behind = new HashMap<>();
         positions.forEach((id, found) -> offsets(found).orElse(Map.of()).forEach((partition, commit) -> {
-            if (meant.getOrDefault(id, Set.of()).contains(partition)
+            if (toReset.getOrDefault(id, Set.of()).contains(partition)
                     && ends.range(partition).isComplete()
                     && ends.startsAfter(partition, commit)) {
                 behind.put(id, listed(listed, id));
@@ -118,7 +124,10 @@ final class ResetReader {
         return ends.withLaterEnds(leaders, all, IsolationLevel.READ_UNCOMMITTED);
     }
 
-    /** Reads the logs and the groups' types now. The function reads a group's commits and then its members, so call it right before the write. */
+    /**
+     * Reads the logs and the groups' types at once. The returned function reads a group's commits and then its members, so call it right
+     * before that group's write.
+     */
     Function<ResetPlan, SeenForReset> readAgain(List<ResetPlan> plans) {
         var shared = ranges(plans);
         Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
@@ -131,32 +140,37 @@ final class ResetReader {
                     ? ranges(List.of(plan))
                     : new TreeMap<>(shared);
             logs.keySet().retainAll(partitions(List.of(plan)));
-            var positions = of(positions(listed, Set.of(id)), plan.request());
-            countDone(positions, logs);
-            return new SeenForReset(standingNow(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
+            var positions = entryFor(readPositions(listed, Set.of(id)), plan.request());
+            addAcknowledgedCounts(positions, logs);
+            return new SeenForReset(rereadStanding(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
         };
     }
 
-    /** Looks for the group again unless it is still what it was, because it may have been created or have changed its type. */
-    private Observed<Optional<SeenForReset.Standing>> standingNow(
-            String id, Observed<Map<String, ListedGroup>> earlier, List<Gap> ofCommits) {
+    /**
+     * Describes the group as the type that it had earlier. Unless that finds a live group or its coordinator is unreachable, the group is
+     * looked up again, because it may have been created or have changed its type.
+     */
+    private Observed<Optional<SeenForReset.Standing>> rereadStanding(
+            String id, Observed<Map<String, ListedGroup>> earlier, List<Gap> commitGaps) {
         DescribedGroups groups = new DescribedGroups(calls);
         var described =
                 groups.read(Stream.ofNullable(earlier.orElse(Map.of()).get(id)).toList());
         if (described.values().stream().anyMatch(one -> one.value()
                 .map(group -> group.phase() != GroupPhase.DEAD)
                 .orElseGet(() -> one.gaps().get(0).kind() == Gap.Kind.UNREACHABLE))) {
-            return standing(id, earlier, described, ofCommits);
+            return standing(id, earlier, described, commitGaps);
         }
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(id);
-        return standing(id, listed, groups.read(listed.orElse(Map.of()).values()), ofCommits);
+        return standing(id, listed, groups.read(listed.orElse(Map.of()).values()), commitGaps);
     }
 
     /**
-     * The stored start offset of a share group trails its acknowledgements; only its lag tells how many there are. While records are
-     * written, the count is too high if the lag was read before the log (for a plan), and too low if after it (to check a plan).
+     * Adds to each range in {@code logs} how many offsets after its start offset a share group has acknowledged.
+     *
+     * <p>The stored start offset trails the acknowledgements; only the lag shows how many there are. While records are written, the count
+     * is too high if the lag was read before the log (for a plan), and too low if after it (to check a plan).
      */
-    private static void countDone(
+    private static void addAcknowledgedCounts(
             Observed<Map<TopicPartition, GroupCommits.Commit>> positions,
             Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
         positions.orElse(Map.of()).forEach((partition, position) -> {
@@ -164,17 +178,20 @@ final class ResetReader {
                     && position.lag().isPresent()
                     && logs.get(partition) instanceof Observed.Present<SeenForReset.Range> log) {
                 SeenForReset.Range range = log.content();
-                long done = range.end()
+                long acknowledged = range.end()
                         - position.commit().get().offset()
                         - Math.max(0, position.lag().getAsLong());
                 logs.put(
                         partition,
-                        Observed.present(new SeenForReset.Range(range.start(), range.end(), Math.max(0, done))));
+                        Observed.present(new SeenForReset.Range(range.start(), range.end(), Math.max(0, acknowledged))));
             }
         });
     }
 
-    /** Detects what a made-up name does not, such as a DENY ACL on one topic. That takes all topics and their ACLs. */
+    /**
+     * Detects hidden topics that {@link Visibility#topics} misses with its probe of an unused name, such as a topic with its own DENY ACL.
+     * This is expensive, because it reads all topics and their ACLs.
+     */
     private Optional<Gap> hiddenTopics() {
         if (!new Visibility(calls.briefly()).mayFindHiddenTopics()) {
             return Optional.empty();
@@ -193,32 +210,35 @@ final class ResetReader {
         }
     }
 
-    /** Where nobody said which partitions are meant, those without a commit are easily forgotten. */
-    private Set<TopicPartition> leftOut(LeaderCalls leaders, ResetRequest request, Set<TopicPartition> meant) {
+    /**
+     * Returns the other partitions of the topics that are reset, so that the plan can name them in a note. Returns none if the request
+     * selects topics or partitions itself.
+     */
+    private Set<TopicPartition> partitionsLeftOut(LeaderCalls leaders, ResetRequest request, Set<TopicPartition> toReset) {
         if (request.selects()) {
             return Set.of();
         }
-        Set<String> topics = meant.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<String> topics = toReset.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         return PartitionCounts.ask(leaders, topics, topic -> OptionalInt.empty())
-                .besides(meant);
+                .besides(toReset);
     }
 
-    private Set<TopicPartition> meant(LeaderCalls leaders, ResetRequest request, Map<TopicPartition, Long> commits) {
-        Set<TopicPartition> meant = new HashSet<>(request.partitions());
+    private Set<TopicPartition> partitionsToReset(LeaderCalls leaders, ResetRequest request, Map<TopicPartition, Long> commits) {
+        Set<TopicPartition> toReset = new HashSet<>(request.partitions());
         if (!request.topics().isEmpty()) {
             Map<String, Integer> counts =
                     leaders.partitionCounts(request.topics()).orElse(Map.of());
             for (String topic : request.topics()) {
                 IntStream.range(0, counts.getOrDefault(topic, 0))
-                        .forEach(index -> meant.add(new TopicPartition(topic, index)));
+                        .forEach(index -> toReset.add(new TopicPartition(topic, index)));
             }
         } else if (!request.selects()) {
-            meant.addAll(
+            toReset.addAll(
                     request.target() instanceof ResetTarget.Offsets each
                             ? each.offsets().keySet()
                             : commits.keySet());
         }
-        return meant;
+        return toReset;
     }
 
     private static Set<TopicPartition> partitions(List<ResetPlan> plans) {
@@ -240,7 +260,7 @@ final class ResetReader {
         return logs;
     }
 
-    private Map<TopicPartition, Observed<Long>> atTime(
+    private Map<TopicPartition, Observed<Long>> readOffsetsAtTime(
             LeaderCalls leaders, ResetTarget target, Set<TopicPartition> partitions, PrecedingRecords preceding) {
         Optional<Instant> instant = target instanceof ResetTarget.Timestamp at
                 ? Optional.of(at.time())
@@ -253,17 +273,20 @@ final class ResetReader {
     }
 
     /**
-     * Whoever has no commits and no members is not there, whatever a release says of it. Kafka leaves groups out of its list that the
-     * principal may not describe, silently; only a question for their commits is denied.
+     * Returns the group's type, state and member count, or a present but empty value if the group does not exist.
+     *
+     * <p>Kafka silently omits from its listing the groups that the principal may not describe; only the request for their offsets is
+     * denied. So an unlisted group counts as missing only if neither that request nor the listing has a gap, other than an unsupported
+     * feature.
      */
     private static Observed<Optional<SeenForReset.Standing>> standing(
             String groupId,
             Observed<Map<String, ListedGroup>> listed,
             Map<String, Observed<GroupDescription>> descriptions,
-            List<Gap> ofCommits) {
+            List<Gap> commitGaps) {
         ListedGroup group = listed.orElse(Map.of()).get(groupId);
         if (group == null) {
-            return Stream.concat(ofCommits.stream(), listed.gaps().stream())
+            return Stream.concat(commitGaps.stream(), listed.gaps().stream())
                     .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
                     .findFirst()
                     .<Observed<Optional<SeenForReset.Standing>>>map(Observed::unavailable)
@@ -277,7 +300,8 @@ final class ResetReader {
                 .value()
                 .map(one -> Observed.present(Optional.of(new SeenForReset.Standing(
                         one.type(), one.phase(), one.members().size(), group.protocol()))))
-                // Such as an unparsable assignment. The listing still shows that the group cannot be reset.
+                // The description can fail, for example on an unparsable assignment. If the listing shows an active
+                // group, that is enough to refuse the reset.
                 .orElseGet(() -> described.gaps().get(0).kind() == Gap.Kind.FAILED
                                 && group.phase() != GroupPhase.EMPTY
                                 && group.phase() != GroupPhase.DEAD
@@ -286,24 +310,24 @@ final class ResetReader {
                         : Observed.unavailable(described.gaps().get(0)));
     }
 
-    /** Tells whether it is one, and this kafka-clients can say and write where it is. */
+    /** Whether the group is a share group, and this version of kafka-clients can read and write its offsets. */
     boolean isShareGroup(String groupId) {
         return ClientFeature.SHARE_OFFSETS.isAvailable()
                 && GroupCommits.isShare(listed(new GroupListings(calls).find(groupId), groupId));
     }
 
-    /** One that is not there is as good as one that only commits. */
+    /** Returns the group's listing entry. An unlisted group is treated as a dead classic group without a protocol. */
     private static ListedGroup listed(Observed<Map<String, ListedGroup>> listed, String groupId) {
         return listed.orElse(Map.of())
                 .getOrDefault(groupId, new ListedGroup(groupId, GroupType.CLASSIC, "", GroupPhase.DEAD));
     }
 
     Observed<Map<TopicPartition, Long>> commits(String groupId) {
-        return offsets(Objects.requireNonNull(positions(new GroupListings(calls).find(groupId), Set.of(groupId))
+        return offsets(Objects.requireNonNull(readPositions(new GroupListings(calls).find(groupId), Set.of(groupId))
                 .get(groupId)));
     }
 
-    private Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions(
+    private Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> readPositions(
             Observed<Map<String, ListedGroup>> listed, Set<String> ids) {
         Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions = new HashMap<>();
         Map<String, ListedGroup> reachable = new HashMap<>();

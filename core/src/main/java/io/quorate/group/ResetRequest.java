@@ -27,15 +27,15 @@ public final class ResetRequest {
     /** Whether its plan was stored while the group had members, whose commits have moved on since. */
     private final boolean awaitsStop;
 
-    /** Set in the request of a plan, whose own components are fixed. */
+    /** The cluster and topics that the plan was made for. It is kept here because ResetPlan's record components cannot change. */
     private final Optional<PlanOrigin> origin;
 
-    /** Likewise: how many offsets after its start offset a share group had acknowledged, if any. */
-    private final Map<TopicPartition, Long> done;
+    /** How many offsets after its start offset a share group had acknowledged at planning. It is kept here for the same reason. */
+    private final Map<TopicPartition, Long> acknowledged;
 
-    private ResetRequest(Builder builder, Optional<PlanOrigin> origin, Map<TopicPartition, Long> done) {
+    private ResetRequest(Builder builder, Optional<PlanOrigin> origin, Map<TopicPartition, Long> acknowledged) {
         this.origin = origin;
-        this.done = Map.copyOf(done);
+        this.acknowledged = Map.copyOf(acknowledged);
         this.selects = builder.selects;
         this.awaitsStop = builder.awaitsStop;
         this.groupId = builder.groupId;
@@ -109,7 +109,7 @@ public final class ResetRequest {
     }
 
     long done(TopicPartition partition) {
-        return done.getOrDefault(partition, 0L);
+        return acknowledged.getOrDefault(partition, 0L);
     }
 
     /** The commit that the brokers had stored when a change was planned. */
@@ -120,7 +120,7 @@ public final class ResetRequest {
     }
 
     ResetRequest withOrigin(Optional<PlanOrigin> plannedFor) {
-        return new ResetRequest(copy(), plannedFor, done);
+        return new ResetRequest(copy(), plannedFor, acknowledged);
     }
 
     ResetRequest withDone(Map<TopicPartition, Long> offsets) {
@@ -134,7 +134,7 @@ public final class ResetRequest {
     ResetRequest awaitingStop() {
         Builder copy = copy();
         copy.awaitsStop = true;
-        return new ResetRequest(copy, origin, done);
+        return new ResetRequest(copy, origin, acknowledged);
     }
 
     private Builder copy() {

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 
-/** Plans and applies resets. */
+/**
+ * Plans and applies offset resets for {@link GroupChanges}. {@link ResetReader} reads the cluster and {@link ResetDecision} decides; this
+ * class calls them in order and writes the offsets.
+ */
 final class ResetRun {
     /** How many plans share one reading of topics and logs as they are applied, and for how long. */
     private static final int SHARING_PLANS = 50;
@@ -43,9 +46,9 @@ final class ResetRun {
         if (requests.isEmpty()) {
             return List.of();
         }
-        Function<ResetRequest, SeenForReset> seen = resets.read(requests, preceding);
+        Function<ResetRequest, SeenForReset> observations = resets.read(requests, preceding);
         List<ResetPlan> plans = requests.stream()
-                .map(request -> ResetDecision.of(request, seen.apply(request), time.now()))
+                .map(request -> ResetDecision.of(request, observations.apply(request), time.now()))
                 .toList();
         var origins = ResetOrigin.read(
                 calls, plans.stream().filter(ResetRun::needsOrigin).toList());
@@ -80,7 +83,10 @@ final class ResetRun {
         return List.copyOf(plans);
     }
 
-    /** Also true for a group that has members, or that was deleted after it was listed. */
+    /**
+     * Whether the plan shows that its group has no committed offsets, so that {@link #planAll} leaves it out. This can also be true if the
+     * group has members, or was deleted after it was listed.
+     */
     static boolean hasNoCommits(ResetPlan plan) {
         List<ResetProblem.Kind> kinds =
                 plan.problems().stream().map(ResetProblem::kind).toList();
@@ -93,27 +99,27 @@ final class ResetRun {
         List<ResetResult> results = new ArrayList<>();
         while (results.size() < plans.size()) {
             results.addAll(
-                    applySome(plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS))));
+                    applyWithSharedRead(plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS))));
         }
         return results;
     }
 
-    /** Applies the first plan, and those after it until what they share is too old. */
-    private List<ResetResult> applySome(List<ResetPlan> plans) {
+    /** Reads the topics and logs once for these plans, and applies the plans in order until that read is too old; at least the first. */
+    private List<ResetResult> applyWithSharedRead(List<ResetPlan> plans) {
         Predicate<ResetPlan> hasOrigin =
                 plan -> plan.problems().isEmpty() && plan.request().origin().isPresent();
         var origins = ResetOrigin.read(calls, plans.stream().filter(hasOrigin).toList());
         Function<ResetPlan, List<ResetProblem>> refusals = plan -> hasOrigin.test(plan)
                 ? ResetOrigin.differences(plan.request().origin().orElseThrow(), origins.apply(plan))
                 : plan.problems();
-        var seen = resets.readAgain(
+        var observations = resets.readAgain(
                 plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList());
         long since = time.nanos();
         List<ResetResult> results = new ArrayList<>();
         for (ResetPlan plan : plans) {
             List<ResetProblem> problems = refusals.apply(plan);
             results.add(
-                    problems.isEmpty() ? apply(plan, seen.apply(plan)) : new ResetResult(plan, List.of(), problems));
+                    problems.isEmpty() ? apply(plan, observations.apply(plan)) : new ResetResult(plan, List.of(), problems));
             if (time.nanos() - since > SHARING_TIME.toNanos()) {
                 break;
             }

@@ -9,13 +9,13 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * All that a reset is decided by.
+ * The state of a group and its logs that {@link ResetReader} has read, and from which {@link ResetDecision} plans or checks a reset.
  *
- * @param group who it is; a present empty one if there is no such group
- * @param commits where it is
- * @param logs where the logs begin and end, for each partition that is meant
- * @param leftOut the other partitions of the topics that are reset, where nobody said which are meant
- * @param atTime the first offset that is not older than the target's time, -1 if all are; only where the target is a time
+ * @param group the group's type and state; present but empty if there is no such group
+ * @param commits the group's committed offsets
+ * @param logs the range of the log of each partition that is to be reset
+ * @param leftOut the other partitions of the topics that are reset; empty if the request selects topics or partitions itself
+ * @param atTime the first offset that is not older than the target's time, or -1 if all are older; empty unless the target is a time
  */
 record SeenForReset(
         Observed<Optional<Standing>> group,
@@ -31,7 +31,7 @@ record SeenForReset(
         this(group, commits, logs, Set.of(), atTime);
     }
 
-    /** By name: old clients do not have the type. */
+    /** Compares the type by name, because older clients lack the constant. */
     boolean isShare() {
         return group.value()
                 .flatMap(found -> found)
@@ -46,7 +46,10 @@ record SeenForReset(
         }
     }
 
-    /** {@code done}: how many offsets after its start offset a share group is done with. */
+    /**
+     * A log's start and end offsets. {@code acknowledged} counts the offsets that a share group has acknowledged after its own start
+     * offset.
+     */
     record Range(long start, long end, long done) {
         Range(long start, long end) {
             this(start, end, 0);

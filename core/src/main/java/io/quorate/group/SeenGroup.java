@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A group of which everything is known but how long its logs are.
+ * What {@link GroupReader} has read of a group before it reads the log offsets: its listing, members and committed offsets.
  *
- * @param partitions where it has commits, and where its members read
+ * @param partitions the partitions that have a committed offset or are assigned to a member
  */
 record SeenGroup(
         ListedGroup listed,
@@ -81,7 +81,7 @@ record SeenGroup(
                         .orElse(OptionalInt.empty()),
                 commits.value()
                         // Without the description, partitions that are assigned and have no commit are missing.
-                        .map(offsets -> Observed.of(progress(offsets, ends, counts), description.gaps()))
+                        .map(offsets -> Observed.of(lagByPartition(offsets, ends, counts), description.gaps()))
                         .orElseGet(() -> Observed.unavailable(commits.gaps().get(0))),
                 description.value().map(SeenGroup::assignedTopics));
     }
@@ -93,7 +93,7 @@ record SeenGroup(
         return topics;
     }
 
-    private Map<TopicPartition, GroupPartition> progress(
+    private Map<TopicPartition, GroupPartition> lagByPartition(
             Map<TopicPartition, GroupCommits.Commit> offsets, LogEnds ends, PartitionCounts counts) {
         Map<TopicPartition, GroupPartition> progress = new TreeMap<>(ByPartition.ORDER);
         counts.besides(offsets.keySet())
@@ -108,8 +108,8 @@ record SeenGroup(
                             : new GroupPartition(
                                     found.commit(),
                                     found.pending()
-                                            ? undecided(partition)
-                                            : lag(
+                                            ? lagOfPendingCommit(partition)
+                                            : correctShareLag(
                                                     ends.lag(
                                                             partition,
                                                             found.commit().get().offset()),
@@ -118,21 +118,24 @@ record SeenGroup(
         return progress;
     }
 
-    /** What the brokers count of a share group is less than to the end of the log. */
-    private static PartitionLag lag(PartitionLag toEnd, OptionalLong counted) {
-        if (toEnd instanceof PartitionLag.BelowLogStart below && counted.isPresent()) {
+    /**
+     * Corrects the lag of a share group with the lag that the brokers report, which excludes acknowledged records and so can be less than
+     * the distance to the log end. Other groups have no reported lag, and theirs stays unchanged.
+     */
+    private static PartitionLag correctShareLag(PartitionLag toEnd, OptionalLong reportedLag) {
+        if (toEnd instanceof PartitionLag.BelowLogStart below && reportedLag.isPresent()) {
             // The stored start offset trails the acknowledgements, and only unacknowledged records can be lost.
-            long lost = Math.min(below.lost(), counted.getAsLong() - below.remaining());
+            long lost = Math.min(below.lost(), reportedLag.getAsLong() - below.remaining());
             return lost > 0
                     ? new PartitionLag.BelowLogStart(lost, below.remaining())
-                    : new PartitionLag.Lag(Math.max(0, counted.getAsLong()));
+                    : new PartitionLag.Lag(Math.max(0, reportedLag.getAsLong()));
         }
-        return toEnd instanceof PartitionLag.Lag && counted.isPresent()
-                ? new PartitionLag.Lag(Math.max(0, counted.getAsLong()))
+        return toEnd instanceof PartitionLag.Lag && reportedLag.isPresent()
+                ? new PartitionLag.Lag(Math.max(0, reportedLag.getAsLong()))
                 : toEnd;
     }
 
-    private PartitionLag undecided(TopicPartition partition) {
+    private PartitionLag lagOfPendingCommit(TopicPartition partition) {
         return new PartitionLag.EndUnknown(new Gap(
                 "offset of group " + id() + " in " + partition,
                 Gap.Kind.FAILED,

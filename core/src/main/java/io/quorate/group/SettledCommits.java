@@ -17,10 +17,11 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads the commits of groups that seem to be below a log start, which was read before.
+ * Reads the commits of groups again after they seemed to be below a log start, and briefly waits for transactional commits that are under
+ * way. This keeps lag and reset plans from reporting records as lost that the group has consumed.
  *
- * <p>{@code commitTransaction} returns before the group coordinator has the transaction's marker. Kafka Streams may purge a
- * repartition topic in between, while the coordinator still returns the previous commit.
+ * <p>{@code commitTransaction} returns before the group coordinator has the transaction's marker. Kafka Streams may purge a repartition
+ * topic in between, while the coordinator still returns the previous commit.
  */
 final class SettledCommits {
     /** Markers take milliseconds, whereas an open transaction must not hold up every read. */
@@ -44,7 +45,7 @@ final class SettledCommits {
         SettledCommits reading = new SettledCommits(calls, groups);
         new GroupCommits(calls).ask(groups).forEach((id, reply) -> reading.add(id, reply.get(), logs.apply(id)));
         if (!reading.doubtful.isEmpty()) {
-            reading.settle();
+            reading.awaitDoubtfulCommits();
         }
         return reading.commits;
     }
@@ -60,8 +61,11 @@ final class SettledCommits {
         }
     }
 
-    /** Asks for stable offsets only once, because the client logs a warning for each partition that it leaves out. */
-    private void settle() {
+    /**
+     * Accepts the doubtful commits that are stable, polls until the others change, and marks those that do not as pending. Stable offsets
+     * are requested only once, because the client logs a warning for each partition that it leaves out.
+     */
+    private void awaitDoubtfulCommits() {
         new GroupCommits(calls).askStable(doubtfulGroups()).forEach((id, reply) -> {
             var stable = reply.get();
             if (stable.value().isEmpty()) {
@@ -74,14 +78,14 @@ final class SettledCommits {
                 .timeout(Collections.min(List.of(MARKER_WAIT, calls.callTimeout())))
                 .until("transactional commits", () -> doubtful.isEmpty() || acceptChanges(), done -> done);
         doubtful.forEach((id, partitions) -> partitions.forEach(
-                (partition, one) -> of(id).put(partition, new Commit(one.commit(), one.lag(), true))));
+                (partition, one) -> commitsOf(id).put(partition, new Commit(one.commit(), one.lag(), true))));
     }
 
     private boolean acceptChanges() {
         new GroupCommits(calls)
                 .ask(doubtfulGroups())
                 .forEach((id, reply) -> reply.get().orElse(Map.of()).forEach((partition, one) -> {
-                    if (!one.equals(of(id).get(partition))) {
+                    if (!one.equals(commitsOf(id).get(partition))) {
                         accept(id, partition, one);
                     }
                 }));
@@ -89,14 +93,14 @@ final class SettledCommits {
     }
 
     private void accept(String id, TopicPartition partition, Commit commit) {
-        of(id).put(partition, commit);
+        commitsOf(id).put(partition, commit);
         doubtful.computeIfPresent(id, (any, partitions) -> {
             partitions.remove(partition);
             return partitions.isEmpty() ? null : partitions;
         });
     }
 
-    private Map<TopicPartition, Commit> of(String id) {
+    private Map<TopicPartition, Commit> commitsOf(String id) {
         return requireNonNull(commits.get(id)).value().orElseThrow();
     }
 

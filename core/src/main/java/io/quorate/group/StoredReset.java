@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** The JSON of a reset. It keeps the offsets that were planned, not the target that they came from, and what they were checked against. */
+/**
+ * Writes a reset plan as JSON and reads it back. The JSON keeps the planned offsets and what they were checked against, but not the target
+ * that they came from. This class also adjusts a plan, right before it is applied, to what retention and the group have done since.
+ */
 final class StoredReset {
     static final String KIND = "offset reset";
 
@@ -96,12 +99,12 @@ final class StoredReset {
     }
 
     /** Raises the targets that retention has passed to the start of the log, if the request allows that. It skips only deleted records. */
-    static ResetPlan afterRetention(ResetPlan plan, SeenForReset seen) {
+    static ResetPlan afterRetention(ResetPlan plan, SeenForReset observed) {
         if (!followsLogStart(plan.request())) {
             return plan;
         }
         List<OffsetChange> changes = plan.changes().stream()
-                .map(change -> Optional.ofNullable(seen.logs().get(change.partition()))
+                .map(change -> Optional.ofNullable(observed.logs().get(change.partition()))
                         .flatMap(Observed::value)
                         .filter(log -> log.start() > change.to())
                         .map(log -> new OffsetChange(
@@ -111,11 +114,8 @@ final class StoredReset {
         return new ResetPlan(plan.request(), changes, plan.problems(), plan.notes());
     }
 
-    /**
-     * Starts a plan that was stored while its group ran from where the group has stopped. A commit that went back is left for
-     * {@link ResetDecision#since} to refuse, and so is one that would make a rewind of a plan that showed no effect.
-     */
-    static ResetPlan afterStop(ResetPlan plan, SeenForReset seen) {
+    /** Adjusts a plan that was stored while its group had members, so that each change starts at the offset where the group has stopped. */
+    static ResetPlan afterStop(ResetPlan plan, SeenForReset observed) {
         boolean rewinds = plan.changes().stream().anyMatch(change -> change.readAgain() > 0);
         boolean skips = plan.changes().stream().anyMatch(change -> change.skipped() > 0);
         List<OffsetChange> changes = new ArrayList<>();
@@ -123,31 +123,34 @@ final class StoredReset {
         Map<TopicPartition, Long> acknowledged = new HashMap<>();
         for (OffsetChange change : plan.changes()) {
             TopicPartition partition = change.partition();
-            long commit = seen.commits().orElse(Map.of()).getOrDefault(partition, -1L);
+            long commit = observed.commits().orElse(Map.of()).getOrDefault(partition, -1L);
             Optional<SeenForReset.Range> log =
-                    Optional.ofNullable(seen.logs().get(partition)).flatMap(Observed::value);
-            long done = log.map(SeenForReset.Range::done).orElse(0L);
-            boolean passed = !rewinds && commit + done > change.to();
+                    Optional.ofNullable(observed.logs().get(partition)).flatMap(Observed::value);
+            long acknowledgedNow = log.map(SeenForReset.Range::done).orElse(0L);
+            boolean passed = !rewinds && commit + acknowledgedNow > change.to();
             if (commit < plan.request().stored(change).orElse(0) || (passed && !skips)) {
+                // Keep the change as planned, so that the check before the write refuses it if the commit has moved:
+                // either the commit went back, or a plan that showed no effect would now rewind the group.
                 changes.add(change);
                 acknowledged.put(partition, plan.request().done(partition));
             } else if (passed) {
+                // The plan only skips records, and the group is already past the target: do not rewind it.
                 notes.add(partition + " stays at " + commit + ": the group has read past " + change.to());
             } else {
                 changes.add(new OffsetChange(
                         partition,
-                        OptionalLong.of(commit + done),
+                        OptionalLong.of(commit + acknowledgedNow),
                         change.to(),
                         change.logStart(),
                         log.map(SeenForReset.Range::end).orElse(change.logEnd())));
-                acknowledged.put(partition, done);
+                acknowledged.put(partition, acknowledgedNow);
             }
         }
         if (plan.request().partitions().isEmpty()) {
             Set<TopicPartition> planned =
                     plan.changes().stream().map(OffsetChange::partition).collect(Collectors.toSet());
             Set<String> topics = planned.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-            seen.commits().orElse(Map.of()).forEach((partition, commit) -> {
+            observed.commits().orElse(Map.of()).forEach((partition, commit) -> {
                 if (topics.contains(partition.topic()) && !planned.contains(partition)) {
                     notes.add(partition + " stays at " + commit + ": the plan does not include it");
                 }

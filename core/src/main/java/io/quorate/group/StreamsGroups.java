@@ -17,7 +17,10 @@ import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/** What {@link ClientFeature#STREAMS_GROUPS} brings; used only where it is available. */
+/**
+ * Describes Streams groups, and converts the active tasks of their members to partitions. Use this class only if
+ * {@link ClientFeature#STREAMS_GROUPS} is available.
+ */
 final class StreamsGroups {
     private StreamsGroups() {}
 

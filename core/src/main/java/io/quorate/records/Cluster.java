@@ -25,10 +25,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The cluster as readers and writers need it. Thread-safe. */
+/**
+ * What all operations of {@link Records} share to reach the cluster: the Admin calls, the settings for consumers and producers, and whether
+ * the client has been closed. It also describes topics, and turns the errors of that into gaps. Thread-safe.
+ */
 record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed) {
     /** Brokers learn of a new topic a moment after its creation has returned. */
-    private static final Duration NEW_TOPIC = Duration.ofSeconds(1);
+    private static final Duration NEW_TOPIC_WAIT = Duration.ofSeconds(1);
 
     Duration patience() {
         return ClientSettings.patience(calls.callTimeout());
@@ -40,14 +43,17 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
         }
     }
 
-    /** Asks through Admin, because a consumer or producer that asks may create the topic. */
+    /**
+     * Describes a topic, and polls for up to a second while it is not found. Uses Admin, because the metadata request of a consumer or
+     * producer may create the topic.
+     */
     Reply<Topic> topic(String name) {
         return Poller.every(Duration.ofMillis(100), Time.system())
-                .timeout(NEW_TOPIC)
+                .timeout(NEW_TOPIC_WAIT)
                 .until(
                         "topic " + name,
                         () -> calls.topics()
-                                .describe(List.of(name), Cluster::leaders)
+                                .describe(List.of(name), Cluster::toTopic)
                                 .only(),
                         reply -> reply.error().filter(Cluster::isMissing).isEmpty())
                 .last();
@@ -90,7 +96,7 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
                 : gap;
     }
 
-    private static Topic leaders(TopicDescription description) {
+    private static Topic toTopic(TopicDescription description) {
         Topic.Builder topic =
                 Topic.builder(description.name()).id(Objects.requireNonNullElse(description.topicId(), Uuid.ZERO_UUID));
         for (TopicPartitionInfo info : description.partitions()) {

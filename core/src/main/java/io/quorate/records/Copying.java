@@ -32,7 +32,11 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
-/** One copy. It stops at the first record that cannot be written, and remembers of the others only their number. */
+/**
+ * Runs one call of {@link Records#copy}: streams the source records, maps them, and sends them to their target topics. It stops at the
+ * first record that cannot be written, and only counts the written ones. For a compacted target, it leaves out a record if another source
+ * partition has already shown a newer value of its key.
+ */
 final class Copying<K, V> {
     private static final int MAX_FAILURES = 100;
 
@@ -51,7 +55,7 @@ final class Copying<K, V> {
     private final List<Gap> overflows = new ArrayList<>();
 
     /** By partition, the offset before which an earlier copy may have taken records. Empty once they are compared. */
-    private final Map<Integer, Long> earlier = new HashMap<>();
+    private final Map<Integer, Long> earlierCopyEnds = new HashMap<>();
 
     private @Nullable NewestValues newest;
     private long superseded;
@@ -94,6 +98,7 @@ final class Copying<K, V> {
         return result();
     }
 
+    /** Copies to the topics that the mapping chooses. If a failure is already known, it only looks up the offsets for the result. */
     CopyResult run() {
         reading.locate(Scan.Mode.BOUNDED);
         if (failures.isEmpty() && !reading.isStopped()) {
@@ -118,22 +123,22 @@ final class Copying<K, V> {
                     target.judge(writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
         } catch (OperationInterruptedException e) {
             // The producer is closed, so each record that is not acknowledged has been noted.
-            OperationInterruptedException told = new OperationInterruptedException("the copy of topic "
+            OperationInterruptedException withProgress = new OperationInterruptedException("the copy of topic "
                     + reading.selection.topic + " after " + Text.count(copied.get(), "record") + " ("
-                    + read().continuation() + CopyResult.repeats(afterFailure())
+                    + readResult().continuation() + CopyResult.repeats(countCopiedAfterFailure())
                     + " Records that were in flight may have been written."
                     + doubt().map(cause -> " Also, " + cause).orElse("") + ")");
-            told.addSuppressed(e);
-            throw told;
+            withProgress.addSuppressed(e);
+            throw withProgress;
         }
     }
 
     private CopyResult result() {
-        ReadResult<K, V> read = read();
+        ReadResult<K, V> read = readResult();
         refusals.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
                 .forEach(one ->
-                        failures.add(one.getKey().at(reading.selection.topic, one.getValue(), read.nextOffsets())));
+                        failures.add(one.getKey().toGap(reading.selection.topic, one.getValue(), read.nextOffsets())));
         doubt().ifPresent(cause -> addDoubt(Gap.Kind.FAILED, cause));
         doubts.addAll(overflows);
         return new CopyResult(
@@ -144,11 +149,11 @@ final class Copying<K, V> {
                 failures,
                 notes(),
                 doubts,
-                afterFailure(),
+                countCopiedAfterFailure(),
                 !overflows.isEmpty() || !retentionNotes.isEmpty());
     }
 
-    private long afterFailure() {
+    private long countCopiedAfterFailure() {
         return progress.values().stream().mapToLong(Progress::afterFailure).sum();
     }
 
@@ -170,6 +175,7 @@ final class Copying<K, V> {
                                 + " old value; then repeat the copy with DESCRIBE_CONFIGS on the target.");
     }
 
+    /** Prepares to find the newest value of each key, and notes the parts of the source that an earlier copy may have taken. */
     private void prepareComparison() {
         Selection selection = reading.selection;
         if (reading.partitionCount() > 1) {
@@ -177,34 +183,40 @@ final class Copying<K, V> {
         }
         for (int partition = 0; partition < reading.partitionCount(); partition++) {
             if (selection.partitions != null && !selection.partitions.contains(partition)) {
-                earlier.put(partition, selection.endOffset(partition));
+                earlierCopyEnds.put(partition, selection.endOffset(partition));
             }
         }
         if (selection.hasStart()) {
-            reading.spans.forEach(span -> earlier.put(span.partition.partition(), span.next));
+            reading.spans.forEach(span -> earlierCopyEnds.put(span.partition.partition(), span.next));
         }
     }
 
-    private boolean isSuperseded(ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
+    /**
+     * Whether the record must be left out because its target is compacted and its key has a newer value in another partition. Records the
+     * key for later comparisons. The first keyed record for a compacted target also triggers the read of what earlier copies may have
+     * taken.
+     */
+    private boolean trackKeyAndCheckSuperseded(ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
         if (newest == null || record.key() == null) {
             return false;
         }
         Optional<Boolean> compacted = targets.isCompacted(record.topic());
         if (compacted.isEmpty()) {
             unknownPolicy.add(record.topic());
-        } else if (compacted.get() && !earlier.isEmpty()) {
-            compareEarlier(newest);
+        } else if (compacted.get() && !earlierCopyEnds.isEmpty()) {
+            readKeysOfEarlierCopies(newest);
         }
         return compacted.orElse(false) && !newest.offer(raw, record, Use.IF_NEWEST);
     }
 
-    private void compareEarlier(NewestValues values) {
+    /** Reads the unselected partitions and the records before the start offsets, and adds their keys to the comparison. Copies nothing. */
+    private void readKeysOfEarlierCopies(NewestValues values) {
         Selection selection = reading.selection;
         RecordQuery<byte[], byte[]> query = RecordQuery.bytes(selection.topic)
-                .partitions(earlier.keySet())
-                .untilOffsets(earlier)
+                .partitions(earlierCopyEnds.keySet())
+                .untilOffsets(earlierCopyEnds)
                 .allowPartial();
-        earlier.clear();
+        earlierCopyEnds.clear();
         query = selection.isolation == IsolationLevel.READ_COMMITTED ? query : query.includeUncommitted();
         Long from = selection.fromTime;
         Reading<byte[], byte[]> before =
@@ -242,12 +254,13 @@ final class Copying<K, V> {
         doubts.add(new Gap("the newest value of each key", kind, cause));
     }
 
-    private ReadResult<K, V> read() {
+    private ReadResult<K, V> readResult() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
         progress.forEach((partition, one) -> one.firstFailed().ifPresent(offset -> next.put(partition, offset)));
         return new ReadResult<>(reading, List.of(), next);
     }
 
+    /** Maps and sends one record, unless it is superseded. Returns false to stop the copy before this record. */
     private boolean send(Writing writing, ConsumerRecord<byte[], byte[]> raw) {
         if (!failures.isEmpty() || !refusals.isEmpty()) {
             return false;
@@ -255,10 +268,10 @@ final class Copying<K, V> {
         ProducerRecord<byte[], byte[]> record = requireNonNull(mapping.apply(raw), "the mapping returned null");
         Optional<Gap> objection = targets.objection(record);
         if (objection.isPresent()) {
-            listener(raw).accept(Delivery.notWritten(objection.get()));
+            trackDelivery(raw).accept(Delivery.notWritten(objection.get()));
             return false;
         }
-        if (isSuperseded(raw, record)) {
+        if (trackKeyAndCheckSuperseded(raw, record)) {
             superseded++;
         } else {
             maySplitKeys = maySplitKeys || maySplitKey(raw, record);
@@ -266,15 +279,16 @@ final class Copying<K, V> {
             long bytes = Writing.size(record);
             SizeRetention target = retention.computeIfAbsent(
                     record.topic(), topic -> new SizeRetention(reading.cluster, targets, topic));
-            writing.send(record, listener(raw).andThen(delivery -> delivery.metadata()
+            writing.send(record, trackDelivery(raw).andThen(delivery -> delivery.metadata()
                     .ifPresent(at -> target.add(at, bytes))));
             if (targets.mayBeTooLarge(record.topic(), bytes)) {
-                writing.flush(); // or later records would pass it, and be written again when the copy continues
+                writing.flush(); // otherwise later records could overtake it, and a resumed copy would repeat them
             }
         }
         return true;
     }
 
+    /** Whether the copy is placed by Java's default partitioner, although that partitioner did not place the same key in the source. */
     private boolean maySplitKey(ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
         return raw.key() != null
                 && targets.needsPartitioner(record)
@@ -282,16 +296,16 @@ final class Copying<K, V> {
                 && NewestValues.javaHash(raw.key()) % reading.partitionCount() != raw.partition();
     }
 
-    /** Takes the outcome of the next record, without keeping the record in memory. */
-    private Consumer<Delivery> listener(ConsumerRecord<byte[], byte[]> raw) {
+    /** Registers the record as sent, and returns the listener for its outcome. The listener does not keep the record in memory. */
+    private Consumer<Delivery> trackDelivery(ConsumerRecord<byte[], byte[]> raw) {
         int partition = raw.partition();
         long offset = raw.offset();
         return progress.computeIfAbsent(partition, any -> new Progress())
                 .sending(offset)
-                .andThen(delivery -> note(partition, offset, delivery));
+                .andThen(delivery -> recordOutcome(partition, offset, delivery));
     }
 
-    private void note(int partition, long offset, Delivery delivery) {
+    private void recordOutcome(int partition, long offset, Delivery delivery) {
         Optional<Gap> failure = delivery.failure();
         if (failure.isEmpty()) {
             copied.incrementAndGet();
@@ -307,9 +321,11 @@ final class Copying<K, V> {
         }
     }
 
-    /** The records in flight usually fail for the same reason, so only the first of them is named. */
+    /**
+     * A source partition and the reason why writes from it failed. The records in flight usually fail alike, so only the first is named.
+     */
     private record Refusal(int partition, Gap gap) {
-        Gap at(String topic, long offset, Map<Integer, Long> next) {
+        Gap toGap(String topic, long offset, Map<Integer, Long> next) {
             // Skipping any but the first failure of a partition would skip the earlier ones too.
             String skip = next.getOrDefault(partition, offset) == offset
                     ? "; or skip the record by continuing at offset " + (offset + 1) + " in that partition."

@@ -6,7 +6,10 @@ import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Optional;
 
-/** What to do about a damaged log, the remedy that loses nothing first. The partition is empty if it could not be described. */
+/**
+ * Writes the messages for a corrupt log that {@link Scan} has met. Each names the remedy that loses no records first. The partition
+ * argument is empty if the topic could not be described.
+ */
 final class DamagedLog {
     private DamagedLog() {}
 
@@ -16,8 +19,8 @@ final class DamagedLog {
     }
 
     /** A broker finds an offset by following the lengths of batches from the index entry before it. */
-    static String unreadable(Optional<Partition> partition, String seen) {
-        return "the log cannot be read there (" + seen + "). If the length of a batch is damaged, later offsets of its"
+    static String unreadable(Optional<Partition> partition, String cause) {
+        return "the log cannot be read there (" + cause + "). If the length of a batch is damaged, later offsets of its"
                 + " segment can fail too, even new ones. " + otherReplica(partition)
                 + " start at the next segment with fromOffsets (the names of the leader's .log files are their first"
                 + " offsets; if there is none, lower segment.ms and write a record). Deleting the records before that"

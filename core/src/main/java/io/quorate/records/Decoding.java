@@ -12,7 +12,10 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/** The caller's code that turns stored records into selected ones. It is combined in records, because lambdas are never equal. */
+/**
+ * The caller's code in a {@link RecordQuery}: its deserializers, filter, and handler for unreadable records. The parts are combined in Java
+ * records rather than lambdas, so that two queries with the same parts are equal.
+ */
 record Decoding<K, V>(
         Function<ConsumerRecord<byte[], byte[]>, ConsumerRecord<K, V>> decode,
         Predicate<? super ConsumerRecord<K, V>> filter,

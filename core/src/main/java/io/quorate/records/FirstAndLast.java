@@ -26,7 +26,7 @@ final class FirstAndLast<K, V> {
     private static final int MAX_PARTITIONS = 32;
 
     /** The offsets that are read before a window, to date a late record at its start: a record, and a transaction marker. */
-    private static final int LEAD = 2;
+    private static final int LEAD_IN_OFFSETS = 2;
 
     private final Reading<K, V> reading;
     private final int wanted;
@@ -36,14 +36,14 @@ final class FirstAndLast<K, V> {
 
     private record Ranked<K, V>(long time, Found<K, V> found) {}
 
-    /** What has been seen of a partition. */
+    /** The state of the search in one partition. */
     private static final class Progress {
         int selected;
         /** The highest timestamp so far. */
         long time = -1;
         /** The lowest time that a selected record was given. */
         long lowest = Long.MAX_VALUE;
-        /** That of later windows, which an earlier record must not pass. */
+        /** The lowest time given in the windows of higher offsets, which were read before. An earlier record must not rank after them. */
         long ceiling = Long.MAX_VALUE;
     }
 
@@ -123,7 +123,10 @@ final class FirstAndLast<K, V> {
         });
     }
 
-    /** Offsets are no count of records, so windows of growing width are read backwards. No record is selected twice. */
+    /**
+     * Reads each partition backwards, in windows that grow fourfold, until it has enough selected records or none are left. One window is
+     * not always enough, because an offset need not hold a selected record. No record is selected twice.
+     */
     private void lastOfEach(Scan scan, List<Span> spans) {
         Map<TopicPartition, Progress> all = new HashMap<>();
         List<Span> left = new ArrayList<>(spans);
@@ -132,7 +135,7 @@ final class FirstAndLast<K, V> {
             Map<TopicPartition, Long> starts = new HashMap<>();
             for (Span span : left) {
                 long start = Math.max(span.next, span.end - width);
-                long lead = reading.spans.size() > 1 ? LEAD : 0;
+                long lead = reading.spans.size() > 1 ? LEAD_IN_OFFSETS : 0;
                 Span window = new Span(span.partition, Math.max(span.next, start - lead), span.end);
                 window.pinned = span.pinned;
                 span.end = start;

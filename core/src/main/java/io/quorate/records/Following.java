@@ -21,8 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 
 /**
- * Follows a topic. To a consumer, a partition that is offline, deleted or new looks like one without new records, so the cluster is
- * asked at intervals.
+ * Runs {@link Records#follow}: polls for new records until the read is stopped. To a consumer, a partition that is offline, deleted or new
+ * looks like one without new records, so this class also checks the topic and its partitions through Admin at intervals.
  */
 final class Following {
     private final Reading<?, ?> reading;
@@ -43,7 +43,7 @@ final class Following {
         try (Scan scan = Scan.open(reading, Scan.Mode.FOLLOW, Long.MAX_VALUE)) {
             scan.add(reading.spans);
             long checked = Time.system().nanos();
-            while ((scan.isReading() || isWaiting()) && !closed.getAsBoolean() && !stop.getAsBoolean()) {
+            while ((scan.isReading() || awaitsPartitions()) && !closed.getAsBoolean() && !stop.getAsBoolean()) {
                 if (scan.isReading()) {
                     scan.poll(sink);
                 } else {
@@ -52,7 +52,7 @@ final class Following {
                 if (!reading.isStopped() && Time.system().nanos() - checked >= interval) {
                     checkTopic(scan);
                     checkPartitions(reading.cluster.patience());
-                    if (isWaiting() && !closed.getAsBoolean()) {
+                    if (awaitsPartitions() && !closed.getAsBoolean()) {
                         scan.add(reading.locateAwaited());
                     }
                     checked = Time.system().nanos();
@@ -60,17 +60,21 @@ final class Following {
             }
         }
         if (!closed.getAsBoolean()) {
-            if (!failingSince.isEmpty() || isWaiting()) {
+            if (!failingSince.isEmpty() || awaitsPartitions()) {
                 checkPartitions(Duration.ZERO);
             }
             reading.confirmTopic();
         }
     }
 
-    private boolean isWaiting() {
+    private boolean awaitsPartitions() {
         return !reading.isStopped() && !reading.awaited.isEmpty();
     }
 
+    /**
+     * Stops the read if the topic is gone, was recreated, or fails with another lasting error. Starts to read new partitions, unless the
+     * query names its partitions or has end offsets.
+     */
     private void checkTopic(Scan scan) {
         Topic now;
         try {
@@ -93,6 +97,7 @@ final class Following {
         }
     }
 
+    /** Updates the known log end of each open span, and fails a span whose end offset has been unreadable for at least {@code patience}. */
     private void checkPartitions(Duration patience) {
         if (reading.isStopped()) {
             return;

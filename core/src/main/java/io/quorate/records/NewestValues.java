@@ -16,24 +16,29 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The record with which each key of a copy ends. Within a partition of the source the offset tells which is newer, as
- * in compaction, and between partitions the timestamp. Keeps hashes, as Kafka's log cleaner does. Not thread-safe.
+ * Tracks the newest source record of each key, so that a copy to a compacted topic does not overwrite a newer value with an older one.
+ * Within a source partition the offset decides which record is newer, as in compaction; between partitions the timestamp does. Keys and
+ * values are kept as hashes, as Kafka's log cleaner does with keys. Not thread-safe.
  */
 final class NewestValues {
-    /** What is done with a record. */
+    /** Whether an offered record belongs to this copy. */
     enum Use {
         /** It is not part of this copy, but an earlier one may have written it. */
         EARLIER,
+        /** It is part of this copy, and is written unless its key already has a newer value. */
         IF_NEWEST
     }
 
-    /** The rival is the highest timestamp that the key had in other partitions. */
-    private record Last(int partition, long offset, long timestamp, long value, long rival, Use use) {}
+    /**
+     * The newest record of a key so far. {@code rivalTimestamp} is the highest timestamp that the key had in other partitions, or
+     * {@code Long.MAX_VALUE} if a missing timestamp prevented a comparison.
+     */
+    private record Last(int partition, long offset, long timestamp, long valueHash, long rivalTimestamp, Use use) {}
 
     private final Map<UUID, Last> keys = new HashMap<>();
     private final int partitions;
     private final long maxKeys;
-    private boolean unchecked;
+    private boolean untrackedKeyMayBeSplit;
 
     NewestValues(int partitions, long maxKeys) {
         this.partitions = partitions;
@@ -50,25 +55,26 @@ final class NewestValues {
                 .array());
         Last last = keys.get(key);
         if (last == null && keys.size() >= maxKeys) {
-            // If all records of a key are in the partition that follows from it, their offsets order them.
+            // There is no room to track this key. That is harmless if all its records are in the partition that follows
+            // from it, because their offsets then order them. A record elsewhere puts the result in doubt.
             int home = copy.partition() == null ? javaHash(copy.key()) : copy.partition();
-            unchecked |= home % partitions != raw.partition();
+            untrackedKeyMayBeSplit |= home % partitions != raw.partition();
             return true;
         }
         long time = raw.timestamp();
         long value =
                 copy.value() == null ? 0 : UUID.nameUUIDFromBytes(copy.value()).getLeastSignificantBits();
-        long rival = last == null ? Long.MIN_VALUE : last.rival();
+        long rival = last == null ? Long.MIN_VALUE : last.rivalTimestamp();
         if (last != null && last.partition() != raw.partition()) {
             if (time < 0 || last.timestamp() < 0) {
                 rival = Long.MAX_VALUE;
             } else if (time < last.timestamp()) {
                 rival = Math.max(rival, time);
-                keys.put(key, new Last(last.partition(), last.offset(), last.timestamp(), last.value(), rival, use));
+                keys.put(key, new Last(last.partition(), last.offset(), last.timestamp(), last.valueHash(), rival, use));
                 return false;
             } else {
                 // The order of equal values at the same time does not matter.
-                boolean same = time == last.timestamp() && value == last.value();
+                boolean same = time == last.timestamp() && value == last.valueHash();
                 rival = Math.max(rival, same ? time - 1 : last.timestamp());
             }
         }
@@ -78,22 +84,22 @@ final class NewestValues {
 
     /** Why some keys may not end with their newest value, and what to do. */
     Optional<String> doubt(String source) {
-        if (unchecked) {
+        if (untrackedKeyMayBeSplit) {
             return Optional.of("the heap has room to compare only " + Text.count(maxKeys, "key")
                     + "; repeat the copy with a larger heap, or in parts with filters on the key");
         }
-        List<Last> open = keys.values().stream()
-                .filter(last -> last.use() != Use.EARLIER && last.timestamp() <= last.rival())
+        List<Last> undecided = keys.values().stream()
+                .filter(last -> last.use() != Use.EARLIER && last.timestamp() <= last.rivalTimestamp())
                 .toList();
-        if (open.isEmpty()) {
+        if (undecided.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("for " + Text.count(open.size(), "key")
+        return Optional.of("for " + Text.count(undecided.size(), "key")
                 + ", timestamps do not show that the last record is newer than one in another partition: "
                 + String.join(
                         ", ",
                         Text.lines(
-                                open.stream()
+                                undecided.stream()
                                         .map(last ->
                                                 "offset " + last.offset() + " of " + source + "-" + last.partition())
                                         .toList(),

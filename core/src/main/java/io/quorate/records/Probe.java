@@ -16,7 +16,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Finds out by fetching what no other request tells. Not thread-safe. */
+/**
+ * Finds out with its own consumer what no Admin request reports: the log end of a new leader that cannot state it yet, and the end of a
+ * corrupt batch. Not thread-safe.
+ */
 final class Probe implements AutoCloseable {
     /** The client has no error type for a wrong checksum. */
     private static final Pattern DAMAGED = Pattern.compile(" at offset (\\d{1,18}) is invalid");
@@ -64,7 +67,7 @@ final class Probe implements AutoCloseable {
         consumer.seek(partition, offset);
         try {
             while (Time.system().nanos() - start < cluster.calls().callTimeout().toNanos()) {
-                long damaged = poll();
+                long damaged = pollForDamagedBatch();
                 long position = consumer.position(partition, Duration.ZERO);
                 OptionalLong lag = consumer.currentLag(partition);
                 if (lag.isPresent() && (damaged >= 0 || position > offset || lag.getAsLong() <= 0)) {
@@ -79,7 +82,7 @@ final class Probe implements AutoCloseable {
         }
     }
 
-    private long poll() {
+    private long pollForDamagedBatch() {
         try {
             consumer.poll(Scan.POLL);
             return -1;

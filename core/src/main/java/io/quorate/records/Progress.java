@@ -5,7 +5,10 @@ import io.quorate.records.SendResult.Delivery;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** The outcomes of the copies from one source partition. They arrive in any order, because the targets differ. Thread-safe. */
+/**
+ * Tracks the outcomes of the records that {@link Copying} has sent from one source partition, to find the offset at which a failed copy
+ * must resume. Outcomes arrive in any order, because the records go to different target partitions. Thread-safe.
+ */
 final class Progress {
     private long sent;
     private long acknowledged;
@@ -15,10 +18,10 @@ final class Progress {
     /** Returns the listener for the outcome of the next record. */
     synchronized Consumer<Delivery> sending(long offset) {
         long before = sent++;
-        return delivery -> note(before, offset, delivery);
+        return delivery -> recordOutcome(before, offset, delivery);
     }
 
-    private synchronized void note(long before, long offset, Delivery delivery) {
+    private synchronized void recordOutcome(long before, long offset, Delivery delivery) {
         if (delivery.failure().isEmpty()) {
             acknowledged++;
         } else if (before < beforeFailure) {

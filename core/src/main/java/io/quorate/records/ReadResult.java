@@ -97,7 +97,7 @@ public final class ReadResult<K, V> implements OperationResult {
         return Reasons.from(text, gaps.stream().map(Gap::cause));
     }
 
-    /** A line for each thing that was left out, each after a line break. */
+    /** Returns the gaps, the notes and whatever else the read left out as lines of text, each preceded by a line break. */
     String details() {
         return lines(gaps.stream().map(gap -> "Not read: " + gap.describe()).toList())
                 + lines(notes)

@@ -38,7 +38,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One read: the offsets that it covers, which are fixed before it starts, and what it has found so far. Not thread-safe. */
+/**
+ * The state of one read of a topic: the {@link Span} of offsets to read in each partition, and the counts and gaps so far. It looks up the
+ * spans before any record is read, and applies the query's time bounds, deserializers and filter to the records that {@link Scan} fetches.
+ * Not thread-safe.
+ */
 final class Reading<K, V> {
     /** A topic full of unreadable records must not fill the heap with gaps. */
     private static final int MAX_GAPS = 1000;
@@ -52,7 +56,7 @@ final class Reading<K, V> {
     final SortedMap<Integer, Long> heldBack = new TreeMap<>();
     /** What limits the result without being a gap. */
     final Set<String> notes = new LinkedHashSet<>();
-    /** The partitions that a follower waits for, each with the gap that lasts until it is back. */
+    /** The unreachable partitions that {@link Records#follow} waits for, each with the gap that lasts until it is back. */
     final Map<TopicPartition, Gap> awaited = new HashMap<>();
     /** By partition, the first offset that the end time left out. */
     final SortedMap<Integer, Long> tooNew = new TreeMap<>();
@@ -68,7 +72,7 @@ final class Reading<K, V> {
     private boolean following;
     private boolean stopped;
 
-    /** A record that is selected, or one of which that cannot be told because it is unreadable. */
+    /** A selected record, or one that could not be deserialized and so could not be tested; the latter has a problem. */
     record Found<K, V>(
             ConsumerRecord<byte[], byte[]> raw,
             @Nullable ConsumerRecord<K, V> decoded,
@@ -80,13 +84,13 @@ final class Reading<K, V> {
         this.decoding = query.decoding();
     }
 
-    /** Finds the span of each partition. That of a follower has no end but the query's. */
+    /** Describes the topic and looks up the span of each selected partition. In follow mode, only the query's end offsets end a span. */
     void locate(Scan.Mode mode) {
         cluster.requireOpen();
         following = mode == Scan.Mode.FOLLOW;
-        Topic seen;
+        Topic described;
         try {
-            seen = cluster.topic(selection.topic).get();
+            described = cluster.topic(selection.topic).get();
         } catch (KafkaException e) {
             gap(Cluster.gap(
                     selection.topic,
@@ -95,38 +99,39 @@ final class Reading<K, V> {
             stop();
             return;
         }
-        topic = seen;
-        List<TopicPartition> left = new ArrayList<>(selection.partitionsOf(seen.partitionCount()));
-        // Before the ends, which a running group would otherwise pass.
-        commits = commits(left);
-        locate(cluster.calls().leaders(List.of(seen)), left);
+        topic = described;
+        List<TopicPartition> left = new ArrayList<>(selection.partitionsOf(described.partitionCount()));
+        // Read the commits before the log ends, because a running group could otherwise commit beyond them.
+        commits = readCommits(left);
+        locate(cluster.calls().leaders(List.of(described)), left);
         stopped |= selection.limit == 0;
     }
 
     private void locate(LeaderCalls leaders, List<TopicPartition> left) {
-        // In this order, records that arrive meanwhile are not taken for held back, or missed by the search by time.
+        // The order is high watermarks, last stable offsets, search by time. Records that arrive in between then
+        // neither count as held back by a transaction nor are missed by the search.
         Set<TopicPartition> endless = new HashSet<>();
-        Map<TopicPartition, Long> highs = ends(leaders, IsolationLevel.READ_UNCOMMITTED, left, endless);
+        Map<TopicPartition, Long> highWatermarks = readEnds(leaders, IsolationLevel.READ_UNCOMMITTED, left, endless);
         Map<TopicPartition, Long> ends = selection.isolation == IsolationLevel.READ_COMMITTED
-                ? ends(leaders, selection.isolation, left, endless)
-                : highs;
+                ? readEnds(leaders, selection.isolation, left, endless)
+                : highWatermarks;
         Long time = selection.fromTime;
         // The search only saves reading: where it has no answer, the timestamp of each record decides.
         Map<TopicPartition, Observed<Long>> byTime = time == null
                 ? Map.of()
                 : leaders.firstNotOlder(
                         left.stream().filter(one -> !endless.contains(one)).toList(), any -> time);
-        Map<TopicPartition, Long> starts = starts(leaders, left);
+        Map<TopicPartition, Long> starts = readStarts(leaders, left);
         left.retainAll(starts.keySet());
         for (TopicPartition partition : left) {
             long end = requireNonNull(ends.get(partition));
-            long high = Math.max(end, requireNonNull(highs.get(partition)));
+            long highWatermark = Math.max(end, requireNonNull(highWatermarks.get(partition)));
             long until = selection.endOffset(partition.partition());
             Span span = new Span(partition, requireNonNull(starts.get(partition)), Math.min(end, until));
             Optional<Long> first = Optional.ofNullable(commits.get(partition))
                     .map(OffsetAndMetadata::offset)
                     .or(() -> selection.firstOffset(partition.partition()));
-            if (selection.group != null && first.isEmpty() && span.next < high) {
+            if (selection.group != null && first.isEmpty() && span.next < highWatermark) {
                 gap(
                         new Gap(
                                 subject(partition),
@@ -136,20 +141,21 @@ final class Reading<K, V> {
                 continue;
             }
             spans.add(span);
-            first.ifPresent(offset -> startAt(span, offset, high));
+            first.ifPresent(offset -> startAt(span, offset, highWatermark));
             Optional.ofNullable(byTime.get(partition))
                     .flatMap(Observed::value)
                     .ifPresent(found -> span.next = Math.max(span.next, found < 0 ? end : Math.min(found, end)));
-            if (endless.contains(partition) && high < until) {
-                notes.add("The leader of " + partition + " cannot tell its log end and serves offsets before " + high
+            if (endless.contains(partition) && highWatermark < until) {
+                notes.add("The leader of " + partition + " cannot tell its log end and serves offsets before " + highWatermark
                         + ". More may become readable when enough replicas are in sync.");
             }
             if (following) {
-                span.pinned |= !selection.hasStart(); // it is owed every later record
+                span.pinned |= !selection.hasStart(); // it must deliver every record written from now on
                 span.next = selection.hasStart() ? span.next : Math.max(span.next, end);
                 span.end = until;
-            } else if (Math.min(high, until) > Math.max(end, span.next)) {
-                heldBack.put(partition.partition(), Math.min(high, until) - Math.max(end, span.next));
+            } else if (Math.min(highWatermark, until) > Math.max(end, span.next)) {
+                // The wanted offsets from the last stable offset on are blocked by an open transaction.
+                heldBack.put(partition.partition(), Math.min(highWatermark, until) - Math.max(end, span.next));
             }
         }
     }
@@ -159,7 +165,7 @@ final class Reading<K, V> {
         List<TopicPartition> left = new ArrayList<>(awaited.keySet());
         spans.forEach(span -> left.remove(span.partition));
         LeaderCalls leaders = cluster.calls().leaders(List.of());
-        left.retainAll(starts(leaders, left).keySet());
+        left.retainAll(readStarts(leaders, left).keySet());
         left.forEach(this::reached);
         int known = spans.size();
         locate(leaders, left);
@@ -178,8 +184,8 @@ final class Reading<K, V> {
         return added;
     }
 
-    /** Those of the query's group, if it has one. Removes all partitions, with a gap, if they cannot be read. */
-    private Map<TopicPartition, OffsetAndMetadata> commits(List<TopicPartition> partitions) {
+    /** Reads the committed offsets of the query's group, if any. On failure, adds a gap, clears {@code partitions} and stops the read. */
+    private Map<TopicPartition, OffsetAndMetadata> readCommits(List<TopicPartition> partitions) {
         String group = selection.group;
         if (group == null) {
             return Map.of();
@@ -199,16 +205,16 @@ final class Reading<K, V> {
         }
     }
 
-    private void startAt(Span span, long offset, long high) {
+    private void startAt(Span span, long offset, long highWatermark) {
         long logStart = span.next;
         span.pinned = true;
         span.next = offset;
-        if (offset > high) {
+        if (offset > highWatermark) {
             fail(
                     span,
                     Gap.Kind.FAILED,
                     Reasons.typed(
-                            "offset " + offset + " is beyond the end of the log, which is " + high,
+                            "offset " + offset + " is beyond the end of the log, which is " + highWatermark,
                             OffsetOutOfRangeException::new));
         } else if (offset < logStart && offset < span.end) {
             deleted(span, logStart);
@@ -216,10 +222,11 @@ final class Reading<K, V> {
     }
 
     /**
-     * Removes the partitions that do not answer, each with a gap. A new leader does not tell its end until its high watermark has caught
-     * up, but serves fetches: such partitions are added to {@code endless}.
+     * Reads the end offsets, and removes from {@code left} the partitions that do not answer, each with a gap. A new leader does not report
+     * its end until its high watermark has caught up, but serves fetches. Such partitions are added to {@code endless}, and a fetch finds
+     * their end.
      */
-    private Map<TopicPartition, Long> ends(
+    private Map<TopicPartition, Long> readEnds(
             LeaderCalls leaders, IsolationLevel isolation, List<TopicPartition> left, Set<TopicPartition> endless) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         leaders.offsets(
@@ -229,13 +236,13 @@ final class Reading<K, V> {
                     if (reply.error().orElse(null) instanceof OffsetNotAvailableException) {
                         endless.add(partition);
                     } else {
-                        collect(partition, reply, ends);
+                        putOffsetOrGiveUp(partition, reply, ends);
                     }
                 });
         if (!endless.isEmpty()) {
             try (Probe probe = new Probe(cluster, isolation)) {
-                starts(leaders, left.stream().filter(endless::contains).toList())
-                        .forEach((partition, start) -> collect(
+                readStarts(leaders, left.stream().filter(endless::contains).toList())
+                        .forEach((partition, start) -> putOffsetOrGiveUp(
                                 partition,
                                 () -> probe.fetch(partition, start)
                                         .orElseThrow(
@@ -250,21 +257,21 @@ final class Reading<K, V> {
         return ends;
     }
 
-    private Map<TopicPartition, Long> starts(LeaderCalls leaders, List<TopicPartition> partitions) {
+    private Map<TopicPartition, Long> readStarts(LeaderCalls leaders, List<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = new HashMap<>();
-        leaders.offsets(OffsetQuery.START, partitions).forEach((partition, reply) -> collect(partition, reply, starts));
+        leaders.offsets(OffsetQuery.START, partitions).forEach((partition, reply) -> putOffsetOrGiveUp(partition, reply, starts));
         return starts;
     }
 
-    private void collect(TopicPartition partition, Reply<Long> reply, Map<TopicPartition, Long> offsets) {
+    private void putOffsetOrGiveUp(TopicPartition partition, Reply<Long> reply, Map<TopicPartition, Long> offsets) {
         try {
             offsets.put(partition, reply.get());
         } catch (KafkaException e) {
-            giveUp(partition, AdminErrors.gap(subject(partition), e));
+            giveUpOrAwait(partition, AdminErrors.gap(subject(partition), e));
         }
     }
 
-    /** Moves a span to where its log starts now. */
+    /** Moves a span forward to the current log start. Adds a gap for the deleted offsets if the read had to deliver them. */
     void deleted(Span span, long logStart) {
         long next = Math.min(logStart, span.end);
         if (span.pinned) {
@@ -281,12 +288,12 @@ final class Reading<K, V> {
 
     void fail(Span span, Gap.Kind kind, String cause) {
         span.failed =
-                giveUp(span.partition, new Gap(subject(span.partition) + " from offset " + span.next, kind, cause));
+                giveUpOrAwait(span.partition, new Gap(subject(span.partition) + " from offset " + span.next, kind, cause));
     }
 
     /** Adds the gap. Returns false if the partition is awaited instead of given up. */
     @CanIgnoreReturnValue
-    private boolean giveUp(TopicPartition partition, Gap gap) {
+    private boolean giveUpOrAwait(TopicPartition partition, Gap gap) {
         boolean waits = following && selection.allowPartial && gap.kind() == Gap.Kind.UNREACHABLE;
         if (!waits) {
             reached(partition);
@@ -297,7 +304,7 @@ final class Reading<K, V> {
         return !waits;
     }
 
-    /** An awaited partition goes on where it was, so its gap closes. */
+    /** Stops waiting for the partition, and removes the gap that was added for the wait. Does nothing if it was not awaited. */
     void reached(TopicPartition partition) {
         Optional.ofNullable(awaited.remove(partition)).ifPresent(gaps::remove);
     }
@@ -306,6 +313,7 @@ final class Reading<K, V> {
         return following;
     }
 
+    /** Adds a gap unless it is already listed, and stops the read unless the query allows a partial result. */
     void gap(Gap gap) {
         if (gaps.size() <= MAX_GAPS && gaps.contains(gap)) {
             return; // last() can meet a corrupt batch twice
@@ -329,7 +337,11 @@ final class Reading<K, V> {
         return stopped;
     }
 
-    /** Null if the record is not selected. */
+    /**
+     * Applies the query's time bounds, deserializers and filter. Returns null if the record is not selected, or went to the query's handler
+     * for unreadable records. A record without a timestamp that time bounds would have to judge is left out too, with one gap for each
+     * partition.
+     */
     @Nullable
     Found<K, V> select(ConsumerRecord<byte[], byte[]> raw) {
         boolean ageUnknown = raw.timestamp() < 0 && (selection.fromTime != null || selection.untilTime != null);
@@ -378,7 +390,10 @@ final class Reading<K, V> {
         return found.decoded();
     }
 
-    /** A consumer goes on by name in a topic that was deleted and created again. */
+    /**
+     * Returns whether the topic still has its id; if not, adds a gap and stops the read. A consumer would not notice, because it continues
+     * by name in a topic that was deleted and created again.
+     */
     @CanIgnoreReturnValue
     boolean isSameTopic(Topic now) {
         if (topic == null || topic.id().equals(now.id())) {
@@ -405,7 +420,7 @@ final class Reading<K, V> {
         }
     }
 
-    /** That of the topic when the read started, or 0 before. Any thread may ask. */
+    /** The topic's partition count when the read started, or 0 before that. Any thread may call this. */
     int partitionCount() {
         return topic == null ? 0 : topic.partitionCount();
     }

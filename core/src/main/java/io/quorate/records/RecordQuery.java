@@ -122,7 +122,7 @@ public final class RecordQuery<K, V> {
      */
     public RecordQuery<K, V> fromOffsets(Map<Integer, Long> offsets) {
         return with(next -> {
-            next.fromOffset = lookUp(offsets);
+            next.fromOffset = offsetsByPartition(offsets);
             next.group = null;
             next.startPartitions = Set.copyOf(offsets.keySet());
         });
@@ -165,7 +165,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> untilOffsets(Map<Integer, Long> offsets) {
-        return with(next -> next.untilOffset = lookUp(offsets));
+        return with(next -> next.untilOffset = offsetsByPartition(offsets));
     }
 
     /**
@@ -268,7 +268,7 @@ public final class RecordQuery<K, V> {
         return new RecordQuery<>(next, decoding);
     }
 
-    private static Selection.Offsets lookUp(Map<Integer, Long> offsets) {
+    private static Selection.Offsets offsetsByPartition(Map<Integer, Long> offsets) {
         Map<Integer, Long> copy = Map.copyOf(offsets);
         copy.values().forEach(offset -> atLeast(0, "offset", offset));
         return new Selection.Offsets(copy, null);

@@ -102,7 +102,7 @@ public final class Records {
      */
     public <K, V> ReadResult<K, V> first(RecordQuery<K, V> query, int count) {
         RecordQuery.atLeast(0, "count", count);
-        return checked(query, new FirstAndLast<>(located(query, Scan.Mode.BOUNDED), count).first());
+        return requireCompleteUnlessPartial(query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).first());
     }
 
     /**
@@ -123,7 +123,7 @@ public final class Records {
      */
     public <K, V> ReadResult<K, V> last(RecordQuery<K, V> query, int count) {
         RecordQuery.atLeast(0, "count", count);
-        return checked(query, new FirstAndLast<>(located(query, Scan.Mode.BOUNDED), count).last());
+        return requireCompleteUnlessPartial(query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).last());
     }
 
     /**
@@ -139,9 +139,9 @@ public final class Records {
     @CanIgnoreReturnValue
     public <K, V> ReadResult<K, V> forEach(RecordQuery<K, V> query, Consumer<? super ConsumerRecord<K, V>> action) {
         requireNonNull(action, "action");
-        Reading<K, V> reading = located(query, Scan.Mode.BOUNDED);
+        Reading<K, V> reading = startReading(query, Scan.Mode.BOUNDED);
         streaming(reading, action).toTheEnd();
-        return checked(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
+        return requireCompleteUnlessPartial(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
     }
 
     /**
@@ -166,9 +166,9 @@ public final class Records {
         requireNonNull(action, "action");
         requireNonNull(stop, "stop");
         query.selection().requireEndOfFollow();
-        Reading<K, V> reading = located(query, Scan.Mode.FOLLOW);
+        Reading<K, V> reading = startReading(query, Scan.Mode.FOLLOW);
         new Following(reading).until(stop, streaming(reading, action));
-        return checked(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
+        return requireCompleteUnlessPartial(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
     }
 
     /**
@@ -287,7 +287,7 @@ public final class Records {
         return new Copying<>(cluster, query, requireNonNull(mapping, "mapping")).run();
     }
 
-    private <K, V> Reading<K, V> located(RecordQuery<K, V> query, Scan.Mode mode) {
+    private <K, V> Reading<K, V> startReading(RecordQuery<K, V> query, Scan.Mode mode) {
         Reading<K, V> reading = new Reading<>(cluster, query);
         reading.locate(mode);
         return reading;
@@ -301,7 +301,7 @@ public final class Records {
         });
     }
 
-    private static <K, V> ReadResult<K, V> checked(RecordQuery<K, V> query, ReadResult<K, V> result) {
+    private static <K, V> ReadResult<K, V> requireCompleteUnlessPartial(RecordQuery<K, V> query, ReadResult<K, V> result) {
         if (!query.selection().allowPartial) {
             result.throwIfFailed();
         }

@@ -39,16 +39,21 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Reads spans with a consumer. A span ends when the consumer's position reaches its end: the last offsets may be transaction markers,
- * aborted or compacted away, and an empty poll says nothing. Not thread-safe.
+ * Fetches the records of a read's spans with one consumer, and passes them to a {@link Sink}. It turns deleted offsets, truncated logs,
+ * corrupt batches and stalls into gaps of the {@link Reading}. Not thread-safe.
+ *
+ * <p>A span ends when the consumer's position reaches its end. The records cannot show that: the last offsets may be transaction markers,
+ * aborted or compacted away, and an empty poll proves nothing.
  */
 final class Scan implements AutoCloseable {
     static final Duration POLL = Duration.ofMillis(100);
 
     enum Mode {
-        /** A fetch at the end of a log holds up the next one to that broker, so it is kept short. */
+        /** Reads up to fixed end offsets. The fetch wait is short, because a fetch at a log's end delays the next one to that broker. */
         BOUNDED(20, 500),
-        /** Also bounded. The records of one poll are all in memory, decompressed. */
+        /**
+         * Like {@code BOUNDED}, for reads that need few records. Polls are small, because all their records are in memory, decompressed.
+         */
         FEW(20, 32),
         FOLLOW(250, 500);
 
@@ -73,14 +78,14 @@ final class Scan implements AutoCloseable {
     private long bytes;
     private long stalledNanos;
 
-    Scan(Reading<?, ?> reading, Consumer<byte[], byte[]> consumer, long usualScanLimit) {
+    Scan(Reading<?, ?> reading, Consumer<byte[], byte[]> consumer, long defaultScanLimit) {
         this.reading = reading;
         this.consumer = consumer;
-        this.scanLimit = Objects.requireNonNullElse(reading.selection.scanLimit, usualScanLimit);
+        this.scanLimit = Objects.requireNonNullElse(reading.selection.scanLimit, defaultScanLimit);
     }
 
-    static Scan open(Reading<?, ?> reading, Mode mode, long usualScanLimit) {
-        return new Scan(reading, consumer(reading.cluster, reading.selection.isolation, mode), usualScanLimit);
+    static Scan open(Reading<?, ?> reading, Mode mode, long defaultScanLimit) {
+        return new Scan(reading, consumer(reading.cluster, reading.selection.isolation, mode), defaultScanLimit);
     }
 
     static Consumer<byte[], byte[]> consumer(Cluster cluster, IsolationLevel isolation, Mode mode) {
@@ -117,7 +122,7 @@ final class Scan implements AutoCloseable {
             } catch (InterruptException e) {
                 throw interrupted();
             } catch (KafkaException e) {
-                consumer.unsubscribe(); // a lasting error comes again, and is a gap then
+                consumer.unsubscribe(); // a lasting error recurs during the read, which reports it
             }
             consumer.resume(consumer.assignment());
             add(locating.get());
@@ -217,7 +222,7 @@ final class Scan implements AutoCloseable {
         } catch (InterruptException e) {
             throw interrupted();
         } catch (OffsetOutOfRangeException e) {
-            outOfRange(e);
+            handleOutOfRange(e);
         } catch (KafkaException e) {
             // Only the text of these errors names the partition.
             List<String> words = List.of(String.valueOf(e.getMessage()).split("\\.? "));
@@ -225,7 +230,7 @@ final class Scan implements AutoCloseable {
                     .filter(span -> words.contains(span.partition.toString()))
                     .findFirst();
             if (affected.isPresent() && e.getClass() == KafkaException.class) {
-                damaged(affected.get(), e);
+                handleDamagedLog(affected.get(), e);
             } else if (!AdminErrors.isTransient(e)) {
                 String topic = reading.selection.topic;
                 reading.gap(AdminErrors.gap(
@@ -236,7 +241,11 @@ final class Scan implements AutoCloseable {
         return ConsumerRecords.empty();
     }
 
-    private void damaged(Span span, KafkaException error) {
+    /**
+     * Handles a fetch error in one partition as a damaged log. A corrupt batch after the span just ends the span. If the end of the batch
+     * can be found, its offsets become a gap, and a partial read continues after them. Otherwise the rest of the span fails.
+     */
+    private void handleDamagedLog(Span span, KafkaException error) {
         long batch = Probe.damagedBatch(error);
         if (batch >= span.end) {
             span.next = span.end;
@@ -256,8 +265,8 @@ final class Scan implements AutoCloseable {
                 .map(topic -> topic.partition(span.partition.partition()));
         stalledNanos = 0;
         if (after.isEmpty()) {
-            String seen = AdminErrors.reason(Objects.requireNonNullElse(error.getCause(), error));
-            reading.fail(span, Gap.Kind.FAILED, DamagedLog.unreadable(replicas, seen));
+            String cause = AdminErrors.reason(Objects.requireNonNullElse(error.getCause(), error));
+            reading.fail(span, Gap.Kind.FAILED, DamagedLog.unreadable(replicas, cause));
             return;
         }
         reading.gap(new Gap(
@@ -277,14 +286,14 @@ final class Scan implements AutoCloseable {
         } catch (InterruptException e) {
             throw interrupted();
         } catch (OffsetOutOfRangeException e) {
-            outOfRange(e);
+            handleOutOfRange(e);
             return -1;
         } catch (KafkaException e) {
             return -1; // a lasting error comes again from poll, or ends as a stall
         }
     }
 
-    private void outOfRange(OffsetOutOfRangeException error) {
+    private void handleOutOfRange(OffsetOutOfRangeException error) {
         LeaderCalls leaders = reading.cluster.calls().leaders(List.of());
         leaders.offsets(OffsetQuery.START, error.partitions()).forEach((partition, reply) -> {
             Span span = open.get(partition);
@@ -297,7 +306,7 @@ final class Scan implements AutoCloseable {
                 Gap gap = Cluster.gap(partition.topic(), failure.get());
                 reading.fail(span, gap.kind(), "the offset is no longer in the log; " + gap.cause());
             } else if (error instanceof LogTruncationException || reply.get() <= position) {
-                truncated(span, error, leaders);
+                handleTruncation(span, error, leaders);
             } else {
                 reading.deleted(span, reply.get());
                 consumer.seek(partition, reply.get());
@@ -306,8 +315,11 @@ final class Scan implements AutoCloseable {
         });
     }
 
-    /** After an unclean election, a follower goes on where the new leader's log differs, or else where it ends. */
-    private void truncated(Span span, OffsetOutOfRangeException error, LeaderCalls leaders) {
+    /**
+     * Fails the span. A read in follow mode that is not stopped by this resumes where the new leader's log diverges after an unclean
+     * election, or else at the end of that log.
+     */
+    private void handleTruncation(Span span, OffsetOutOfRangeException error, LeaderCalls leaders) {
         reading.fail(span, Gap.Kind.VANISHED, "the log was truncated, or the topic was created again");
         if (reading.isFollowing() && !reading.isStopped()) {
             Optional.ofNullable(

@@ -79,7 +79,7 @@ final class Selection {
         return copy;
     }
 
-    /** A follower would go on for ever after the end time, and drop every record. */
+    /** Rejects an end time without end offsets: the follow would continue forever after that time, and drop every record. */
     void requireEndOfFollow() {
         if (untilTime != null && untilOffset == null) {
             throw new IllegalArgumentException("Cannot follow topic " + topic
@@ -97,7 +97,10 @@ final class Selection {
                 && (untilTime == null || (timestamp >= 0 && timestamp < untilTime));
     }
 
-    /** The selected partitions of a topic with this many. Throws if the query does not fit the topic or itself. */
+    /**
+     * Returns the selected partitions of a topic with {@code count} partitions. Throws if the query does not fit the topic or contradicts
+     * itself.
+     */
     List<TopicPartition> partitionsOf(int count) {
         List<Integer> numbers =
                 partitions == null ? IntStream.range(0, count).boxed().toList() : List.copyOf(partitions);
@@ -131,7 +134,9 @@ final class Selection {
         return numbers.stream().map(number -> new TopicPartition(topic, number)).toList();
     }
 
-    /** The start offsets that the query states, for a topic with so many partitions; 0 if the count is unknown. */
+    /**
+     * Returns the start offsets that the query states, by partition. {@code count} is the topic's partition count, or 0 if it is unknown.
+     */
     SortedMap<Integer, Long> statedStarts(int count) {
         SortedMap<Integer, Long> starts = new TreeMap<>();
         Stream<Integer> numbers = partitions == null

@@ -14,8 +14,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Whether the copies in one topic fit its {@code retention.bytes}. Kafka deletes a segment if the rest of the partition still reaches
- * that limit. So older records do not endanger the copies, and a loss is certain once the copies alone exceed the limit by a segment.
+ * Checks, at the end of a copy, whether the records copied to one topic fit its {@code retention.bytes}. Kafka deletes a segment if the
+ * rest of the partition still reaches that limit. So older records do not endanger the copies, and a loss is certain once the copies alone
+ * exceed the limit by a segment.
  */
 final class SizeRetention {
     /** The smallest segment of Kafka 4. Less is not worth a warning that the limit is unknown. */
@@ -26,7 +27,7 @@ final class SizeRetention {
     private final String topic;
     private final Map<TopicPartition, Copies> copies = new ConcurrentHashMap<>();
 
-    /** Those in one partition, with their first offset and their size before compression. */
+    /** The copies in one partition: their first offset, their number, and their size before compression. */
     private record Copies(long first, long count, long bytes) {
         Copies and(Copies later) {
             return new Copies(first, count + later.count, bytes + later.bytes);
@@ -47,19 +48,23 @@ final class SizeRetention {
     /** Reports a certain loss as a failure, and a possible one as a warning. Sends no request for copies that are below the limit. */
     void judge(Writing.Traffic sent, Consumer<Gap> failure, Consumer<String> warning) {
         if (targets.config(topic, "retention.bytes").isEmpty()
-                && !above(SMALL_COPY).isEmpty()) {
+                && !partitionsWithCopiesAbove(SMALL_COPY).isEmpty()) {
             warning.accept("could not read the retention.bytes of topic " + topic
                     + ", which needs DESCRIBE_CONFIGS. Check that the copies fit before you delete the source.");
         }
         long limit = WriteSizes.number(config("retention.bytes"));
+        // Nothing is deleted by size if the limit is -1 or the policy does not delete. An unknown limit cannot be
+        // judged.
         if ((limit == 0 && !config("retention.bytes").equals("0"))
                 || !config("cleanup.policy").contains("delete")) {
             return;
         }
-        long surplus = sent.records()
+        long extraSends = sent.records()
                 - copies.values().stream().mapToLong(Copies::count).sum();
-        boolean storedAsSent = surplus >= 0 && config("compression.type").equals("producer");
-        List<TopicPartition> large = above(limit);
+        // The producer's byte count shows the stored size only if it covers all copies and the broker does not
+        // recompress.
+        boolean storedAsSent = extraSends >= 0 && config("compression.type").equals("producer");
+        List<TopicPartition> large = partitionsWithCopiesAbove(limit);
         if (large.isEmpty() || (storedAsSent && sent.bytes() <= limit)) {
             return;
         }
@@ -67,16 +72,17 @@ final class SizeRetention {
         if (large.stream().allMatch(partition -> sizes.getOrDefault(partition, limit) < limit)) {
             return;
         }
-        long most = limit + WriteSizes.number(config("segment.bytes"));
+        long limitPlusSegment = limit + WriteSizes.number(config("segment.bytes"));
+        // Compare a lower bound of the stored bytes with an upper bound of what the partitions can keep of the copies.
         // The producer counts bytes by topic, and also for records that were sent again or rejected.
-        long stored = storedAsSent ? sent.bytes() - surplus * WriteSizes.storedAtMost(1, sent.largest()) : 0;
-        long room = copies.values().stream()
-                .mapToLong(all -> Math.min(most, WriteSizes.storedAtMost(all.count(), all.bytes())))
+        long minStoredBytes = storedAsSent ? sent.bytes() - extraSends * WriteSizes.storedAtMost(1, sent.largest()) : 0;
+        long maxRetainedBytes = copies.values().stream()
+                .mapToLong(all -> Math.min(limitPlusSegment, WriteSizes.storedAtMost(all.count(), all.bytes())))
                 .sum();
         String excess = "retention.bytes=" + limit + ", which applies to each partition";
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
         // Compaction may make room in time.
-        if (!config("cleanup.policy").contains("compact") && (stored > room || overflowsAlone(sizes, limit, most))) {
+        if (!config("cleanup.policy").contains("compact") && (minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment))) {
             failure.accept(new Gap(
                     "the copies in topic " + topic,
                     Gap.Kind.FAILED,
@@ -87,7 +93,7 @@ final class SizeRetention {
         }
     }
 
-    private List<TopicPartition> above(long bytes) {
+    private List<TopicPartition> partitionsWithCopiesAbove(long bytes) {
         return copies.entrySet().stream()
                 .filter(one -> one.getValue().bytes() > bytes)
                 .map(Map.Entry::getKey)
@@ -114,7 +120,7 @@ final class SizeRetention {
     }
 
     /** Whether a log of nothing but copies is too large, or is full and has lost some. This holds however the broker compresses. */
-    private boolean overflowsAlone(Map<TopicPartition, Long> sizes, long limit, long most) {
+    private boolean overflowsAlone(Map<TopicPartition, Long> sizes, long limit, long limitPlusSegment) {
         Map<TopicPartition, Long> starts = offsets(OffsetQuery.START, sizes.keySet());
         Map<TopicPartition, Long> ends = offsets(OffsetQuery.END, sizes.keySet());
         return copies.entrySet().stream().anyMatch(one -> {
@@ -123,7 +129,7 @@ final class SizeRetention {
             boolean alone = ends.getOrDefault(one.getKey(), -1L)
                     == first + one.getValue().count();
             boolean lost = starts.getOrDefault(one.getKey(), first) > first;
-            return alone && (lost ? size >= limit : first == 0 && size > most);
+            return alone && (lost ? size >= limit : first == 0 && size > limitPlusSegment);
         });
     }
 

@@ -13,10 +13,10 @@ final class Span {
     /** The first offset that is not wanted. */
     long end;
 
-    /** How far the log is known to reach. A follower waits there without being stalled. */
+    /** How far the log is known to reach. A read in follow mode that waits at this offset does not count as stalled. */
     long available;
 
-    /** Whether records that retention deletes at {@link #next} would be missed, as opposed to the log just starting later. */
+    /** Whether a deletion of the records at {@link #next} is reported as a gap. If not, the span silently moves to the new log start. */
     boolean pinned;
 
     /** Whether the rest was given up, with a gap. */

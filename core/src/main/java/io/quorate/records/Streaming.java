@@ -4,7 +4,7 @@ package io.quorate.records;
 import java.util.function.BiPredicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Hands on each selected record as it arrives, and keeps none. */
+/** Passes each selected record to an action as it arrives, and keeps none. {@link Records} uses it to stream, follow and copy. */
 final class Streaming<K, V> implements Scan.Sink {
     private final Reading<K, V> reading;
     private final BiPredicate<ConsumerRecord<byte[], byte[]>, ConsumerRecord<K, V>> action;
@@ -16,7 +16,7 @@ final class Streaming<K, V> implements Scan.Sink {
         this.action = action;
     }
 
-    /** Reads up to the ends that the logs have now. */
+    /** Reads the located spans to their ends, and then checks that the topic was not recreated meanwhile. */
     void toTheEnd() {
         if (!reading.isStopped()) {
             try (Scan scan = Scan.open(reading, Scan.Mode.BOUNDED, Long.MAX_VALUE)) {

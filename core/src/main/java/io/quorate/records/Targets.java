@@ -22,7 +22,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Checks where records are to go before a producer sees them, which would create a missing topic. For one operation. */
+/**
+ * Checks the target topics of one send or copy before the producer gets a record, because a producer would create a missing topic. It
+ * caches each topic's description and configs, from which it also derives size limits.
+ */
 final class Targets {
     /** About the default of {@code max.message.bytes}. */
     private static final long USUAL_LIMIT = 1_000_000;
@@ -45,7 +48,7 @@ final class Targets {
     Optional<Gap> objection(String name) {
         // Brokers do not mark all of their topics as internal, for example __remote_log_metadata.
         if (InternalTopics.contains(name)) {
-            return internal(name);
+            return internalTopicRefusal(name);
         }
         Reply<Topic> topic = topic(name);
         return topic.error()
@@ -53,7 +56,7 @@ final class Targets {
                         name,
                         any -> Cluster.gap(
                                 name, AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, name), missing)))
-                .or(() -> topic.get().isInternal() ? internal(name) : Optional.empty());
+                .or(() -> topic.get().isInternal() ? internalTopicRefusal(name) : Optional.empty());
     }
 
     /** Why a record cannot be written. */
@@ -80,7 +83,7 @@ final class Targets {
                 : Optional.empty();
     }
 
-    /** Whether the producer chooses among several partitions for a record to which there is no objection. */
+    /** Whether the producer chooses among several partitions for a record that passed the check. */
     boolean needsPartitioner(ProducerRecord<byte[], byte[]> record) {
         return record.partition() == null && topic(record.topic()).get().partitionCount() > 1;
     }
@@ -94,7 +97,10 @@ final class Targets {
         return config(name, "cleanup.policy").map(policy -> policy.contains("compact"));
     }
 
-    /** Tells the sizes of a topic to which there is no objection. Batches stay as usual unless it is known to accept larger ones. */
+    /**
+     * Adds the partition count and batch limit of a topic that passed the check to {@code sizes}. Batches keep Kafka's default size unless
+     * the topic is known to accept larger ones.
+     */
     void addTo(WriteSizes sizes, String name) {
         long limit = WriteSizes.number(config(name, "max.message.bytes").orElse(""));
         long segment = WriteSizes.number(config(name, "segment.bytes").orElse(""));
@@ -106,8 +112,9 @@ final class Targets {
     }
 
     /**
-     * Whether the brokers may reject the next record for its size before compression. If the limit is unknown, that is a record which is
-     * clearly larger than all before it, so that ordinary ones are rarely suspected.
+     * Whether the brokers may reject the next record for its size before compression. If the limit is unknown, a record is suspected only
+     * if it is clearly larger than all before it, so that ordinary ones rarely are. For that, each call may raise the topic's remembered
+     * size.
      */
     boolean mayBeTooLarge(String name, long bytes) {
         long stored = WriteSizes.storedAtMost(1, bytes);
@@ -121,7 +128,7 @@ final class Targets {
         return stored > (limit > 0 ? limit : SMALL_RECORD);
     }
 
-    /** The brokers that led a topic to which there was no objection. */
+    /** Returns the leaders of a topic that passed the check, as of that check. */
     List<Integer> leaders(String name) {
         Topic topic = topic(name).get();
         return IntStream.range(0, topic.partitionCount())
@@ -148,7 +155,7 @@ final class Targets {
                         .orElse(""));
     }
 
-    private static Optional<Gap> internal(String name) {
+    private static Optional<Gap> internalTopicRefusal(String name) {
         return refusal(
                 name,
                 Reasons.typed(

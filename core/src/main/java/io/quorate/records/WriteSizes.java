@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size of a producer's batches, and of its window: the bytes between two flushes. To keep the order, a partition has one batch in
- * flight, so these sizes decide the speed at a distance. Not thread-safe.
+ * Chooses the batch size of a {@link Writing}'s producer, and its window: the bytes between two flushes. To keep the order, a partition has
+ * only one batch in flight, so these sizes decide the throughput over a link with high latency. Not thread-safe.
  */
 final class WriteSizes {
     /** Kafka's default. */
@@ -68,7 +68,9 @@ final class WriteSizes {
         return bytes + bytes / 64 + 128 * records;
     }
 
-    /** Zero, the most cautious value, for what is no number, such as the variable of a config provider. */
+    /**
+     * Parses a config value. Returns 0, the most cautious value, if it is negative or not a number, such as a config provider's variable.
+     */
     static long number(@Nullable Object value) {
         String text = String.valueOf(value).strip();
         return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;

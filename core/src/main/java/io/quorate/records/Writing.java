@@ -32,8 +32,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The producer of one operation. None is kept for the next: it would go on asking for its topics, and so create one again that has been
- * deleted.
+ * Sends the records of one send or copy with its own producer, and reports the outcome of each. The producer is not kept for the next
+ * operation: it would go on requesting the metadata of its topics, and so recreate a topic that has been deleted.
  */
 final class Writing implements AutoCloseable {
     private static final int RECORD_OVERHEAD = 16;
@@ -46,7 +46,7 @@ final class Writing implements AutoCloseable {
     private final Set<String> topics = new HashSet<>();
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicBoolean diagnosed = new AtomicBoolean();
-    /** That of the producers that were replaced, by topic. */
+    /** The traffic of the producers that were replaced, by topic. */
     private final Map<String, Traffic> earlier = new HashMap<>();
 
     private Producer<byte[], byte[]> producer;
@@ -116,28 +116,28 @@ final class Writing implements AutoCloseable {
                 records.stream().map(targets::objection).toList();
         Map<Integer, Delivery> deliveries = new ConcurrentHashMap<>();
         // The index of the record because of which the others are not sent.
-        AtomicInteger obstacle = new AtomicInteger(-1);
+        AtomicInteger blockingIndex = new AtomicInteger(-1);
         for (int index = 0; index < records.size(); index++) {
             Optional<Gap> objection = objections.get(index);
             if (objection.isPresent()) {
                 deliveries.put(index, Delivery.notWritten(objection.get()));
-                obstacle.compareAndSet(-1, index);
+                blockingIndex.compareAndSet(-1, index);
             }
         }
-        if (obstacle.get() < 0 && !records.isEmpty()) {
+        if (blockingIndex.get() < 0 && !records.isEmpty()) {
             Map<String, Object> settings =
                     cluster.settings().forProducer(cluster.calls().callTimeout());
             settings.putIfAbsent("batch.size", WriteSizes.USUAL_BATCH);
             try (Writing writing = new Writing(cluster.calls(), settings, targets, Optional.empty())) {
-                for (int index = 0; index < records.size() && obstacle.get() < 0; index++) {
+                for (int index = 0; index < records.size() && blockingIndex.get() < 0; index++) {
                     int sent = index;
                     writing.send(records.get(index), delivery -> {
                         deliveries.put(sent, delivery);
-                        // Each further record could wait just as long.
+                        // Stop after a failure such as a timeout, because each further record could wait just as long.
                         if (delivery.failure()
                                 .filter(gap -> gap.kind() != Gap.Kind.FAILED)
                                 .isPresent()) {
-                            obstacle.compareAndSet(-1, sent);
+                            blockingIndex.compareAndSet(-1, sent);
                         }
                     });
                 }
@@ -150,7 +150,7 @@ final class Writing implements AutoCloseable {
                         any -> Delivery.notWritten(new Gap(
                                 Gap.topicSubject(records.get(index).topic()),
                                 Gap.Kind.NOT_ASKED,
-                                "not sent because of record " + obstacle.get()))))
+                                "not sent because of record " + blockingIndex.get()))))
                 .toList());
     }
 
@@ -208,12 +208,12 @@ final class Writing implements AutoCloseable {
     Traffic traffic(String topic) {
         Traffic before = earlier.getOrDefault(topic, new Traffic(0, 0, 0));
         return new Traffic(
-                before.records() + total(topic, "record-send-total"),
-                before.bytes() + total(topic, "byte-total"),
+                before.records() + topicMetric(topic, "record-send-total"),
+                before.bytes() + topicMetric(topic, "byte-total"),
                 largest);
     }
 
-    private long total(String topic, String name) {
+    private long topicMetric(String topic, String name) {
         return producer.metrics().values().stream()
                 .filter(metric -> metric.metricName().name().equals(name)
                         && topic.equals(metric.metricName().tags().get("topic")))

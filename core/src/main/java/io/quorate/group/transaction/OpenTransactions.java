@@ -146,6 +146,8 @@ public final class OpenTransactions {
                         ongoing -> onlyOverdue && TransactionCalls.isWithinTimeout(ongoing, time.now())));
         Instant now = time.now();
         found.removeIf(open -> isYoung(open, now));
+        // Without READ, a partition's producers cannot be listed. Drop that gap if a lookup by timestamp shows that its
+        // open transactions are too young to be reported.
         if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
             Set<TopicPartition> young =
                     StablePoints.heldOnlySince(calls.leaders(topics), held, RecordTime.before(now, openFor), now);
@@ -156,7 +158,7 @@ public final class OpenTransactions {
         gaps.addAll(unread);
         gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
         if (!found.isEmpty()) {
-            found = withGroups(found, gaps);
+            found = withWaitingGroups(found, gaps);
         }
         found.sort(
                 Comparator.comparing((OpenTransaction open) -> open.partition().topic())
@@ -172,14 +174,14 @@ public final class OpenTransactions {
                         && open.since().isAfter(now));
     }
 
-    private List<OpenTransaction> withGroups(List<OpenTransaction> found, List<Gap> gaps) {
+    private List<OpenTransaction> withWaitingGroups(List<OpenTransaction> found, List<Gap> gaps) {
         Observed<Map<String, ConsumerGroup>> groups = ConsumerGroups.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .everyType()
                 .build()
                 .observe();
         groups.gaps().stream().filter(gap -> !gap.needsNewerClient()).forEach(gaps::add);
-        List<OpenTransaction> told = new ArrayList<>();
+        List<OpenTransaction> withGroups = new ArrayList<>();
         for (OpenTransaction open : found) {
             Set<String> waiting = new HashSet<>();
             groups.orElse(Map.of()).forEach((id, group) -> {
@@ -192,10 +194,10 @@ public final class OpenTransactions {
                     waiting.add(id);
                 }
             });
-            told.add(new OpenTransaction(
+            withGroups.add(new OpenTransaction(
                     open.partition(), open.writer(), open.standing(), open.firstOffset(), open.since(), waiting));
         }
-        return told;
+        return withGroups;
     }
 
     /** Builds {@link OpenTransactions}. Not thread-safe. */

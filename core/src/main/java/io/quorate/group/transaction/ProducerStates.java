@@ -27,7 +27,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** What leaders and coordinators know of producers. */
+/**
+ * Finds the open transactions of partitions, for {@link OpenTransactions} and {@link TransactionChanges}. It asks the leaders which
+ * producers have one, and then the transaction coordinators whether each is ongoing or hanging.
+ */
 final class ProducerStates {
     private final AdminCalls calls;
 
@@ -35,26 +38,27 @@ final class ProducerStates {
         this.calls = calls;
     }
 
-    /** Every transaction that is open in these partitions, without groups; a partition that does not answer leaves a gap. */
+    /** Returns every transaction that is open in these partitions, without its waiting groups. Adds failed reads to {@code gaps}. */
     List<OpenTransaction> open(Collection<TopicPartition> partitions, List<Gap> gaps) {
         return open(partitions, gaps, ongoing -> false);
     }
 
-    /** Likewise, without the ongoing transactions that are {@code ignored}. */
+    /** Like the method above, but leaves out the ongoing transactions that {@code ignored} accepts. */
     List<OpenTransaction> open(
             Collection<TopicPartition> partitions, List<Gap> gaps, Predicate<TransactionDescription> ignored) {
-        Map<TopicPartition, List<ProducerState>> states = producers(partitions, gaps);
+        Map<TopicPartition, List<ProducerState>> states = readProducersInTransaction(partitions, gaps);
         Set<Long> ids = new HashSet<>();
         states.values().forEach(all -> all.forEach(state -> ids.add(state.producerId())));
         if (ids.isEmpty()) {
             return List.of();
         }
-        Observed<Map<Long, Known>> known = known(ids);
+        Observed<Map<Long, Known>> known = askCoordinators(ids);
         gaps.addAll(known.gaps());
         Optional<Gap> hidden = known.value()
                 .filter(listed -> !listed.keySet().containsAll(ids))
                 .flatMap(listed -> new Visibility(calls).transactions().or(this::offlineCoordinators));
         hidden.ifPresent(gaps::add);
+        // A transaction that no coordinator lists is hanging only if the listing is known to be complete.
         Standing unlisted = known.value().isEmpty() || hidden.isPresent() ? Standing.UNKNOWN : Standing.HANGING;
         List<OpenTransaction> open = new ArrayList<>();
         states.forEach((partition, all) -> all.forEach(state ->
@@ -85,9 +89,12 @@ final class ProducerStates {
         return "producers of " + partition;
     }
 
-    /** A transaction that ends between the answers of its leader and its coordinator looks as if it hung: the leader is asked again. */
+    /**
+     * Asks the leaders again about the hanging transactions, and drops those that are gone. A transaction that ends between the responses
+     * of its leader and its coordinator only appears to hang.
+     */
     private List<OpenTransaction> withoutEnded(List<OpenTransaction> open, List<Gap> gaps) {
-        Map<TopicPartition, List<ProducerState>> again = producers(
+        Map<TopicPartition, List<ProducerState>> again = readProducersInTransaction(
                 open.stream()
                         .filter(one -> one.standing() == Standing.HANGING)
                         .map(OpenTransaction::partition)
@@ -101,7 +108,7 @@ final class ProducerStates {
                 .toList();
     }
 
-    private Map<TopicPartition, List<ProducerState>> producers(Collection<TopicPartition> partitions, List<Gap> gaps) {
+    private Map<TopicPartition, List<ProducerState>> readProducersInTransaction(Collection<TopicPartition> partitions, List<Gap> gaps) {
         Map<TopicPartition, List<ProducerState>> states = new HashMap<>();
         if (partitions.isEmpty()) {
             return states;
@@ -122,7 +129,7 @@ final class ProducerStates {
     /** A transaction as its coordinator knows it. */
     record Known(String transactionalId, Optional<TransactionDescription> description) {}
 
-    private Observed<Map<Long, Known>> known(Set<Long> producerIds) {
+    private Observed<Map<Long, Known>> askCoordinators(Set<Long> producerIds) {
         Collection<TransactionListing> listed;
         try {
             listed = calls.transactions()
@@ -179,7 +186,10 @@ final class ProducerStates {
                 Set.of());
     }
 
-    /** A coordinator writes markers only for the partitions that it has in its list, until it has written all. */
+    /**
+     * Whether the coordinator will still end the transaction in this partition. It writes markers only for the partitions in its list, and
+     * keeps that list until it has written them all.
+     */
     static boolean isOpen(TransactionDescription known, TopicPartition partition, ProducerState state) {
         return known.producerId() == state.producerId()
                 && known.producerEpoch() >= state.producerEpoch()

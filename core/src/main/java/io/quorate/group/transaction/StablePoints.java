@@ -26,11 +26,11 @@ final class StablePoints {
 
     private StablePoints() {}
 
-    /** The last stable offsets of the partitions in which a transaction is open. One that cannot be asked leaves a gap. */
+    /** Returns the last stable offset of each partition in which a transaction is open. Adds failed reads to {@code gaps}. */
     static Map<TopicPartition, Long> heldBack(AdminCalls calls, List<Topic> topics, List<Gap> gaps) {
         LeaderCalls leaders = calls.leaders(topics);
         List<TopicPartition> partitions = LeaderCalls.partitions(topics);
-        // The end first: a stable offset that is still behind it afterwards is not explained by writes in between.
+        // Read the ends first: a stable offset that is still behind them afterwards is not due to writes in between.
         var ends = new OffsetQuery(
                         "transactions in ", partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
                 .send(leaders, partitions);

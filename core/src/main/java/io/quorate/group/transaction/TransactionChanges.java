@@ -109,35 +109,37 @@ public final class TransactionChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TransactionResult apply(TransactionPlan plan) {
-        List<Gap> left = new ArrayList<>();
+        List<Gap> failures = new ArrayList<>();
         if (!plan.problems().isEmpty()) {
-            plan.problems().forEach(problem -> left.add(new Gap("plan", Gap.Kind.FAILED, problem)));
-            return new TransactionResult(List.of(), left);
+            plan.problems().forEach(problem -> failures.add(new Gap("plan", Gap.Kind.FAILED, problem)));
+            return new TransactionResult(List.of(), failures);
         }
         List<OpenTransaction> now = new ProducerStates(calls)
-                .open(plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), left);
-        Set<String> unread = left.stream().map(Gap::subject).collect(Collectors.toSet());
+                .open(plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
+        Set<String> unread = failures.stream().map(Gap::subject).collect(Collectors.toSet());
         List<OpenTransaction> ended = new ArrayList<>();
-        Set<String> shutOut = new HashSet<>();
+        Set<String> fenced = new HashSet<>();
         for (OpenTransaction open : plan.ends()) {
             if (unread.contains(ProducerStates.subject(open.partition()))) {
                 continue;
             }
-            Optional<OpenTransaction> still =
+            Optional<OpenTransaction> stillOpen =
                     now.stream().filter(found -> isSame(found, open)).findFirst();
-            if (still.isPresent() && still.get().standing() != open.standing()) {
-                left.add(new Gap(
+            if (stillOpen.isPresent() && stillOpen.get().standing() != open.standing()) {
+                failures.add(new Gap(
                         TransactionPlan.subject(open),
                         Gap.Kind.FAILED,
                         Reasons.typed(
                                 "its state has changed from " + open.standing() + " to "
-                                        + still.get().standing() + "; plan again",
+                                        + stillOpen.get().standing() + "; plan again",
                                 OutdatedPlanException::new)));
                 continue;
             }
             try {
-                if (still.isPresent() ? isAnother(still.get(), open) : !hasWritten(open)) {
-                    left.add(new Gap(
+                // An open transaction must be the planned one. One that is gone counts as ended only if the leader
+                // knows its producer.
+                if (stillOpen.isPresent() ? differsFromPlanned(stillOpen.get(), open) : !leaderKnowsProducer(open)) {
+                    failures.add(new Gap(
                             TransactionPlan.subject(open),
                             Gap.Kind.FAILED,
                             Reasons.typed(
@@ -146,15 +148,15 @@ public final class TransactionChanges {
                                     OutdatedPlanException::new)));
                     continue;
                 }
-                if (still.isPresent()) {
-                    AdminCalls.writeAndRecheck(() -> end(still.get(), shutOut), () -> recheck(open));
+                if (stillOpen.isPresent()) {
+                    AdminCalls.writeAndRecheck(() -> abortOrFence(stillOpen.get(), fenced), () -> recheck(open));
                 }
                 ended.add(open);
             } catch (KafkaException e) {
-                left.add(AdminErrors.gap(TransactionPlan.subject(open), e));
+                failures.add(AdminErrors.gap(TransactionPlan.subject(open), e));
             }
         }
-        return new TransactionResult(ended, ended.size() == plan.ends().size() ? List.of() : left);
+        return new TransactionResult(ended, ended.size() == plan.ends().size() ? List.of() : failures);
     }
 
     private static boolean isSame(OpenTransaction one, OpenTransaction other) {
@@ -164,7 +166,7 @@ public final class TransactionChanges {
     }
 
     /** Producer ids and offsets repeat from cluster to cluster; the time at which a transaction began does not. */
-    private static boolean isAnother(OpenTransaction found, OpenTransaction planned) {
+    private static boolean differsFromPlanned(OpenTransaction found, OpenTransaction planned) {
         return planned.standing() == OpenTransaction.Standing.ONGOING
                 && !(found.since().equals(planned.since())
                         && found.writer()
@@ -173,7 +175,7 @@ public final class TransactionChanges {
     }
 
     /** A leader remembers a producer after its transaction has ended, for {@code producer.id.expiration.ms}. */
-    private boolean hasWritten(OpenTransaction planned) {
+    private boolean leaderKnowsProducer(OpenTransaction planned) {
         return calls.leaders(List.of()).producers(List.of(planned.partition())).only().get().activeProducers().stream()
                 .anyMatch(producer -> producer.producerId() == planned.writer().producerId()
                         && producer.producerEpoch() >= planned.writer().epoch());
@@ -193,7 +195,7 @@ public final class TransactionChanges {
                 : Recheck.UNKNOWN;
     }
 
-    private void end(OpenTransaction open, Set<String> fenced) {
+    private void abortOrFence(OpenTransaction open, Set<String> fenced) {
         String transactionalId = open.writer().transactionalId().orElse("");
         if (open.standing() != OpenTransaction.Standing.ONGOING) {
             calls.transactions()
@@ -203,7 +205,7 @@ public final class TransactionChanges {
                             (short) open.writer().epoch(),
                             open.writer().coordinatorEpoch()));
         } else if (!fenced.contains(transactionalId)) {
-            // Once for all its partitions, but only if it worked.
+            // One fencing aborts the transaction in all its partitions, so repeat it only if it failed.
             calls.transactions().fenceProducer(transactionalId);
             fenced.add(transactionalId);
         }

@@ -31,11 +31,8 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     }
 
     /**
-     * Decides what can be ended: what hangs, by a marker in its partition, and what is open at its coordinator, by shutting its producer
-     * out.
-     *
-     * @param chosen the transactions to end
-     * @return the plan
+     * Plans to abort the chosen transactions: a hanging one by a marker in its partition, and an ongoing one by fencing its producer. A
+     * transaction whose state is unknown, or an empty choice, makes the plan a refused one.
      */
     static TransactionPlan of(List<OpenTransaction> chosen) {
         List<OpenTransaction> ends = new ArrayList<>();
@@ -56,7 +53,10 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         return new TransactionPlan(ends, problems);
     }
 
-    /** Gives this plan the origin of the one that ends all chosen transactions, which its ticket then covers too. */
+    /**
+     * Returns this plan with the origin of {@code all}, the plan that also aborts the transactions of unknown state. The approval of the
+     * returned plan then covers {@code all} too.
+     */
     TransactionPlan orDespiteUnknown(TransactionPlan all) {
         List<OpenTransaction> own = PlannedSteps.withBasis(
                 ends, PlannedSteps.basis(all.ends, PlanOrigin.class).orElse(PlanOrigin.UNKNOWN));
