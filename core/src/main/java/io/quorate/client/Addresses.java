@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Addresses as Kafka's clients read them. */
+/** Parses {@code host:port} addresses as Kafka's clients do. */
 final class Addresses {
-    /** As org.apache.kafka.common.utils.Utils has it: a protocol is allowed and ignored. */
+    /** As in {@code org.apache.kafka.common.utils.Utils}, a protocol prefix is allowed and ignored. */
     private static final Pattern HOST_PORT =
             Pattern.compile("(?:[0-9a-zA-Z\\-%._]*://)?\\[?([0-9a-zA-Z\\-%._:]*)]?:([0-9]+)");
 

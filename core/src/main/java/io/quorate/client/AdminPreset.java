@@ -26,7 +26,7 @@ public final class AdminPreset {
      * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder monitoring(String bootstrapServers, String clientId) {
-        return looking(NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.MONITORING, bootstrapServers, clientId));
+        return withPollingTimeouts(NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.MONITORING, bootstrapServers, clientId));
     }
 
     /**
@@ -39,10 +39,10 @@ public final class AdminPreset {
     public static ClientConfig.Builder monitoringOfControllers(String bootstrapControllers, String clientId) {
         ClientConfig.Builder builder = new ClientConfig.Builder(ClientRole.ADMIN, ClientGoal.MONITORING)
                 .set("bootstrap.controllers", bootstrapControllers, "connects directly to the controllers", "KIP-919");
-        return looking(NetworkSettings.named(builder, clientId));
+        return withPollingTimeouts(NetworkSettings.named(builder, clientId));
     }
 
-    private static ClientConfig.Builder looking(ClientConfig.Builder builder) {
+    private static ClientConfig.Builder withPollingTimeouts(ClientConfig.Builder builder) {
         return builder.set(
                         "default.api.timeout.ms",
                         10_000,

@@ -4,7 +4,10 @@ package io.quorate.client;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One client under audit: what it would run with, what it must be good at, and what was found so far. */
+/**
+ * The state that the rules of a {@link ClientAudit} share: one client's effective configuration, the audit's options, and the findings so
+ * far.
+ */
 final class AuditContext {
     private final EffectiveConfig config;
     private final ClientAudit audit;
@@ -22,7 +25,7 @@ final class AuditContext {
         return new AuditContext(config, audit, "", new ArrayList<>());
     }
 
-    /** The same audit for a client inside of this one, whose findings have a prefix. */
+    /** Returns a context for a client that Streams embeds. It adds to the same findings, and prefixes their keys. */
     AuditContext inner(EffectiveConfig inner, String innerPrefix) {
         return new AuditContext(inner, audit, innerPrefix, findings);
     }
@@ -47,20 +50,20 @@ final class AuditContext {
         return findings;
     }
 
-    /** Says something about a setting, unless its value is filled in later and not known. */
+    /** Adds a finding that shows the setting's value. Adds nothing if the value is resolved only at run time. */
     void report(String rule, Severity severity, String key, String reason, String fix) {
         if (!config.isUnreadable(key)) {
             findings.add(new AuditFinding(rule, severity, prefix + key, config.shown(key), reason, fix));
         }
     }
 
-    /** Says something about a key, and not what stands behind it: nobody knows whether that is a secret. */
+    /** Adds a finding that shows only the key, because the value might be a secret. */
     void key(String rule, Severity severity, String key, String reason, String fix) {
         findings.add(new AuditFinding(rule, severity, prefix + key, "", reason, fix));
     }
 
-    /** Says something about what was seen elsewhere. */
-    void seen(String rule, Severity severity, String seen, String reason, String fix) {
-        findings.add(new AuditFinding(rule, severity, "", seen, reason, fix));
+    /** Adds a finding without a key. {@code observed} describes its subject, such as a list of topics. */
+    void seen(String rule, Severity severity, String observed, String reason, String fix) {
+        findings.add(new AuditFinding(rule, severity, "", observed, reason, fix));
     }
 }

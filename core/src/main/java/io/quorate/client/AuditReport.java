@@ -64,7 +64,10 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         return text.toString();
     }
 
-    /** What is said of more keys than a few in the same words stands once, so that all fits on a screen. */
+    /**
+     * Returns a line for each finding. If more than {@code MOST_KEYS} findings without a value differ only in their keys, the first few are
+     * shown and one line counts the rest, so that the report fits on a screen.
+     */
     private List<String> lines() {
         Map<AuditFinding, List<String>> keys = new LinkedHashMap<>();
         for (AuditFinding one : findings) {

@@ -87,7 +87,10 @@ final class ClassRules {
         }
     }
 
-    /** What could not be parsed is still looked at, as it was given. */
+    /**
+     * Returns the class names in the setting. If the client refuses the value, returns the text as it was given, so that it is still
+     * checked.
+     */
     private static List<String> names(EffectiveConfig config, String key) {
         Object given = config.given(key);
         if (given instanceof Class<?> type) {

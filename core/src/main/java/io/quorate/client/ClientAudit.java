@@ -144,7 +144,7 @@ public final class ClientAudit {
         });
         usedBy.forEach((id, names) -> {
             if (names.size() > 1) {
-                names.forEach(name -> reports.computeIfPresent(name, (any, report) -> with(report, id, names)));
+                names.forEach(name -> reports.computeIfPresent(name, (any, report) -> withDuplicateIdFinding(report, id, names)));
             }
         });
         return reports;
@@ -161,7 +161,7 @@ public final class ClientAudit {
         return found;
     }
 
-    private AuditReport with(AuditReport report, String id, Set<String> names) {
+    private AuditReport withDuplicateIdFinding(AuditReport report, String id, Set<String> names) {
         List<AuditFinding> more = new ArrayList<>(report.findings());
         more.add(new AuditFinding(
                 "G12",

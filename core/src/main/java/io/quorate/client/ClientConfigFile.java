@@ -42,7 +42,7 @@ import java.util.Map;
  * {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency. This class is immutable.
  */
 public final class ClientConfigFile {
-    private static final AuditFinding MARK = new AuditFinding(
+    private static final AuditFinding BYTE_ORDER_MARK_FINDING = new AuditFinding(
             "F04",
             Severity.WARNING,
             "",
@@ -68,7 +68,7 @@ public final class ClientConfigFile {
      */
     public static ClientConfigFile read(Path file) {
         try {
-            return whole(file, ApplicationSettings.read(file), Map.of());
+            return fromSettings(file, ApplicationSettings.read(file), Map.of());
         } catch (IOException e) {
             throw notRead(file, e);
         }
@@ -101,7 +101,7 @@ public final class ClientConfigFile {
     public static ClientConfigFile read(Path file, List<String> profiles, Map<String, String> variables) {
         List<String> active = profiles.isEmpty() ? SpringVariables.profiles(variables) : profiles;
         try {
-            return whole(file, ApplicationSettings.read(file, active), variables);
+            return fromSettings(file, ApplicationSettings.read(file, active), variables);
         } catch (IOException e) {
             throw notRead(file, e);
         }
@@ -123,12 +123,12 @@ public final class ClientConfigFile {
         }
     }
 
-    private static ClientConfigFile whole(Path file, ApplicationSettings settings, Map<String, String> variables)
+    private static ClientConfigFile fromSettings(Path file, ApplicationSettings settings, Map<String, String> variables)
             throws IOException {
         try {
             FileClients clients = FileClients.of(SpringVariables.added(settings, variables), true);
             boolean isMarked = SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.isMarked(file);
-            return new ClientConfigFile(clients, isMarked ? List.of(MARK) : List.of());
+            return new ClientConfigFile(clients, isMarked ? List.of(BYTE_ORDER_MARK_FINDING) : List.of());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }

@@ -20,9 +20,9 @@ final class CommonRules {
     private CommonRules() {}
 
     static void check(AuditContext context) {
-        quotes(context);
-        bootstrap(context);
-        unknownKeys(context);
+        checkQuotedValues(context);
+        checkBootstrapAddresses(context);
+        checkUnknownKeys(context);
         EffectiveConfig config = context.config();
         if (config.text("metadata.recovery.strategy").equalsIgnoreCase("none")) {
             context.report(
@@ -32,7 +32,7 @@ final class CommonRules {
                     "if all known brokers change their addresses, the client never reconnects to the cluster",
                     "Leave it at rebootstrap");
         }
-        backOffs(context);
+        checkBackoffs(context);
         if (!config.isSupplied("client.id") && config.role() != ClientRole.STREAMS && !context.isInner()) {
             context.key(
                     "C10",
@@ -64,7 +64,7 @@ final class CommonRules {
         }
     }
 
-    private static void quotes(AuditContext context) {
+    private static void checkQuotedValues(AuditContext context) {
         EffectiveConfig config = context.config();
         for (String key : config.keys()) {
             if (isQuoted(config, key) && KnownKeys.isKnown(config.role(), key)) {
@@ -85,15 +85,15 @@ final class CommonRules {
                 && text.endsWith(text.substring(0, 1));
     }
 
-    private static void bootstrap(AuditContext context) {
+    private static void checkBootstrapAddresses(AuditContext context) {
         EffectiveConfig config = context.config();
         if (config.isUnreadable(BOOTSTRAP) || isQuoted(config, BOOTSTRAP) || context.isInner()) {
             return;
         }
         List<String> addresses = config.list(BOOTSTRAP);
         List<String> controllers = config.role() == ClientRole.ADMIN ? config.list(CONTROLLERS) : List.of();
-        boolean wrongBrokers = isWrong(context, BOOTSTRAP, addresses);
-        boolean wrongControllers = isWrong(context, CONTROLLERS, controllers);
+        boolean wrongBrokers = reportIfMalformed(context, BOOTSTRAP, addresses);
+        boolean wrongControllers = reportIfMalformed(context, CONTROLLERS, controllers);
         if (addresses.isEmpty()) {
             if (controllers.isEmpty()) {
                 context.report(
@@ -118,7 +118,7 @@ final class CommonRules {
         }
         Set<String> hosts = new HashSet<>();
         addresses.forEach(address -> hosts.add(Addresses.host(address).orElseThrow()));
-        fewHosts(context, addresses, hosts);
+        checkSingleHost(context, addresses, hosts);
         List<String> literals = hosts.stream()
                 .filter(host -> LOOPBACK.contains(host) || IP.matcher(host).matches())
                 .sorted()
@@ -136,7 +136,7 @@ final class CommonRules {
         }
     }
 
-    private static boolean isWrong(AuditContext context, String key, List<String> addresses) {
+    private static boolean reportIfMalformed(AuditContext context, String key, List<String> addresses) {
         List<String> wrong = addresses.stream()
                 .filter(address -> Addresses.host(address).isEmpty())
                 .toList();
@@ -151,7 +151,7 @@ final class CommonRules {
         return !wrong.isEmpty();
     }
 
-    private static void fewHosts(AuditContext context, List<String> addresses, Set<String> hosts) {
+    private static void checkSingleHost(AuditContext context, List<String> addresses, Set<String> hosts) {
         if (hosts.size() > 1) {
             return;
         }
@@ -172,7 +172,7 @@ final class CommonRules {
                 "List at least three brokers, one in each rack");
     }
 
-    private static void unknownKeys(AuditContext context) {
+    private static void checkUnknownKeys(AuditContext context) {
         EffectiveConfig config = context.config();
         ClientRole role = config.role();
         for (String key : config.keys()) {
@@ -186,7 +186,7 @@ final class CommonRules {
                         "C04",
                         Severity.WARNING,
                         key,
-                        "it is a setting for " + article(other.get()) + "; the " + role.lowerCase()
+                        "it is a setting for " + pluralName(other.get()) + "; the " + role.lowerCase()
                                 + " ignores it and only logs a message",
                         "Remove it, or move it to the client that it applies to");
             } else if (near.isPresent()) {
@@ -213,7 +213,7 @@ final class CommonRules {
         }
     }
 
-    private static String article(ClientRole role) {
+    private static String pluralName(ClientRole role) {
         return switch (role) {
             case PRODUCER -> "producers";
             case CONSUMER -> "consumers";
@@ -229,7 +229,7 @@ final class CommonRules {
                         || KnownKeys.isKnown(ClientRole.CONSUMER, key));
     }
 
-    private static void backOffs(AuditContext context) {
+    private static void checkBackoffs(AuditContext context) {
         EffectiveConfig config = context.config();
         List<String> found = new ArrayList<>();
         for (String kind : List.of("reconnect", "retry")) {

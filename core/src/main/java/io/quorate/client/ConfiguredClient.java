@@ -20,9 +20,9 @@ public final class ConfiguredClient {
     private final Map<String, Object> config;
     private final Set<String> setElsewhere;
     private final List<AuditFinding> findings;
-    private final Set<String> ofOthers;
+    private final Set<String> keysOfOtherRoles;
 
-    /** {@code setElsewhere}: what this client has and no such file holds, since code or a command line give it. */
+    /** {@code setElsewhere} has the keys that code or a command line may set, so that the audit does not report them as missing. */
     ConfiguredClient(
             String name,
             ClientRole role,
@@ -34,19 +34,22 @@ public final class ConfiguredClient {
         this.config = Collections.unmodifiableMap(new TreeMap<>(config));
         this.setElsewhere = Set.copyOf(setElsewhere);
         this.findings = List.copyOf(findings);
-        this.ofOthers = Set.of();
+        this.keysOfOtherRoles = Set.of();
     }
 
-    private ConfiguredClient(ConfiguredClient client, List<AuditFinding> findings, Set<String> ofOthers) {
+    private ConfiguredClient(ConfiguredClient client, List<AuditFinding> findings, Set<String> keysOfOtherRoles) {
         this.name = client.name;
         this.role = client.role;
         this.config = client.config;
         this.setElsewhere = client.setElsewhere;
         this.findings = List.copyOf(findings);
-        this.ofOthers = ofOthers;
+        this.keysOfOtherRoles = keysOfOtherRoles;
     }
 
-    /** Says which settings stand where all clients share them: those that only another kind knows are none of its faults. */
+    /**
+     * Returns a copy whose audit ignores the keys that only another role knows, if they come from a section that all clients share. Such
+     * keys are meant for other clients, and are no mistake.
+     */
     ConfiguredClient sharing(Predicate<String> isShared) {
         Set<String> found = new TreeSet<>();
         for (String key : config.keySet()) {
@@ -63,7 +66,7 @@ public final class ConfiguredClient {
     ConfiguredClient with(List<AuditFinding> more) {
         List<AuditFinding> all = new ArrayList<>(more);
         all.addAll(findings);
-        return new ConfiguredClient(this, all, ofOthers);
+        return new ConfiguredClient(this, all, keysOfOtherRoles);
     }
 
     /** {@return the name of the client in the file, such as {@code spring.kafka.producer}} */
@@ -89,10 +92,11 @@ public final class ConfiguredClient {
         return findings;
     }
 
+    /** Returns the settings to audit, with a {@link Placeholder} for each value that a template, code or a command line supplies. */
     Map<String, Object> audited() {
         Map<String, Object> all = new TreeMap<>(config);
-        all.keySet().removeAll(ofOthers);
-        // Ansible, Helm and others fill in such a file before anybody reads it.
+        all.keySet().removeAll(keysOfOtherRoles);
+        // Ansible, Helm and others replace {{...}} before the application reads the file.
         all.replaceAll((key, value) -> value instanceof String text && text.contains("{{") && text.contains("}}")
                 ? new Placeholder(text)
                 : value);

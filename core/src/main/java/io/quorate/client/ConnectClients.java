@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The clients that Kafka Connect makes for its connectors. The later wins: Connect's own values, the worker's {@code producer.*}
- * and {@code consumer.*}, the connector's {@code producer.override.*} and {@code consumer.override.*} (Worker of Kafka 4.3).
+ * The clients that Kafka Connect creates for its connectors, read from a worker's or a connector's config. In rising order of precedence,
+ * they get Connect's own values, the worker's {@code producer.*} and {@code consumer.*}, and the connector's {@code producer.override.*}
+ * and {@code consumer.override.*} (see {@code Worker} in Kafka 4.3).
  */
 final class ConnectClients implements FileClients {
     private static final String PROTOCOL = "security.protocol";
@@ -39,7 +40,7 @@ final class ConnectClients implements FileClients {
             "auto.offset.reset",
             "earliest");
 
-    /** Connect sets them itself; it leaves idempotence off because old brokers lack it, which is its own affair. */
+    /** The keys that Connect sets itself. It leaves idempotence off because old brokers lack it, and the audit does not report that. */
     private static final Set<String> SET_BY_CONNECT = Set.of("client.id", "group.id", "enable.idempotence");
 
     /** What a connector's clients have from their worker. */
@@ -67,20 +68,20 @@ final class ConnectClients implements FileClients {
         for (ClientRole role : List.of(ClientRole.PRODUCER, ClientRole.CONSUMER)) {
             String prefix = role.lowerCase() + ".";
             List<AuditFinding> findings = new ArrayList<>();
-            protocol(worker, prefix).ifPresent(findings::add);
+            protocolFinding(worker, prefix).ifPresent(findings::add);
             if (role == ClientRole.PRODUCER) {
-                TOPICS.forEach(topic -> replicas(worker, topic).ifPresent(findings::add));
+                TOPICS.forEach(topic -> singleReplicaFinding(worker, topic).ifPresent(findings::add));
             }
             Map<String, Object> config = defaults(role);
             config.put("bootstrap.servers", worker.getOrDefault("bootstrap.servers", "localhost:9092"));
-            add(worker, prefix, config);
+            applyPrefixedSettings(worker, prefix, config);
             made.clients.put(
                     role, new ConfiguredClient("worker: " + prefix + "*", role, config, SET_BY_CONNECT, findings));
         }
         return made;
     }
 
-    /** A sink has a consumer, and a producer only for what it cannot take; a source has a producer. */
+    /** A source has a producer. A sink has a consumer, and a producer only for its dead letter queue. */
     static ConnectClients ofConnector(Map<String, String> written) {
         Map<String, String> connector = new TreeMap<>();
         written.forEach((name, value) -> connector.put(name.replaceFirst("^config\\.", ""), value));
@@ -97,10 +98,10 @@ final class ConnectClients implements FileClients {
         });
         ConnectClients made = new ConnectClients();
         if (hasProducer) {
-            made.put(ClientRole.PRODUCER, connector, isSink ? List.of() : findings);
+            made.addConnectorClient(ClientRole.PRODUCER, connector, isSink ? List.of() : findings);
         }
         if (isSink) {
-            made.put(ClientRole.CONSUMER, connector, findings);
+            made.addConnectorClient(ClientRole.CONSUMER, connector, findings);
         }
         return made;
     }
@@ -109,10 +110,10 @@ final class ConnectClients implements FileClients {
         return new AuditFinding("F01", Severity.WARNING, name, "", "it has no effect: " + reason, "Remove it");
     }
 
-    private void put(ClientRole role, Map<String, String> connector, List<AuditFinding> findings) {
+    private void addConnectorClient(ClientRole role, Map<String, String> connector, List<AuditFinding> findings) {
         String prefix = role.lowerCase() + ".override.";
         Map<String, Object> config = defaults(role);
-        add(connector, prefix, config);
+        applyPrefixedSettings(connector, prefix, config);
         String name = "connector " + connector.getOrDefault("name", "without a name") + ": " + prefix + "*";
         clients.put(role, new ConfiguredClient(name, role, config, SET_BY_WORKER, findings));
     }
@@ -121,7 +122,7 @@ final class ConnectClients implements FileClients {
         return new TreeMap<>(role == ClientRole.PRODUCER ? OF_SOURCES : OF_SINKS);
     }
 
-    private static void add(Map<String, String> from, String prefix, Map<String, Object> config) {
+    private static void applyPrefixedSettings(Map<String, String> from, String prefix, Map<String, Object> config) {
         from.forEach((name, value) -> {
             if (name.startsWith(prefix)) {
                 // Filled in by the worker's config providers.
@@ -130,8 +131,10 @@ final class ConnectClients implements FileClients {
         });
     }
 
-    /** Only the addresses go from the worker to its connectors' clients. */
-    private static Optional<AuditFinding> protocol(Map<String, String> worker, String prefix) {
+    /**
+     * Returns a finding if the worker uses a security protocol that its connectors' clients lack. They inherit only the worker's addresses.
+     */
+    private static Optional<AuditFinding> protocolFinding(Map<String, String> worker, String prefix) {
         String ofWorker = worker.getOrDefault(PROTOCOL, "PLAINTEXT");
         if (ofWorker.equals("PLAINTEXT") || ofWorker.equals(worker.get(prefix + PROTOCOL))) {
             return Optional.empty();
@@ -145,7 +148,7 @@ final class ConnectClients implements FileClients {
                 "Repeat the security.protocol, sasl.* and ssl.* settings with the prefix " + prefix));
     }
 
-    private static Optional<AuditFinding> replicas(Map<String, String> worker, String topic) {
+    private static Optional<AuditFinding> singleReplicaFinding(Map<String, String> worker, String topic) {
         String key = topic + ".storage.replication.factor";
         if (!worker.getOrDefault(key, "3").strip().equals("1")) {
             return Optional.empty();

@@ -32,7 +32,7 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder zeroLoss(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return steady(member(ClientGoal.ZERO_LOSS, bootstrapServers, clientId, groupId), reset)
+        return withDefaultFetching(groupMemberPreset(ClientGoal.ZERO_LOSS, bootstrapServers, clientId, groupId), reset)
                 .set("isolation.level", "read_uncommitted", "does not wait for open transactions", DEFAULT);
     }
 
@@ -47,7 +47,7 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder exactlyOnce(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return steady(member(ClientGoal.EXACTLY_ONCE, bootstrapServers, clientId, groupId), reset)
+        return withDefaultFetching(groupMemberPreset(ClientGoal.EXACTLY_ONCE, bootstrapServers, clientId, groupId), reset)
                 .set("isolation.level", "read_committed", "never returns records of aborted transactions", "KIP-98");
     }
 
@@ -62,7 +62,7 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder lowLatency(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return begins(member(ClientGoal.LOW_LATENCY, bootstrapServers, clientId, groupId), reset)
+        return withOffsetAndPollSettings(groupMemberPreset(ClientGoal.LOW_LATENCY, bootstrapServers, clientId, groupId), reset)
                 .set("max.poll.records", 100, "small batches are processed and committed sooner", "our choice")
                 .set("fetch.min.bytes", 1, "the broker responds as soon as it has a record", DEFAULT)
                 .set("fetch.max.wait.ms", 100, "an empty fetch returns quickly", "our choice")
@@ -80,7 +80,7 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder highThroughput(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return begins(member(ClientGoal.HIGH_THROUGHPUT, bootstrapServers, clientId, groupId), reset)
+        return withOffsetAndPollSettings(groupMemberPreset(ClientGoal.HIGH_THROUGHPUT, bootstrapServers, clientId, groupId), reset)
                 .set("max.poll.records", 2_000, "fewer polls", "our choice")
                 .set("fetch.min.bytes", 65_536, "fewer, larger fetch responses", "MSK: 32 to 128 KiB")
                 .set("fetch.max.wait.ms", 500, "limits the wait for fetch.min.bytes", DEFAULT)
@@ -88,14 +88,14 @@ public final class ConsumerPreset {
                 .set("isolation.level", "read_uncommitted", "does not wait for open transactions", DEFAULT);
     }
 
-    private static ClientConfig.Builder steady(ClientConfig.Builder builder, OffsetReset reset) {
-        return begins(builder, reset)
+    private static ClientConfig.Builder withDefaultFetching(ClientConfig.Builder builder, OffsetReset reset) {
+        return withOffsetAndPollSettings(builder, reset)
                 .set("max.poll.records", 500, "lower it if 500 records take longer than max.poll.interval.ms", DEFAULT)
                 .set("fetch.min.bytes", 1, "the broker responds as soon as it has a record", DEFAULT)
                 .set("fetch.max.wait.ms", 500, "keeps idle fetches infrequent", DEFAULT);
     }
 
-    private static ClientConfig.Builder begins(ClientConfig.Builder builder, OffsetReset reset) {
+    private static ClientConfig.Builder withOffsetAndPollSettings(ClientConfig.Builder builder, OffsetReset reset) {
         return builder.set(
                         "auto.offset.reset",
                         reset.toString(),
@@ -110,7 +110,7 @@ public final class ConsumerPreset {
                         NetworkSettings.MEASURED);
     }
 
-    private static ClientConfig.Builder member(
+    private static ClientConfig.Builder groupMemberPreset(
             ClientGoal goal, String bootstrapServers, String clientId, String groupId) {
         return NetworkSettings.preset(ClientRole.CONSUMER, goal, bootstrapServers, clientId)
                 .set("group.id", groupId, "the group that owns the committed offsets", "the caller")

@@ -37,14 +37,14 @@ final class ConsumerRules {
     }
 
     static void check(AuditContext context) {
-        group(context);
-        commits(context);
-        protocol(context);
-        liveness(context);
-        fetching(context);
+        checkGroupId(context);
+        checkOffsetsAndIsolation(context);
+        checkGroupProtocol(context);
+        checkLivenessTimeouts(context);
+        checkFetching(context);
     }
 
-    private static void group(AuditContext context) {
+    private static void checkGroupId(AuditContext context) {
         EffectiveConfig config = context.config();
         if (hasGroup(config) || context.isInner()) {
             return;
@@ -69,7 +69,7 @@ final class ConsumerRules {
                 && ClassRules.isThere("org.springframework.kafka.listener.MessageListenerContainer");
     }
 
-    private static void commits(AuditContext context) {
+    private static void checkOffsetsAndIsolation(AuditContext context) {
         EffectiveConfig config = context.config();
         if (commitsByItself(config) && !context.isInner()) {
             boolean maybeOff = mayComeFromSpring(context, AUTO_COMMIT);
@@ -102,7 +102,7 @@ final class ConsumerRules {
         }
     }
 
-    private static void protocol(AuditContext context) {
+    private static void checkGroupProtocol(AuditContext context) {
         EffectiveConfig config = context.config();
         if (!isClassic(config)) {
             for (String key : List.of(SESSION, HEARTBEAT, ASSIGNORS)) {
@@ -131,7 +131,7 @@ final class ConsumerRules {
         }
     }
 
-    private static void liveness(AuditContext context) {
+    private static void checkLivenessTimeouts(AuditContext context) {
         EffectiveConfig config = context.config();
         long session = config.number(SESSION);
         long heartbeat = config.number(HEARTBEAT);
@@ -185,7 +185,7 @@ final class ConsumerRules {
         }
     }
 
-    private static void fetching(AuditContext context) {
+    private static void checkFetching(AuditContext context) {
         EffectiveConfig config = context.config();
         if (!config.isUnreadable(ProducerRules.REQUEST)
                 && config.number(FETCH_WAIT) >= config.number(ProducerRules.REQUEST)) {

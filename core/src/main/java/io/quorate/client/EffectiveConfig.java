@@ -22,8 +22,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client would really run with: what was given, parsed as the client parses it, over the client's defaults, with what
- * it changes itself. What it refuses is kept beside it.
+ * The configuration that a client would run with, which the rules of the audit read. The supplied values are parsed as the client parses
+ * them, and combined with its defaults and with the adjustments that it makes itself. Values that the client would reject are recorded as
+ * {@link Refusal}s.
  */
 final class EffectiveConfig {
     private static final String BOOTSTRAP = "bootstrap.servers";
@@ -32,10 +33,10 @@ final class EffectiveConfig {
     private final ClientRole role;
     private final Map<String, Object> supplied = new TreeMap<>();
     private final Map<String, @Nullable Object> values = new HashMap<>();
-    private final Set<String> unreadable = new HashSet<>();
+    private final Set<String> unresolved = new HashSet<>();
     private final List<Refusal> refusals = new ArrayList<>();
 
-    /** Something that the client throws. */
+    /** An error with which the client would fail to start. The key is empty if the error is not attributed to a single key. */
     record Refusal(String key, String message) {}
 
     private EffectiveConfig(ClientRole role) {
@@ -44,15 +45,15 @@ final class EffectiveConfig {
 
     static EffectiveConfig of(ClientRole role, Map<?, ?> given) {
         EffectiveConfig config = new EffectiveConfig(role);
-        config.take(given);
+        config.recordSuppliedValues(given);
         config.parse();
         if (role != ClientRole.STREAMS) {
-            config.construct();
+            config.applyKafkaConfigClass();
         }
         return config;
     }
 
-    private void take(Map<?, ?> given) {
+    private void recordSuppliedValues(Map<?, ?> given) {
         boolean providers = given.entrySet().stream().anyMatch(one -> PROVIDERS.equals(one.getKey()));
         for (Map.Entry<?, ?> one : given.entrySet()) {
             if (!(one.getKey() instanceof String key)) {
@@ -64,13 +65,13 @@ final class EffectiveConfig {
             boolean filledInLater =
                     value instanceof Placeholder || (providers && value instanceof String text && text.contains("${"));
             if (filledInLater || key.startsWith(PROVIDERS)) {
-                unreadable.add(key);
+                unresolved.add(key);
             }
             supplied.put(key, value == null ? Missing.VALUE : value);
         }
     }
 
-    /** A key with nothing behind it is not the same as no key. */
+    /** Stands for a supplied null, which differs from a key that is absent. */
     private enum Missing {
         VALUE;
 
@@ -85,7 +86,7 @@ final class EffectiveConfig {
             if (definition.hasDefault()) {
                 values.put(key, definition.defaultValue);
             }
-            if (supplied.containsKey(key) && !unreadable.contains(key)) {
+            if (supplied.containsKey(key) && !unresolved.contains(key)) {
                 parse(key, definition);
             }
         });
@@ -121,17 +122,20 @@ final class EffectiveConfig {
         refusals.add(new Refusal(key, Secrets.without(message, supplied)));
     }
 
-    /** Rules over several keys are in the constructors; what is refused alone is left out, so that they are seen too. */
-    private void construct() {
+    /**
+     * Constructs Kafka's config class, which checks the rules that span several keys and adjusts some values. Keys that were refused on
+     * their own are left out, so that they do not hide these errors.
+     */
+    private void applyKafkaConfigClass() {
         Map<String, Object> rest = new HashMap<>();
         Set<String> refused = new HashSet<>();
         refusals.forEach(refusal -> refused.add(refusal.key()));
         for (String key : supplied.keySet()) {
-            if (!unreadable.contains(key) && !refused.contains(key)) {
+            if (!unresolved.contains(key) && !refused.contains(key)) {
                 rest.put(key, raw(key));
             }
         }
-        if (unreadable.contains(BOOTSTRAP)) {
+        if (unresolved.contains(BOOTSTRAP)) {
             rest.put(BOOTSTRAP, "filled-in-later:1");
         }
         serializers().forEach((key, type) -> {
@@ -140,10 +144,10 @@ final class EffectiveConfig {
             }
         });
         try {
-            values.putAll(constructed(rest).values());
+            values.putAll(newKafkaConfig(rest).values());
             if (rest.containsKey(ConsumerRules.INSTANCE) && rest.remove(ConsumerConfig.CLIENT_ID_CONFIG) != null) {
                 // ConsumerConfig validates the instance id only to derive a client id; the consumer always does.
-                constructed(rest);
+                newKafkaConfig(rest);
             }
         } catch (KafkaException e) {
             refusals.add(new Refusal("", Secrets.without(String.valueOf(e.getMessage()), supplied)));
@@ -168,7 +172,7 @@ final class EffectiveConfig {
     }
 
     @CanIgnoreReturnValue
-    private AbstractConfig constructed(Map<String, Object> rest) {
+    private AbstractConfig newKafkaConfig(Map<String, Object> rest) {
         return switch (role) {
             case PRODUCER -> new ProducerConfig(rest);
             case CONSUMER -> new ConsumerConfig(rest);
@@ -189,13 +193,13 @@ final class EffectiveConfig {
         return supplied.containsKey(key);
     }
 
-    /** Somebody fills it in later; its effective value is unknown and the default stands in for it. */
+    /** Whether the value is resolved only at run time, as for a {@link Placeholder} or a config provider. The default stands in for it. */
     boolean isUnreadable(String key) {
-        return unreadable.contains(key);
+        return unresolved.contains(key);
     }
 
     Set<String> unreadable() {
-        return Collections.unmodifiableSet(unreadable);
+        return Collections.unmodifiableSet(unresolved);
     }
 
     List<Refusal> refusals() {
@@ -207,16 +211,16 @@ final class EffectiveConfig {
         return values.get(key);
     }
 
-    /** What was given, also if it was nothing. */
+    /** Returns the value as it was supplied, or {@code Missing.VALUE} if it is null or absent. */
     Object given(String key) {
         Object value = supplied.get(key);
         return value == null ? Missing.VALUE : value;
     }
 
-    /** The effective value; what was given if the client refuses it. */
+    /** Returns the effective value for display, with secrets hidden. Returns the supplied value if that is refused or unresolved. */
     String shown(String key) {
         boolean isRefused = refusals.stream().anyMatch(refusal -> refusal.key().equals(key));
-        boolean isEffective = values.containsKey(key) && !unreadable.contains(key) && !isRefused;
+        boolean isEffective = values.containsKey(key) && !unresolved.contains(key) && !isRefused;
         Object value = isEffective ? values.get(key) : supplied.get(key);
         return Secrets.shown(key, value);
     }
@@ -226,7 +230,7 @@ final class EffectiveConfig {
         return value == null ? "" : Secrets.text(value);
     }
 
-    /** The number; the default if what was given is none. */
+    /** Returns the effective value as a number; 0 if there is no value, or it is not a number. */
     long number(String key) {
         Object value = values.get(key);
         if (value instanceof Number number) {

@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The clients in a file, which each framework keeps in its own way. */
+/** The clients that a file configures, for {@link ClientConfigFile}. There is one implementation for each kind of file. */
 interface FileClients {
-    /** Of which roles there are clients; empty if the file does not tell. */
+    /** Returns the roles of the clients; empty if the file does not show them. */
     List<ClientRole> roles();
 
-    /** Those of a role. */
+    /** Returns the clients of one role. */
     List<ConfiguredClient> of(ClientRole role);
 
     /**
-     * Finds out whose settings they are.
+     * Detects the kind of file from the names of its settings.
      *
-     * @throws IllegalArgumentException if nobody's that are read here, and they have to be
+     * @param rejectUnsupported whether to reject settings that configure no supported client, instead of taking them for a plain client's
+     * @throws IllegalArgumentException if the settings are rejected
      */
-    static FileClients of(ApplicationSettings settings, boolean hasToBe) {
+    static FileClients of(ApplicationSettings settings, boolean rejectUnsupported) {
         Map<String, String> written = settings.asWritten();
         Set<String> names = written.keySet();
         if (settings.all().keySet().stream().anyMatch(name -> name.startsWith(SpringNames.PREFIX))) {
@@ -33,14 +34,14 @@ interface FileClients {
         }
         if (QuarkusClients.isTheirs(names)) {
             QuarkusClients clients = new QuarkusClients(settings);
-            if (hasToBe && !clients.isOfKafka()) {
+            if (rejectUnsupported && !clients.isOfKafka()) {
                 throw new IllegalArgumentException(
                         "its channels specify no connector, or one other than Kafka's. If they are Kafka channels, set"
                                 + " mp.messaging.incoming.CHANNEL.connector=smallrye-kafka");
             }
             return clients;
         }
-        if (hasToBe) {
+        if (rejectUnsupported) {
             OtherFiles.refuseKnown(names);
             NestedClients nested = new NestedClients(written);
             if (!nested.isEmpty()) {

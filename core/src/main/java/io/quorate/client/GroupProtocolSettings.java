@@ -3,7 +3,10 @@ package io.quorate.client;
 
 import java.util.Optional;
 
-/** What a member needs under either protocol; the classic one's keys make a consumer of the new one refuse to start. */
+/**
+ * Adds the group protocol and its settings to a consumer preset. The settings of the classic protocol are omitted with
+ * {@code group.protocol=consumer}, because the consumer would refuse to start.
+ */
 final class GroupProtocolSettings {
     private GroupProtocolSettings() {}
 

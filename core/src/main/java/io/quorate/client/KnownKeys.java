@@ -13,7 +13,10 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** The keys that the kafka-clients on the class path know. Streams may not be there, so its keys come from a table. */
+/**
+ * The config keys that the kafka-clients on the class path knows, by role. Streams may not be on the class path, so its keys come from a
+ * resource file.
+ */
 final class KnownKeys {
     private static final Set<String> STREAMS =
             DataFile.read(KnownKeys.class, "streams-keys.properties").keySet();
@@ -25,7 +28,10 @@ final class KnownKeys {
 
     private KnownKeys() {}
 
-    /** What the client checks its settings against; for Streams, what its clients have in common. */
+    /**
+     * Returns the definitions against which the client validates its settings. For Streams, those of the admin client stand in for the
+     * settings that its embedded clients share.
+     */
     static Map<String, ConfigDef.ConfigKey> definitions(ClientRole role) {
         return DEFINITIONS.getOrDefault(role, AdminClientConfig.configDef()).configKeys();
     }
@@ -42,14 +48,17 @@ final class KnownKeys {
         return definitions(role).containsKey(key) || (role == ClientRole.STREAMS && STREAMS.contains(key));
     }
 
-    /** The other clients that know the key. */
+    /** Returns the first other role that knows the key. */
     static Optional<ClientRole> ofAnotherRole(ClientRole role, String key) {
         return Arrays.stream(ClientRole.values())
                 .filter(other -> other != role && isKnown(other, key))
                 .findFirst();
     }
 
-    /** The known key that is spelt nearly like this one: at most a fifth of its letters differ, or only its punctuation. */
+    /**
+     * Returns the known key with the most similar spelling, if any is within 1 to 3 edits, depending on the length. Case and punctuation
+     * are ignored.
+     */
     static Optional<String> near(ClientRole role, String key) {
         String plain = NearestName.uniform(key);
         return names(role).stream()

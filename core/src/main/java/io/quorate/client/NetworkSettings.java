@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** What every preset has: how to find the brokers, again and again. */
+/**
+ * Adds the settings that all presets share: the bootstrap addresses, the client id, and the settings for reconnects and metadata refreshes.
+ */
 final class NetworkSettings {
     static final String MEASURED = "measured, docs/benchmarks.md";
 
@@ -51,8 +53,8 @@ final class NetworkSettings {
                     .set("connections.max.idle.ms", 180_000, "closes a connection before the gateway drops it", AZURE);
         }
         if (role == ClientRole.CONSUMER || role == ClientRole.STREAMS) {
-            // Such a broker answers fetches without records or errors, so nothing else triggers a refresh.
-            // Streams gets the plain key, because a prefixed one would hide the caller's.
+            // A broker that is cut off from its cluster answers fetches without records or errors, so nothing else
+            // triggers a refresh. Streams gets the plain key, because a prefixed one would hide the caller's.
             builder.set(
                     "metadata.max.age.ms", 30_000, "leaves a broker that is cut off from its cluster", "our choice");
         }

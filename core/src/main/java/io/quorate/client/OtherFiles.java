@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Files that look as if they held the settings of a client, and do not. */
+/** Rejects files that configure no client that the audit supports, with a message that says what to do instead. */
 final class OtherFiles {
-    /** Names that tell whose file it is, and what to do with it. Those that end with a dot are prefixes. */
+    /** A kind of file: the message for it, and the setting names that identify it. A name that ends with a dot is a prefix. */
     private record Kind(String sentence, List<String> names) {
         boolean has(String name) {
             return names.stream().anyMatch(one -> one.endsWith(".") ? name.startsWith(one) : name.equals(one));
@@ -40,9 +40,9 @@ final class OtherFiles {
     private OtherFiles() {}
 
     /**
-     * Refuses what is known to be for others.
+     * Rejects a file that is recognized as another program's.
      *
-     * @throws IllegalArgumentException says what it is, and what to do
+     * @throws IllegalArgumentException with the kind of file, and what to do with it
      */
     static void refuseKnown(Set<String> names) {
         for (Kind kind : KINDS) {
@@ -53,10 +53,10 @@ final class OtherFiles {
     }
 
     /**
-     * Refuses settings of which none is a client's.
+     * Rejects a file in which no name is a key of a Kafka client.
      *
      * @param inactive the Spring profiles whose documents were left out
-     * @throws IllegalArgumentException says what was looked for
+     * @throws IllegalArgumentException with the reason
      */
     static void refuseUnknown(Set<String> names, List<String> inactive) {
         boolean isAClients = names.stream()

@@ -48,16 +48,19 @@ record OutageLimit(long millis, String key) {
 
     private static OutageLimit shortest(EffectiveConfig config, List<String> moreTimeouts) {
         List<OutageLimit> limits = new ArrayList<>();
-        limits.add(new OutageLimit(backOffs(config), ProducerRules.RETRIES));
-        limits.add(before(config, ProducerRules.DELIVERY));
-        moreTimeouts.forEach(key -> limits.add(before(config, key)));
+        limits.add(new OutageLimit(totalRetryBackoffMillis(config), ProducerRules.RETRIES));
+        limits.add(limitOfTimeout(config, ProducerRules.DELIVERY));
+        moreTimeouts.forEach(key -> limits.add(limitOfTimeout(config, key)));
         return limits.stream()
                 .min(Comparator.comparingLong(OutageLimit::millis))
                 .orElseThrow();
     }
 
-    /** A batch may have lingered before the outage, and may have just begun a back-off when it ends. */
-    private static OutageLimit before(EffectiveConfig config, String timeout) {
+    /**
+     * Returns the limit that a timeout sets. A batch may have lingered before the outage, and may have just begun a backoff when the outage
+     * ends, so both times are subtracted.
+     */
+    private static OutageLimit limitOfTimeout(EffectiveConfig config, String timeout) {
         double pause = Math.max(config.number(MAX_BACKOFF), config.number(MAX_RECONNECT));
         double left = config.number(timeout) - pause - config.number(ProducerRules.LINGER);
         return new OutageLimit(Math.max(0, (long) left), timeout);
@@ -67,7 +70,7 @@ record OutageLimit(long millis, String key) {
      * How long the retries last if each is refused at once, as below min.insync.replicas. A retry to a new leader does not wait
      * (KIP-951), so the longest back-off is left out.
      */
-    private static long backOffs(EffectiveConfig config) {
+    private static long totalRetryBackoffMillis(EffectiveConfig config) {
         long most = config.number(MAX_BACKOFF);
         double next = Math.min(config.number(BACKOFF), most);
         double jitter = next < most ? LEAST_JITTER : 1;

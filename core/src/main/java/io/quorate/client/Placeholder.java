@@ -2,18 +2,18 @@
 package io.quorate.client;
 
 /**
- * A value that nobody can say anything about now.
+ * Stands for a config value that is known only at run time, and so cannot be audited.
  *
- * @param text what stands in its place
- * @param isExpected whether it never stands in a file of this kind, so that it is no news that it is missing
+ * @param text the text to show instead of the value
+ * @param isExpected whether files of this kind normally lack the value, so that the audit does not report it as unresolved
  */
 record Placeholder(String text, boolean isExpected) {
-    /** Somebody else fills it in later. */
+    /** Creates a placeholder for an unresolved expression in the file, such as an environment variable. */
     Placeholder(String text) {
         this(text, false);
     }
 
-    /** The framework sets it, or the code does. */
+    /** Returns a placeholder for a value that the framework, the application's code or a command line sets. */
     static Placeholder setElsewhere() {
         return new Placeholder("set elsewhere", true);
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The client of a file for Kafka's own clients and tools. Nothing in it says which one that is but its keys. */
+/** The one client of a properties file for Kafka's own clients and tools. Its role is inferred from its keys. */
 final class PlainClients implements FileClients {
     private static final String BOOTSTRAP = "bootstrap.servers";
 
@@ -18,7 +18,7 @@ final class PlainClients implements FileClients {
         this(entries, "");
     }
 
-    /** {@code place}: the name that the settings stand below, or empty. */
+    /** {@code place} is the prefix under which the settings were found, or empty. */
     PlainClients(Map<String, String> entries, String place) {
         this.entries = new TreeMap<>(entries);
         this.place = place;
@@ -39,7 +39,10 @@ final class PlainClients implements FileClients {
         return able.size() == 1 ? able : isForTools() ? List.of(ClientRole.ADMIN) : List.of();
     }
 
-    /** As for {@code --command-config}: how to log in, and not where. */
+    /**
+     * Whether the file looks like one for {@code --command-config}: it has a security protocol, no address, and only keys of the admin
+     * client.
+     */
     private boolean isForTools() {
         return entries.containsKey("security.protocol")
                 && !entries.containsKey(BOOTSTRAP)

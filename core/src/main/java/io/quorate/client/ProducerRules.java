@@ -31,14 +31,14 @@ final class ProducerRules {
     }
 
     static void check(AuditContext context) {
-        acks(context);
-        idempotence(context);
-        timeouts(context);
-        transactions(context);
-        throughput(context);
+        checkAcks(context);
+        checkIdempotence(context);
+        checkTimeouts(context);
+        checkTransactions(context);
+        checkBatching(context);
     }
 
-    private static void acks(AuditContext context) {
+    private static void checkAcks(AuditContext context) {
         EffectiveConfig config = context.config();
         String acks = config.text(ACKS);
         if (acks.equals("0")) {
@@ -60,7 +60,7 @@ final class ProducerRules {
         }
     }
 
-    private static void idempotence(AuditContext context) {
+    private static void checkIdempotence(AuditContext context) {
         EffectiveConfig config = context.config();
         long retries = config.number(RETRIES);
         // Other settings turn it off, too; the findings on them say so.
@@ -95,7 +95,7 @@ final class ProducerRules {
         }
     }
 
-    private static void timeouts(AuditContext context) {
+    private static void checkTimeouts(AuditContext context) {
         EffectiveConfig config = context.config();
         long delivery = config.number(DELIVERY);
         long request = config.number(REQUEST);
@@ -136,7 +136,7 @@ final class ProducerRules {
         }
     }
 
-    private static void transactions(AuditContext context) {
+    private static void checkTransactions(AuditContext context) {
         EffectiveConfig config = context.config();
         String id = config.text(TRANSACTIONAL_ID);
         if (config.isUnreadable(TRANSACTIONAL_ID)
@@ -177,7 +177,7 @@ final class ProducerRules {
         }
     }
 
-    private static void throughput(AuditContext context) {
+    private static void checkBatching(AuditContext context) {
         EffectiveConfig config = context.config();
         if (context.goal() == ClientGoal.HIGH_THROUGHPUT) {
             if (config.number(LINGER) == 0 && config.number(BATCH) <= 16_384) {

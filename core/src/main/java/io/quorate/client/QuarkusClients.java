@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The channels of a Quarkus application. The later wins: what SmallRye's connector sets, {@code kafka.*}, {@code
- * mp.messaging.connector.smallrye-kafka.*}, and the channel's own settings (ConfigHelper, ReactiveKafkaProducer and
- * ReactiveKafkaConsumer of SmallRye Reactive Messaging 4).
+ * The clients of a Quarkus application, one for each Kafka channel. In rising order of precedence, they get the values of SmallRye's
+ * connector, {@code kafka.*}, {@code mp.messaging.connector.smallrye-kafka.*}, and the channel's own settings (see {@code ConfigHelper},
+ * {@code ReactiveKafkaProducer} and {@code ReactiveKafkaConsumer} in SmallRye Reactive Messaging 4).
  */
 final class QuarkusClients implements FileClients {
     private static final String KAFKA = "smallrye-kafka";
@@ -83,7 +83,7 @@ final class QuarkusClients implements FileClients {
     public List<ConfiguredClient> of(ClientRole role) {
         Map<String, Map<String, String>> channels = channels(role);
         if (channels.isEmpty()) {
-            // One that the application makes itself gets the map default-kafka-broker.
+            // A client that the application creates itself gets the kafka.* settings, as the map default-kafka-broker.
             return List.of(
                     new ConfiguredClient("kafka.*", role, shared(), Set.of("group.id", "application.id"), List.of()));
         }
@@ -92,7 +92,10 @@ final class QuarkusClients implements FileClients {
         return clients;
     }
 
-    /** Whether anything tells of Kafka: channels without a connector get the one that is on the class path. */
+    /**
+     * Whether any setting shows that the application uses Kafka. If so, channels that name no connector count as Kafka's, because they get
+     * the connector that is on the class path.
+     */
     boolean isOfKafka() {
         return entries.entrySet().stream().anyMatch(entry -> {
             Matcher channel = CHANNEL.matcher(entry.getKey());
@@ -128,16 +131,16 @@ final class QuarkusClients implements FileClients {
         config.putAll(shared());
         entries.forEach((key, value) -> {
             if (key.startsWith(CONNECTOR)) {
-                put(config, key.substring(CONNECTOR.length()), value);
+                putClientSetting(config, key.substring(CONNECTOR.length()), value);
             }
         });
-        own.forEach((key, value) -> put(config, key, value));
-        // The shared map may have them for the other kind of channel.
+        own.forEach((key, value) -> putClientSetting(config, key, value));
+        // The shared settings may include keys for channels of the other direction.
         config.keySet().removeAll(sends ? OF_CONSUMERS : OF_PRODUCERS);
         Set<String> elsewhere =
                 sends ? OF_PRODUCERS : Set.of("key.deserializer", "value.deserializer", ConsumerRules.GROUP);
         String title = "mp.messaging." + (sends ? "outgoing." : "incoming.") + name;
-        return new ConfiguredClient(title, role, config, elsewhere, remarks(own)).sharing(key -> !own.containsKey(key));
+        return new ConfiguredClient(title, role, config, elsewhere, unauditedMapFindings(own)).sharing(key -> !own.containsKey(key));
     }
 
     private Map<String, Object> shared() {
@@ -145,20 +148,20 @@ final class QuarkusClients implements FileClients {
         config.put("bootstrap.servers", "localhost:9092");
         entries.forEach((key, value) -> {
             if (key.startsWith(SHARED)) {
-                put(config, key.substring(SHARED.length()), value);
+                putClientSetting(config, key.substring(SHARED.length()), value);
             }
         });
         return config;
     }
 
-    private void put(Map<String, Object> config, String key, String value) {
+    private void putClientSetting(Map<String, Object> config, String key, String value) {
         if (!OF_CONNECTOR.matcher(key).matches()) {
             Filled filled = settings.fill(value);
             config.put(key, filled.open() ? new Placeholder(filled.text()) : filled.text());
         }
     }
 
-    private static List<AuditFinding> remarks(Map<String, String> own) {
+    private static List<AuditFinding> unauditedMapFindings(Map<String, String> own) {
         Set<String> found = new HashSet<>(own.keySet());
         found.retainAll(Set.of("kafka-configuration"));
         return found.stream()

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** What the client itself refuses: R01. Where a rule has said so already, with a better reason, it is not said again. */
+/**
+ * Rule R01: reports the settings with which Kafka's client fails to start. Skips those for which an earlier rule has reported an error,
+ * because that rule gives a better reason.
+ */
 final class Refusals {
     private Refusals() {}
 
     static void check(AuditContext context) {
         for (EffectiveConfig.Refusal refusal : context.config().refusals()) {
             boolean ofAClass = ClassRules.isClass(context.config().role(), refusal.key());
-            if (!isSaid(context, refusal) && !(ofAClass && context.audit().hasOwnClassPath())) {
+            if (!isAlreadyReported(context, refusal) && !(ofAClass && context.audit().hasOwnClassPath())) {
                 context.key(
                         "R01",
                         Severity.ERROR,
@@ -19,7 +22,7 @@ final class Refusals {
         }
     }
 
-    private static boolean isSaid(AuditContext context, EffectiveConfig.Refusal refusal) {
+    private static boolean isAlreadyReported(AuditContext context, EffectiveConfig.Refusal refusal) {
         return context.findings().stream()
                 .filter(finding ->
                         finding.severity() == Severity.ERROR && !finding.key().isEmpty())

@@ -8,7 +8,10 @@ import java.util.Map;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
-/** What must not be shown. A key that is spelt wrong may have a secret too, so it is told by its words. */
+/**
+ * Turns config values into text, and hides secrets in findings and messages. A secret is recognized by the words in its key, because a
+ * misspelled key may hold one too.
+ */
 final class Secrets {
     static final String HIDDEN = Password.HIDDEN;
 
@@ -20,7 +23,7 @@ final class Secrets {
         return SecretKeys.isSecret(key);
     }
 
-    /** The value of a key for people. What cannot be turned into text has only a class. */
+    /** Returns the value for display: hidden if it is a secret, and shortened if it is long. */
     static String shown(String key, @Nullable Object value) {
         if (value == null) {
             return "null";
@@ -32,7 +35,7 @@ final class Secrets {
         return text.length() > LONG ? text.substring(0, LONG) + "..." : text;
     }
 
-    /** What Kafka says about a configuration may quote a value. */
+    /** Removes the configuration's secrets from a message of Kafka's, which may quote a value. */
     static String without(String message, Map<String, Object> config) {
         Map<String, Object> texts = new HashMap<>(config);
         texts.values().removeIf(value -> value == null || value instanceof Password);
@@ -40,6 +43,7 @@ final class Secrets {
         return ClientFailures.withoutSecrets(texts, message);
     }
 
+    /** Returns the value as text, without hiding a secret. If its {@code toString()} throws, names its class instead. */
     static String text(Object value) {
         if (value instanceof Class<?> type) {
             return type.getName();

@@ -15,29 +15,32 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What the cluster must do for its part: racks of C01, P07, G09, G11, S01, and the topics in {@link TopicRules}. */
+/**
+ * The rules that need the cluster's state: C01 (racks), P07, G09, G11, S01, and those of {@link TopicRules}. They run only if the audit was
+ * given a state.
+ */
 final class ServerRules {
     private ServerRules() {}
 
     static void check(AuditContext context, ClusterState cluster) {
-        racksOfBootstrap(context, cluster);
+        checkBootstrapRacks(context, cluster);
         switch (context.config().role()) {
             case PRODUCER -> {
                 if (!context.config().text(ProducerRules.TRANSACTIONAL_ID).isEmpty()) {
-                    transactionTimeout(context, cluster);
+                    checkTransactionTimeout(context, cluster);
                 }
             }
             case CONSUMER -> {
-                groupProtocol(context, cluster);
-                rack(context, cluster);
+                checkGroupProtocol(context, cluster);
+                checkClientRack(context, cluster);
             }
-            case STREAMS -> streams(context, cluster);
+            case STREAMS -> checkStreams(context, cluster);
             case ADMIN -> {}
         }
         TopicRules.check(context, cluster);
     }
 
-    /** A setting of the brokers; empty if nobody could read it. */
+    /** Returns the value of the first broker that reports the setting; empty if none does. */
     static Optional<String> brokerConfig(ClusterState cluster, String key) {
         return cluster.brokerConfigs().orElse(Map.of()).values().stream()
                 .map(configs -> configs.value(key))
@@ -52,7 +55,7 @@ final class ServerRules {
                 .orElse(OptionalLong.empty());
     }
 
-    private static void racksOfBootstrap(AuditContext context, ClusterState cluster) {
+    private static void checkBootstrapRacks(AuditContext context, ClusterState cluster) {
         Map<String, Broker> byAddress = new HashMap<>();
         List<Broker> brokers = cluster.brokers().orElse(List.of());
         brokers.forEach(broker ->
@@ -80,7 +83,7 @@ final class ServerRules {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static void transactionTimeout(AuditContext context, ClusterState cluster) {
+    private static void checkTransactionTimeout(AuditContext context, ClusterState cluster) {
         EffectiveConfig config = context.config();
         OptionalLong most = brokerNumber(cluster, "transaction.max.timeout.ms");
         if (most.isPresent() && config.number("transaction.timeout.ms") > most.getAsLong()) {
@@ -94,7 +97,7 @@ final class ServerRules {
         }
     }
 
-    private static void groupProtocol(AuditContext context, ClusterState cluster) {
+    private static void checkGroupProtocol(AuditContext context, ClusterState cluster) {
         if (cluster.features().value().isEmpty()) {
             unchecked(
                     context,
@@ -122,7 +125,7 @@ final class ServerRules {
         }
     }
 
-    private static void rack(AuditContext context, ClusterState cluster) {
+    private static void checkClientRack(AuditContext context, ClusterState cluster) {
         String rack = context.config().text(ConsumerRules.RACK);
         if (rack.isEmpty()) {
             return;
@@ -148,11 +151,11 @@ final class ServerRules {
         }
     }
 
-    private static void streams(AuditContext context, ClusterState cluster) {
+    private static void checkStreams(AuditContext context, ClusterState cluster) {
         EffectiveConfig config = context.config();
         EffectiveConfig producer = StreamsClients.producer(config);
         if (StreamsClients.isExactlyOnce(config) && producer.isSupplied("transaction.timeout.ms")) {
-            transactionTimeout(context.inner(producer, "producer."), cluster);
+            checkTransactionTimeout(context.inner(producer, "producer."), cluster);
         }
         boolean ofBrokers =
                 !config.isSupplied(StreamsRules.REPLICATION) || config.number(StreamsRules.REPLICATION) == -1;

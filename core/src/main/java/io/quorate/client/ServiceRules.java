@@ -14,25 +14,25 @@ final class ServiceRules {
         EffectiveConfig config = context.config();
         ManagedService service = ManagedService.of(config);
         if (config.role() == ClientRole.STREAMS) {
-            // The other rules are checked for the clients inside.
+            // StreamsRules applies the other rules to the embedded clients.
             if (service.isMskServerless() && config.isSupplied(TOPIC_MIN_ISR)) {
-                limit(context, TOPIC_MIN_ISR, "MSK Serverless does not let topics set it", "Remove it");
+                reportLimit(context, TOPIC_MIN_ISR, "MSK Serverless does not let topics set it", "Remove it");
             }
             return;
         }
         if (service.isEventHubs()) {
-            eventHubs(context);
+            checkEventHubs(context);
         }
         if (service.isMskIam()) {
-            mskIam(context, service);
+            checkMskIam(context, service);
         }
     }
 
-    private static void eventHubs(AuditContext context) {
+    private static void checkEventHubs(AuditContext context) {
         EffectiveConfig config = context.config();
         for (String key : List.of("connections.max.idle.ms", "metadata.max.age.ms")) {
             if (config.number(key) >= 240_000 || config.number(key) < 0) {
-                limit(
+                reportLimit(
                         context,
                         key,
                         "Event Hubs closes idle connections after 240 s, and requests sent on them time out",
@@ -40,30 +40,30 @@ final class ServiceRules {
             }
         }
         if (config.role() == ClientRole.PRODUCER) {
-            eventHubsProducer(context);
+            checkEventHubsProducer(context);
         } else if (config.role() == ClientRole.CONSUMER) {
-            eventHubsConsumer(context);
+            checkEventHubsConsumer(context);
         }
     }
 
-    private static void eventHubsProducer(AuditContext context) {
+    private static void checkEventHubsProducer(AuditContext context) {
         EffectiveConfig config = context.config();
         if (config.number(ProducerRules.REQUEST) <= 20_000) {
-            limit(
+            reportLimit(
                     context,
                     ProducerRules.REQUEST,
                     "Event Hubs requires more than 20000",
                     "Use 30000 to 60000, and a delivery.timeout.ms above it");
         }
         if (config.number("max.request.size") >= 1_046_528) {
-            limit(
+            reportLimit(
                     context,
                     "max.request.size",
                     "Event Hubs closes the connection if a request has more than 1,046,528 bytes",
                     "Use 1000000");
         }
         if (!config.text("compression.type").equals("none")) {
-            limit(
+            reportLimit(
                     context,
                     "compression.type",
                     "only the Premium and Dedicated tiers of Event Hubs support compression",
@@ -71,20 +71,20 @@ final class ServiceRules {
         }
     }
 
-    private static void eventHubsConsumer(AuditContext context) {
+    private static void checkEventHubsConsumer(AuditContext context) {
         EffectiveConfig config = context.config();
         if (config.number(ProducerRules.REQUEST) <= 20_000) {
-            limit(context, ProducerRules.REQUEST, "on Event Hubs short timeouts cause rebalances", "Use 60000");
+            reportLimit(context, ProducerRules.REQUEST, "on Event Hubs short timeouts cause rebalances", "Use 60000");
         }
         long session = config.number("session.timeout.ms");
         if (ConsumerRules.isClassic(config) && (session < 6_000 || session > 300_000)) {
-            limit(context, "session.timeout.ms", "Event Hubs permits 6000 to 300000", "Use 45000");
+            reportLimit(context, "session.timeout.ms", "Event Hubs permits 6000 to 300000", "Use 45000");
         }
     }
 
-    private static void mskIam(AuditContext context, ManagedService service) {
+    private static void checkMskIam(AuditContext context, ManagedService service) {
         if (context.config().number("reconnect.backoff.ms") < IAM_BACKOFF_MS) {
-            limit(
+            reportLimit(
                     context,
                     "reconnect.backoff.ms",
                     "an MSK broker accepts few new IAM connections per second, so fast reconnects are refused",
@@ -92,13 +92,13 @@ final class ServiceRules {
         }
         String mechanism = service.setting(ManagedService.MECHANISM);
         if (mechanism.equals(ManagedService.IAM_MECHANISM)) {
-            handler(context, ManagedService.CLIENT_HANDLER, "IAMClientCallbackHandler");
+            checkIamHandler(context, ManagedService.CLIENT_HANDLER, "IAMClientCallbackHandler");
         } else if (mechanism.equals("OAUTHBEARER")) {
-            handler(context, ManagedService.LOGIN_HANDLER, "IAMOAuthBearerLoginCallbackHandler");
+            checkIamHandler(context, ManagedService.LOGIN_HANDLER, "IAMOAuthBearerLoginCallbackHandler");
         }
     }
 
-    private static void handler(AuditContext context, String key, String name) {
+    private static void checkIamHandler(AuditContext context, String key, String name) {
         if (!context.config().isSupplied(key)) {
             context.report(
                     "M02",
@@ -109,7 +109,7 @@ final class ServiceRules {
         }
     }
 
-    private static void limit(AuditContext context, String key, String reason, String fix) {
+    private static void reportLimit(AuditContext context, String key, String reason, String fix) {
         context.report("M01", Severity.WARNING, key, reason, fix);
     }
 }

@@ -26,10 +26,10 @@ final class ServiceSettings {
         ServiceSettings settings = new ServiceSettings(role, preset, own);
         ManagedService service = new ManagedService(key -> settings.value(key).orElse(null));
         if (service.isEventHubs()) {
-            settings.eventHubs();
+            settings.adjustForEventHubs();
         }
         if (service.isMskIam()) {
-            settings.mskIam();
+            settings.adjustForMskIam();
         }
         if (service.isMskServerless() && !own.containsKey(ServiceRules.TOPIC_MIN_ISR)) {
             settings.all.remove(ServiceRules.TOPIC_MIN_ISR);
@@ -37,19 +37,19 @@ final class ServiceSettings {
         return settings.all;
     }
 
-    private void eventHubs() {
+    private void adjustForEventHubs() {
         set("", "metadata.max.age.ms", 180_000, "keeps connections in use");
         set("", "connections.max.idle.ms", 180_000, "the service closes idle connections after 240 s");
         boolean streams = role == ClientRole.STREAMS;
         if (streams || role == ClientRole.PRODUCER) {
-            eventHubsProducer(streams ? "producer." : "");
+            adjustProducerForEventHubs(streams ? "producer." : "");
         }
         if (streams || role == ClientRole.CONSUMER) {
             set(streams ? "consumer." : "", ProducerRules.REQUEST, 60_000, "shorter timeouts cause rebalances");
         }
     }
 
-    private void eventHubsProducer(String prefix) {
+    private void adjustProducerForEventHubs(String prefix) {
         set(prefix, "max.request.size", 1_000_000, "the service closes the connection above 1,046,528 bytes");
         if (prefix.isEmpty()) {
             set(prefix, "compression.type", "none", "the Standard tier has no compression");
@@ -66,27 +66,30 @@ final class ServiceSettings {
         }
     }
 
-    private void mskIam() {
-        put(new Setting(
+    private void adjustForMskIam() {
+        putUnlessSetByCaller(new Setting(
                 "reconnect.backoff.ms",
                 ServiceRules.IAM_BACKOFF_MS,
                 "a broker accepts few new IAM connections per second",
                 "Amazon MSK, quotas"));
-        put(new Setting(
+        putUnlessSetByCaller(new Setting(
                 "reconnect.backoff.max.ms",
                 2 * ServiceRules.IAM_BACKOFF_MS,
                 "Kafka adds jitter to reconnects only if the backoff can grow",
                 "our choice"));
     }
 
-    /** In Streams a prefixed key beats a plain one, so a new one must not hide the caller's. */
+    /**
+     * Sets a value for Event Hubs, unless the caller has set the key. In Streams a prefixed key overrides a plain one, so no prefixed key
+     * is added that would hide the caller's plain key.
+     */
     private void set(String prefix, String key, Object value, String reason) {
         if (all.containsKey(prefix + key) || !own.containsKey(key)) {
-            put(new Setting(prefix + key, value, reason, AZURE));
+            putUnlessSetByCaller(new Setting(prefix + key, value, reason, AZURE));
         }
     }
 
-    private void put(Setting setting) {
+    private void putUnlessSetByCaller(Setting setting) {
         if (!own.containsKey(setting.key())) {
             all.put(setting.key(), setting);
         }

@@ -15,9 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The clients of a Spring Boot application, with what Boot and spring-kafka give them. The later wins: what all clients share,
- * {@code spring.kafka.properties}, the client's own settings, its own {@code properties}, and again the addresses and the
- * protocol (KafkaProperties, KafkaConnectionDetails, DefaultKafkaProducerFactory).
+ * The clients of a Spring Boot application, with the settings that Boot and spring-kafka give them. In rising order of precedence, these
+ * are the settings that all clients share, {@code spring.kafka.properties}, the client's own settings, its own {@code properties}, and
+ * finally the addresses and the protocol (see {@code KafkaProperties}, {@code KafkaConnectionDetails} and
+ * {@code DefaultKafkaProducerFactory}).
  */
 final class SpringClients implements FileClients {
     private static final String SERVERS = "bootstrap-servers";
@@ -44,7 +45,7 @@ final class SpringClients implements FileClients {
         }
     }
 
-    /** Those with settings of their own; producers and consumers if there is only what all share. */
+    /** Returns the roles that have settings of their own, or producer and consumer if there are only shared settings. */
     @Override
     public List<ClientRole> roles() {
         Set<ClientRole> roles = new TreeSet<>();
@@ -72,8 +73,8 @@ final class SpringClients implements FileClients {
         addDefaults(role, config);
         addFields(own, SpringNames.fields(role), config, findings);
         addMap(own, config);
-        connect(role, own, config);
-        Set<String> elsewhere = complete(role, own, config);
+        addConnectionDetails(role, own, config);
+        Set<String> elsewhere = addSpringKafkaSettings(role, own, config);
         Set<String> ofItself = settings.map(own + "properties").keySet();
         return new ConfiguredClient(SpringNames.PREFIX + role.lowerCase(), role, config, elsewhere, findings)
                 .sharing(key -> !ofItself.contains(key));
@@ -97,12 +98,12 @@ final class SpringClients implements FileClients {
             if (filled.open()) {
                 config.put(field.key(), new Placeholder(filled.text()));
             } else if (field.value() == SpringValue.TEXT || !filled.text().isEmpty()) {
-                config.put(field.key(), converted(setting, field, filled.text(), findings));
+                config.put(field.key(), convertOrAddFinding(setting, field, filled.text(), findings));
             }
         }));
     }
 
-    private static String converted(Setting setting, Field field, String text, List<AuditFinding> findings) {
+    private static String convertOrAddFinding(Setting setting, Field field, String text, List<AuditFinding> findings) {
         try {
             return field.value().convert(field.value() == SpringValue.TEXT ? text : text.strip());
         } catch (IllegalArgumentException e) {
@@ -131,7 +132,7 @@ final class SpringClients implements FileClients {
     }
 
     /** Addresses and the protocol come from the connection details, whatever the maps say. */
-    private void connect(ClientRole role, String own, Map<String, Object> config) {
+    private void addConnectionDetails(ClientRole role, String own, Map<String, Object> config) {
         Optional<List<String>> servers = role == ClientRole.ADMIN ? Optional.empty() : settings.list(own + SERVERS);
         List<String> addresses =
                 servers.or(() -> settings.list(SpringNames.PREFIX + SERVERS)).orElse(List.of("localhost:9092"));
@@ -142,19 +143,22 @@ final class SpringClients implements FileClients {
                 .ifPresent(protocol -> config.put("security.protocol", filled(protocol)));
     }
 
-    /** Adds what spring-kafka adds, and returns what only the code knows. */
-    private Set<String> complete(ClientRole role, String own, Map<String, Object> config) {
+    /**
+     * Adds the settings that spring-kafka derives. Returns the keys that may be set outside the client's settings: by a listener, or by the
+     * JVM's login.
+     */
+    private Set<String> addSpringKafkaSettings(ClientRole role, String own, Map<String, Object> config) {
         Set<String> elsewhere = new TreeSet<>();
         settings.get(SpringNames.PREFIX + "jaas.enabled")
                 .filter(enabled -> enabled.value().equalsIgnoreCase("true"))
                 .ifPresent(enabled -> elsewhere.add("sasl.jaas.config"));
         switch (role) {
             case CONSUMER -> {
-                // For its listeners, unless somebody asks for it.
+                // spring-kafka turns auto-commit off for its listeners, unless it is set.
                 config.putIfAbsent(ConsumerRules.AUTO_COMMIT, "false");
                 elsewhere.add(ConsumerRules.GROUP);
             }
-            // The prefix wins over the map.
+            // transaction-id-prefix overrides a transactional.id in the properties map.
             case PRODUCER ->
                 settings.get(own + "transaction-id-prefix")
                         .ifPresent(prefix -> config.put(ProducerRules.TRANSACTIONAL_ID, filled(prefix)));

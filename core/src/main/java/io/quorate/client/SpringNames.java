@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The settings below {@code spring.kafka} that Spring Boot 3.5 to 4.2 knows (KafkaProperties). It ignores all others without a
- * word.
+ * The properties under {@code spring.kafka} that Spring Boot 3.5 to 4.2 knows (see {@code KafkaProperties}), and the Kafka keys that they
+ * map to. Boot silently ignores all other properties.
  */
 final class SpringNames {
     static final String PREFIX = "spring.kafka.";
 
-    /** What a client gets from a setting. */
+    /** The Kafka key that a property sets, and how its value is converted. */
     record Field(String key, SpringValue value) {}
 
     private static final String OF_SPRING_ITSELF = """
@@ -96,14 +96,14 @@ final class SpringNames {
         return OWN.getOrDefault(role, Map.of());
     }
 
-    /** Whether Boot does something with a setting, by its plain name below the prefix. */
+    /** Whether Boot binds the property. The name is in the form of {@link SettingName#plain()}, without {@link #PREFIX}. */
     static boolean isKnown(String plain) {
         return KNOWN.contains(plain)
                 || plain.matches("((producer|consumer|admin|streams)\\.)?"
                         + "properties\\..+|jaas\\.options\\..+|(.+\\.)?bootstrapservers\\.\\[[0-9]+]");
     }
 
-    /** The settings that are no maps, as Boot's documentation writes them, below the prefix. */
+    /** Returns the names of all properties except maps, as Boot's documentation spells them, without {@link #PREFIX}. */
     static Set<String> written() {
         Set<String> names = new HashSet<>(COMMON.keySet());
         names.addAll(List.of("bootstrap-servers", "ssl.bundle"));
@@ -124,7 +124,7 @@ final class SpringNames {
         return names;
     }
 
-    /** The setting of this client that is spelt nearly like one that Boot does not know. */
+    /** Returns the role's property whose spelling is closest to an unknown name, if one is close enough. */
     static Optional<String> near(ClientRole role, String name) {
         String plain = NearestName.uniform(name);
         return fields(role).keySet().stream()

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What stands in the files of a Spring Boot application and does not reach a client, or is not looked at here. */
+/**
+ * Finds the {@code spring.kafka} properties that never reach a client (F01), and the parts of a Spring Boot configuration that the audit
+ * does not read (F03). {@link SpringClients} attaches these findings to each client.
+ */
 final class SpringRemarks {
     private static final List<String> NOT_READ =
             List.of("spring.config.import", "spring.config.activate.on-cloud-platform", "spring.kafka.ssl.bundle");
@@ -29,10 +32,10 @@ final class SpringRemarks {
         SpringRemarks remarks = new SpringRemarks(settings, role);
         settings.all().forEach((plain, setting) -> {
             if (plain.startsWith(SpringNames.PREFIX) && remarks.isForThisClient(plain)) {
-                remarks.look(plain.substring(SpringNames.PREFIX.length()), setting);
+                remarks.checkProperty(plain.substring(SpringNames.PREFIX.length()), setting);
             }
         });
-        remarks.notLookedAt();
+        remarks.reportUnauditedParts();
         return remarks.findings;
     }
 
@@ -46,18 +49,18 @@ final class SpringRemarks {
                 .findFirst();
     }
 
-    private void look(String rest, Setting setting) {
+    private void checkProperty(String rest, Setting setting) {
         if (!SpringNames.isKnown(rest)) {
-            ignored(setting);
+            reportUnknownProperty(setting);
         } else if (rest.matches(OF_ADDRESSES)) {
-            withoutEffect(
+            reportWithoutEffect(
                     setting,
                     "Spring Boot overrides it with bootstrap-servers, or with localhost:9092",
                     "Use " + setting.name().replaceFirst("properties.*", "bootstrap-servers"));
         }
     }
 
-    private void ignored(Setting setting) {
+    private void reportUnknownProperty(Setting setting) {
         Optional<ClientRole> section = section(setting.parsed().plain());
         String prefix =
                 SpringNames.PREFIX + section.map(one -> one.lowerCase() + ".").orElse("");
@@ -67,7 +70,7 @@ final class SpringRemarks {
                 .or(() -> SpringNames.near(role, own)
                         .map(near -> "Did you mean " + prefix + KeySuggestion.of(own, near) + "?"));
         if (meant.isPresent()) {
-            withoutEffect(setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
+            reportWithoutEffect(setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
         } else {
             findings.add(new AuditFinding(
                     "F01",
@@ -79,7 +82,10 @@ final class SpringRemarks {
         }
     }
 
-    /** Boot writes times and sizes without their unit. */
+    /**
+     * Returns the Kafka key that the name resembles. Boot's names for times and sizes lack the unit, so {@code ms} and {@code bytes} are
+     * tried as suffixes.
+     */
     private Optional<String> kafkaKey(String name) {
         String plain = NearestName.uniform(name);
         List<String> spellings = List.of(plain, plain + "ms", plain + "bytes");
@@ -89,14 +95,14 @@ final class SpringRemarks {
                 .findFirst();
     }
 
-    private void withoutEffect(Setting setting, String reason, String fix) {
+    private void reportWithoutEffect(Setting setting, String reason, String fix) {
         // Its value is left out: nobody knows whether it is a secret.
         findings.add(new AuditFinding("F01", Severity.WARNING, setting.name(), "", "it has no effect: " + reason, fix));
     }
 
-    private void notLookedAt() {
+    private void reportUnauditedParts() {
         for (String name : NOT_READ) {
-            settings.list(name).ifPresent(values -> notLookedAt(name + "=" + String.join(",", values)));
+            settings.list(name).ifPresent(values -> reportUnauditedSetting(name + "=" + String.join(",", values)));
         }
         if (!settings.leftOut().isEmpty()) {
             String profiles = String.join(", ", settings.leftOut());
@@ -110,7 +116,7 @@ final class SpringRemarks {
         }
     }
 
-    private void notLookedAt(String what) {
+    private void reportUnauditedSetting(String what) {
         findings.add(new AuditFinding(
                 "F03",
                 Severity.INFO,

@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Settings of Spring Boot in variables of the environment. {@code producer.batch-size} is {@code PRODUCER_BATCHSIZE} or {@code
- * PRODUCER_BATCH_SIZE} there; below a map each underscore is a dot (SystemEnvironmentPropertyMapper).
+ * Translates {@code SPRING_KAFKA_*} environment variables to Spring Boot properties. {@code producer.batch-size} is written as
+ * {@code PRODUCER_BATCHSIZE} or {@code PRODUCER_BATCH_SIZE}. In the keys of a map, each underscore is a dot (see
+ * {@code SystemEnvironmentPropertyMapper}).
  */
 final class SpringVariables {
     private static final String PREFIX = "SPRING_KAFKA_";
@@ -35,7 +36,7 @@ final class SpringVariables {
         return named.isBlank() ? List.of() : List.of(named.strip().split("\\s*,\\s*"));
     }
 
-    /** The settings with those of the variables over them; a file may be nothing but variables itself. */
+    /** Returns the settings, overridden by the variables. Variables among the settings, as in an {@code .env} file, are translated too. */
     static ApplicationSettings added(ApplicationSettings settings, Map<String, String> variables) {
         Map<String, String> all = new LinkedHashMap<>(variables);
         settings.asWritten().forEach((name, value) -> {
@@ -46,13 +47,13 @@ final class SpringVariables {
         Map<String, String> translated = new LinkedHashMap<>();
         all.forEach((name, value) -> {
             if (name.startsWith(PREFIX)) {
-                translated.put(SpringNames.PREFIX + name(name.substring(PREFIX.length())), value);
+                translated.put(SpringNames.PREFIX + propertyName(name.substring(PREFIX.length())), value);
             }
         });
         return all.isEmpty() ? settings : settings.with(all, translated);
     }
 
-    private static String name(String variable) {
+    private static String propertyName(String variable) {
         Matcher item = ITEM.matcher(variable);
         if (item.matches() && NAMES.containsKey(item.group(1))) {
             return NAMES.get(item.group(1)) + "[" + item.group(2) + "]";

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The clients inside of an application of Streams, with the settings that Streams 4.3.1 makes for them. */
+/** Derives the configurations of the clients that a Streams application embeds, as Streams 4.3.1 does, so that the audit can check them. */
 final class StreamsClients {
     static final List<String> PREFIXES = List.of(
             "producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.", "topic.");
@@ -21,8 +21,8 @@ final class StreamsClients {
     }
 
     static EffectiveConfig producer(EffectiveConfig streams) {
-        Map<String, Object> config = shared(streams, ClientRole.PRODUCER);
-        own(streams, config, "producer.");
+        Map<String, Object> config = unprefixedSettings(streams, ClientRole.PRODUCER);
+        applyPrefixedSettings(streams, config, "producer.");
         config.putIfAbsent("linger.ms", 100);
         if (isExactlyOnce(streams)) {
             config.putIfAbsent(ProducerRules.DELIVERY, Integer.MAX_VALUE);
@@ -62,21 +62,21 @@ final class StreamsClients {
     }
 
     static EffectiveConfig admin(EffectiveConfig streams) {
-        Map<String, Object> config = shared(streams, ClientRole.ADMIN);
-        own(streams, config, "admin.");
+        Map<String, Object> config = unprefixedSettings(streams, ClientRole.ADMIN);
+        applyPrefixedSettings(streams, config, "admin.");
         return EffectiveConfig.of(ClientRole.ADMIN, config);
     }
 
     private static Map<String, Object> anyConsumer(EffectiveConfig streams, String prefix) {
-        Map<String, Object> config = shared(streams, ClientRole.CONSUMER);
+        Map<String, Object> config = unprefixedSettings(streams, ClientRole.CONSUMER);
         config.putIfAbsent("auto.offset.reset", "earliest");
         config.putIfAbsent("max.poll.records", 1_000);
-        own(streams, config, "consumer.");
+        applyPrefixedSettings(streams, config, "consumer.");
         if (isExactlyOnce(streams)) {
-            // Streams does not guard this against the prefix of a single consumer.
+            // Streams forces this value, but a key with the prefix of a single consumer still overrides it.
             config.put(ISOLATION, "read_committed");
         }
-        own(streams, config, prefix);
+        applyPrefixedSettings(streams, config, prefix);
         // Streams sets these itself, whatever the user has set.
         config.put(ConsumerRules.AUTO_COMMIT, false);
         config.put("allow.auto.create.topics", false);
@@ -87,7 +87,7 @@ final class StreamsClients {
     }
 
     /** Streams passes on only what the user has set, and not the defaults that it declares, such as that of request.timeout.ms. */
-    private static Map<String, Object> shared(EffectiveConfig streams, ClientRole role) {
+    private static Map<String, Object> unprefixedSettings(EffectiveConfig streams, ClientRole role) {
         Map<String, Object> config = new HashMap<>();
         for (String key : streams.keys()) {
             if (KnownKeys.isKnown(role, key)) {
@@ -97,7 +97,7 @@ final class StreamsClients {
         return config;
     }
 
-    private static void own(EffectiveConfig streams, Map<String, Object> config, String prefix) {
+    private static void applyPrefixedSettings(EffectiveConfig streams, Map<String, Object> config, String prefix) {
         for (String key : streams.keys()) {
             if (key.startsWith(prefix)) {
                 config.put(key.substring(prefix.length()), streams.given(key));

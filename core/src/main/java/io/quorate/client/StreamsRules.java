@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Rules for Kafka Streams: S01, S02, and those of the clients inside. */
+/** Rules for Kafka Streams: S01 and S02. Also applies the producer, consumer and admin rules to the embedded clients. */
 final class StreamsRules {
     static final String REPLICATION = "replication.factor";
     static final String STANDBY = "num.standby.replicas";
@@ -35,7 +35,7 @@ final class StreamsRules {
                     "Streams fails to start without it",
                     "Set it to the name of the application");
         }
-        numbers(context);
+        checkNumbers(context);
         if (config.isSupplied(ConsumerRules.PROTOCOL)
                 && !config.text(ConsumerRules.PROTOCOL).trim().matches("(?i)classic|streams")) {
             context.report(
@@ -45,7 +45,7 @@ final class StreamsRules {
                     "it is neither classic nor streams, so Streams fails to start",
                     "Set it to the protocol that the application's group already uses; the default is classic");
         }
-        replication(context);
+        checkReplication(context);
         if (!hasStandbys(context) && brokersAssignStandbys(config)) {
             context.report(
                     "S01",
@@ -59,7 +59,7 @@ final class StreamsRules {
                     "S01",
                     Severity.WARNING,
                     STANDBY,
-                    seen(config, STANDBY, "0")
+                    defaultValueNote(config, STANDBY, "0")
                             + "when an instance fails, processing waits until its state is restored from the changelog",
                     "Use 1");
         }
@@ -69,16 +69,16 @@ final class StreamsRules {
                     "S01",
                     Severity.WARNING,
                     STATE,
-                    seen(config, STATE, "/tmp/kafka-streams")
+                    defaultValueNote(config, STATE, "/tmp/kafka-streams")
                             + "a reboot may clear it, and all state must then be restored from the changelog",
                     "Use a directory on a persistent disk; move existing state there while the instance is stopped");
         }
-        guarantee(context);
-        commitInterval(context);
-        inner(context);
+        checkGuarantee(context);
+        checkCommitInterval(context);
+        checkEmbeddedClients(context);
     }
 
-    private static void numbers(AuditContext context) {
+    private static void checkNumbers(AuditContext context) {
         EffectiveConfig config = context.config();
         for (String key : NUMBERS) {
             if (config.isSupplied(key) && !isNumber(config, key)) {
@@ -131,16 +131,16 @@ final class StreamsRules {
                 : context.config().number(STANDBY) > 0;
     }
 
-    /** KIP-1071. */
+    /** Whether {@code group.protocol} is {@code streams}, with which the brokers assign the tasks and standbys (KIP-1071). */
     static boolean brokersAssignStandbys(EffectiveConfig config) {
         return config.text(ConsumerRules.PROTOCOL).strip().equalsIgnoreCase("streams");
     }
 
-    private static String seen(EffectiveConfig config, String key, String byDefault) {
+    private static String defaultValueNote(EffectiveConfig config, String key, String byDefault) {
         return config.isSupplied(key) ? "" : "the default is " + byDefault + "; ";
     }
 
-    private static void replication(AuditContext context) {
+    private static void checkReplication(AuditContext context) {
         EffectiveConfig config = context.config();
         long replication = config.isSupplied(REPLICATION) ? config.number(REPLICATION) : -1;
         if (replication == -1) {
@@ -163,7 +163,7 @@ final class StreamsRules {
         }
     }
 
-    private static void guarantee(AuditContext context) {
+    private static void checkGuarantee(AuditContext context) {
         EffectiveConfig config = context.config();
         String guarantee = config.text(GUARANTEE).trim();
         if (hasRemovedGuarantee(config)) {
@@ -191,7 +191,7 @@ final class StreamsRules {
     }
 
     /** StreamsConfig compares only the prefixed timeout, although the plain one also reaches the producer. */
-    private static void commitInterval(AuditContext context) {
+    private static void checkCommitInterval(AuditContext context) {
         EffectiveConfig config = context.config();
         String key = "producer." + ProducerRules.TRANSACTION;
         if (!StreamsClients.isExactlyOnce(config)
@@ -205,7 +205,7 @@ final class StreamsRules {
                     "S02",
                     Severity.ERROR,
                     COMMIT,
-                    seen(config, COMMIT, String.valueOf(COMMIT_OF_EXACTLY_ONCE)) + "it is more than " + key + "="
+                    defaultValueNote(config, COMMIT, String.valueOf(COMMIT_OF_EXACTLY_ONCE)) + "it is more than " + key + "="
                             + timeout + (config.isSupplied(key) ? "" : " (the default; only the prefixed key counts)")
                             + ", so Streams with exactly_once_v2 fails to start",
                     "Keep it well below the transaction timeout, or transactions expire before their commit: lower it,"
@@ -213,7 +213,7 @@ final class StreamsRules {
         }
     }
 
-    private static void inner(AuditContext context) {
+    private static void checkEmbeddedClients(AuditContext context) {
         AuditContext producer = context.inner(StreamsClients.producer(context.config()), "producer.");
         ProducerRules.check(producer);
         CommonRules.check(producer);
@@ -224,8 +224,9 @@ final class StreamsRules {
         CommonRules.check(consumer);
         ServiceRules.check(consumer);
         Refusals.check(consumer);
-        // These two mostly inherit their settings, and the same refusals need not be repeated. The global consumer is
-        // left out, because only a topology with a global store creates it.
+        // The restore consumer and the admin client mostly inherit their settings, so their refusals are reported only
+        // if one of them is new. The global consumer is left out, because only a topology with a global store creates
+        // it.
         EffectiveConfig restore = StreamsClients.restoreConsumer(context.config());
         if (!consumer.config().refusals().containsAll(restore.refusals())) {
             Refusals.check(context.inner(restore, "restore.consumer."));

@@ -11,7 +11,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Says what failures a client survives. */
+/**
+ * Builds the {@link Survival} of an audit report: the failures that the client tolerates, and those that it does not. It runs after the
+ * rules, because their findings show whether the client starts at all.
+ */
 final class Survivals {
     private static final String IF_DURABLE = ", if topics have 3 replicas and min.insync.replicas=2";
 
@@ -21,7 +24,7 @@ final class Survivals {
     private Survivals() {}
 
     static Survival of(AuditContext context) {
-        Survivals said = new Survivals();
+        Survivals analysis = new Survivals();
         EffectiveConfig config = context.config();
         // No constructor of Kafka checks the settings of Streams here, so its refusals also come from other rules.
         boolean starts = context.findings().stream()
@@ -32,18 +35,18 @@ final class Survivals {
             return new Survival(List.of(), List.of("any use: the client fails to start with these settings"));
         }
         switch (config.role()) {
-            case PRODUCER -> said.producer(context, config, limit(config, isTransactional(config)));
-            case CONSUMER -> said.consumer(config);
-            case ADMIN -> said.admin(config);
-            case STREAMS -> said.streams(context, config);
+            case PRODUCER -> analysis.assessProducer(context, config, limit(config, isTransactional(config)));
+            case CONSUMER -> analysis.assessConsumer(config);
+            case ADMIN -> analysis.assessAdmin(config);
+            case STREAMS -> analysis.assessStreams(context, config);
         }
-        return new Survival(said.survives, said.suffers);
+        return new Survival(analysis.survives, analysis.suffers);
     }
 
-    private void producer(AuditContext context, EffectiveConfig config, OutageLimit limit) {
+    private void assessProducer(AuditContext context, EffectiveConfig config, OutageLimit limit) {
         if (ProducerRules.isAll(config)) {
-            leader(context);
-            outage(config, limit);
+            assessLeaderLoss(context);
+            assessOutage(config, limit);
         } else {
             suffers.add("the loss of a leader: with acks=" + config.text(ProducerRules.ACKS)
                     + " acknowledged records may be lost");
@@ -55,7 +58,7 @@ final class Survivals {
         } else {
             suffers.add("lost acknowledgements: a retry may write a record twice");
         }
-        hangingBroker(config);
+        assessHungBroker(config);
         if (!isTransactional(config) && !context.isInner()) {
             suffers.add(
                     "a crash of the producer: buffered records are lost, and records that are sent again are duplicated");
@@ -71,7 +74,7 @@ final class Survivals {
         return transactional ? OutageLimit.ofTransactions(config) : OutageLimit.of(config);
     }
 
-    private void outage(EffectiveConfig config, OutageLimit limit) {
+    private void assessOutage(EffectiveConfig config, OutageLimit limit) {
         Optional<String> unknown = OutageLimit.unknownSetting(config);
         if (unknown.isPresent()) {
             suffers.add(
@@ -92,13 +95,13 @@ final class Survivals {
                 + seconds(config, OutageLimit.MAX_BLOCK));
     }
 
-    private void hangingBroker(EffectiveConfig config) {
+    private void assessHungBroker(EffectiveConfig config) {
         suffers.add("a hung broker: its partitions stall for about request.timeout.ms="
                 + seconds(config, ProducerRules.REQUEST) + ", and at least until they have a new leader");
     }
 
     /** With acks=all the topics decide what the loss of a leader costs. */
-    private void leader(AuditContext context) {
+    private void assessLeaderLoss(AuditContext context) {
         String kept = "the loss of a leader: acknowledged records are on every in-sync replica";
         ClusterState cluster = context.audit()
                 .cluster()
@@ -111,9 +114,9 @@ final class Survivals {
         boolean named = context.audit().topics().isPresent();
         Set<String> topics = context.audit().topics().orElseGet(() -> ServerRules.userTopics(cluster));
         Optional<String> fragile =
-                topics.stream().filter(topic -> canLose(cluster, topic)).min(String::compareTo);
+                topics.stream().filter(topic -> canLoseRecords(cluster, topic)).min(String::compareTo);
         int spare =
-                topics.stream().mapToInt(topic -> spare(cluster, topic)).min().orElse(-1);
+                topics.stream().mapToInt(topic -> tolerableBrokerLosses(cluster, topic)).min().orElse(-1);
         if (fragile.isPresent()) {
             suffers.add(
                     "the loss of a leader: topic " + fragile.get() + " can lose acknowledged records, because it has"
@@ -128,7 +131,7 @@ final class Survivals {
         }
     }
 
-    private static boolean canLose(ClusterState cluster, String name) {
+    private static boolean canLoseRecords(ClusterState cluster, String name) {
         Topic topic = cluster.topic(name).orElse(null);
         if (topic == null || topic.replicaGap().isPresent()) {
             return false;
@@ -148,7 +151,8 @@ final class Survivals {
                 .orElse(0);
     }
 
-    private static int spare(ClusterState cluster, String name) {
+    /** Returns how many brokers the topic can lose and still accept writes with {@code acks=all}; -1 if that is unknown. */
+    private static int tolerableBrokerLosses(ClusterState cluster, String name) {
         OptionalInt minIsr = cluster.minInSyncReplicas(name);
         Optional<Topic> topic = cluster.topic(name);
         if (minIsr.isEmpty() || topic.isEmpty() || topic.get().replicaGap().isPresent()) {
@@ -158,7 +162,7 @@ final class Survivals {
         return Math.max(0, replicas - Math.min(minIsr.getAsInt(), replicas));
     }
 
-    private void consumer(EffectiveConfig config) {
+    private void assessConsumer(EffectiveConfig config) {
         survives.add(
                 ConsumerRules.hasGroup(config)
                         ? "the loss of a leader or of the group coordinator: it resumes from its position, if the"
@@ -180,10 +184,10 @@ final class Survivals {
                 ? "session.timeout.ms=" + seconds(config, "session.timeout.ms")
                 : "the brokers' group.consumer.session.timeout.ms (45 s by default)";
         suffers.add("a dead group member: its partitions stall for " + silence);
-        hangingBroker(config);
+        assessHungBroker(config);
     }
 
-    private void admin(EffectiveConfig config) {
+    private void assessAdmin(EffectiveConfig config) {
         survives.add("the loss of a broker: calls go to other brokers, each for at most default.api.timeout.ms="
                 + seconds(config, "default.api.timeout.ms"));
         if (config.number(ProducerRules.REQUEST) >= config.number("default.api.timeout.ms")) {
@@ -195,9 +199,9 @@ final class Survivals {
                         : "the loss of the quorum's majority: nothing can be changed");
     }
 
-    private void streams(AuditContext context, EffectiveConfig config) {
+    private void assessStreams(AuditContext context, EffectiveConfig config) {
         AuditContext producer = context.inner(StreamsClients.producer(config), "producer.");
-        producer(producer, producer.config(), limit(producer.config(), StreamsClients.isExactlyOnce(config)));
+        assessProducer(producer, producer.config(), limit(producer.config(), StreamsClients.isExactlyOnce(config)));
         if (StreamsRules.hasStandbys(context)) {
             survives.add("the loss of an instance: a standby has its state, if another instance is running");
         } else if (StreamsRules.brokersAssignStandbys(config)) {
@@ -223,7 +227,7 @@ final class Survivals {
         return duration(config.number(key));
     }
 
-    /** Rounds down, so that a promise stays true. */
+    /** Rounds down, so that the report never overstates the outage that a client survives. */
     private static String duration(long millis) {
         return millis < 1_000 ? millis + " ms" : millis / 1_000 + " s";
     }

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Whether the topics keep what {@code acks=all} promises: P10, and P09 where topics take part. */
+/**
+ * Rules for the client's topics: whether they are as durable as {@code acks=all} implies (P10), and whether the producer's buffer holds a
+ * batch for each partition (P09).
+ */
 final class TopicRules {
 
     private static final String OFFSETS = "__consumer_offsets";
@@ -75,11 +78,11 @@ final class TopicRules {
             visibilityGap(cluster).ifPresent(gap -> ServerRules.unchecked(context, gap.subject(), gap.cause()));
         }
         if (writes || named) {
-            topics.forEach(topic -> look(context, cluster, topic, flaws));
+            topics.forEach(topic -> addTopicFlaws(context, cluster, topic, flaws));
         }
-        internals(context).forEach(topic -> {
+        usedInternalTopics(context).forEach(topic -> {
             if (cluster.topic(topic).isPresent()) {
-                look(context, cluster, topic, flaws);
+                addTopicFlaws(context, cluster, topic, flaws);
             }
         });
         boolean severe = named || context.goal().forbidsLoss();
@@ -90,11 +93,11 @@ final class TopicRules {
                 flaw.reason,
                 flaw.fix));
         if (named && context.config().role() == ClientRole.PRODUCER) {
-            buffer(context, cluster, topics);
+            checkBufferMemory(context, cluster, topics);
         }
     }
 
-    private static List<String> internals(AuditContext context) {
+    private static List<String> usedInternalTopics(AuditContext context) {
         EffectiveConfig config = context.config();
         return switch (config.role()) {
             case PRODUCER -> config.text(ProducerRules.TRANSACTIONAL_ID).isEmpty() ? List.of() : List.of(TRANSACTIONS);
@@ -108,16 +111,18 @@ final class TopicRules {
         if (flaw == Flaw.UNREPORTED) {
             return Severity.INFO;
         }
+        // A flaw is only a warning if it could not be verified, or if no topics were named and the goal allows loss.
+        // For a client that does not write, only a missing topic can be an error.
         return flaw == Flaw.UNREAD || flaw == Flaw.HIDDEN || !severe || (!writes && flaw != Flaw.MISSING)
                 ? Severity.WARNING
                 : Severity.ERROR;
     }
 
-    private static void look(AuditContext context, ClusterState cluster, String name, Map<Flaw, Set<String>> flaws) {
+    private static void addTopicFlaws(AuditContext context, ClusterState cluster, String name, Map<Flaw, Set<String>> flaws) {
         Topic topic = cluster.topic(name).orElse(null);
         if (topic == null) {
             // A gap in the listing may hide it.
-            add(flaws, unlisted(cluster, name), name);
+            add(flaws, flawOfUnlistedTopic(cluster, name), name);
             return;
         }
         int replication = IntStream.range(0, topic.partitionCount())
@@ -157,7 +162,7 @@ final class TopicRules {
         flaws.computeIfAbsent(flaw, any -> new TreeSet<>()).add(topic);
     }
 
-    private static void buffer(AuditContext context, ClusterState cluster, Set<String> topics) {
+    private static void checkBufferMemory(AuditContext context, ClusterState cluster, Set<String> topics) {
         long partitions = topics.stream()
                 .mapToLong(
                         name -> cluster.topic(name).map(Topic::partitionCount).orElse(0))
@@ -174,7 +179,7 @@ final class TopicRules {
         }
     }
 
-    private static Flaw unlisted(ClusterState cluster, String name) {
+    private static Flaw flawOfUnlistedTopic(ClusterState cluster, String name) {
         Set<String> hidden = cluster.topicVisibility().hiddenTopics();
         if (hidden.isEmpty() ? visibilityGap(cluster).isPresent() : hidden.contains(name)) {
             return Flaw.HIDDEN;

@@ -12,7 +12,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 
-/** Repeats the check of a cluster that did not respond at the start, until it passes. Its {@code KafkaAdmin} creates nothing before. */
+/**
+ * Repeats the start-up check in a background thread until it passes. {@link TopicsAtStart} starts one for each cluster that was unreachable
+ * at start-up. Until then the cluster's topics are normally withheld from its {@code KafkaAdmin}, so this class lets the {@code KafkaAdmin}
+ * create them once the cluster has been checked.
+ */
 final class BackgroundCheck implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicsAtStart.class);
     private static final Duration WHILE_UNREACHABLE = Duration.ofSeconds(1);
@@ -42,6 +46,7 @@ final class BackgroundCheck implements AutoCloseable {
 
     private void run() {
         try {
+            // Retry quickly at first. Use the health interval once the check has found a problem, or after ten polls.
             Poller.pacedBy(
                             (polls, elapsed) -> hasFailed() || polls > 10
                                     ? properties.health().interval()

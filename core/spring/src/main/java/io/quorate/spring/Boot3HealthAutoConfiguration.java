@@ -13,7 +13,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 
-/** The component {@code quorate} of the health endpoint in Spring Boot 3; its twin differs in the imports alone. */
+/**
+ * Adds the component {@code quorate} to the health endpoint of Spring Boot 3. {@code Boot4HealthAutoConfiguration} is the same, except for
+ * the packages of Spring Boot's classes.
+ */
 @AutoConfiguration(after = MonitorAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")

@@ -13,7 +13,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 
-/** The component {@code quorate} of the health endpoint in Spring Boot 4; its twin differs in the imports alone. */
+/**
+ * Adds the component {@code quorate} to the health endpoint of Spring Boot 4. {@code Boot3HealthAutoConfiguration} is the same, except for
+ * the packages of Spring Boot's classes.
+ */
 @AutoConfiguration(after = MonitorAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")

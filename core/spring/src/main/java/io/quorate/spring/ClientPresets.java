@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the presets of core add to the settings that an application has given a client. */
+/** Computes the settings that a producer or consumer preset adds to those that the application has given a client. */
 final class ClientPresets {
-    /** Who the client is and where it begins to read: nothing that a preset could know. */
+    /** The client's address, ids and offset reset policy. Only the application knows them, so a preset never adds them. */
     private static final Set<String> OWN =
             Set.of("bootstrap.servers", "client.id", "group.id", "transactional.id", "auto.offset.reset");
 
@@ -24,7 +24,10 @@ final class ClientPresets {
     private static final Set<String> LEFT_TO_KAFKA =
             Set.of("enable.idempotence", "group.protocol", "session.timeout.ms", "heartbeat.interval.ms");
 
-    /** What a preset adapts to: the managed service, the group protocol, and the room for a request. */
+    /**
+     * The application's settings that a preset adapts to: they determine the managed service, the group protocol, and the time that is left
+     * for a request.
+     */
     private static final List<String> CONTEXT = List.of(
             "bootstrap.servers",
             "sasl.mechanism",
@@ -40,7 +43,7 @@ final class ClientPresets {
     private ClientPresets() {}
 
     static Map<String, Object> producer(ClientPreset preset, Map<String, Object> given) {
-        return missing(
+        return missingPresetSettings(
                 given,
                 switch (preset) {
                     case ZERO_LOSS -> ProducerPreset.zeroLoss(UNUSED, UNUSED);
@@ -52,7 +55,7 @@ final class ClientPresets {
 
     static Map<String, Object> consumer(ClientPreset preset, Map<String, Object> given) {
         OffsetReset reset = OffsetReset.earliest();
-        return missing(
+        return missingPresetSettings(
                 given,
                 switch (preset) {
                     case ZERO_LOSS -> ConsumerPreset.zeroLoss(UNUSED, UNUSED, UNUSED, reset);
@@ -62,7 +65,7 @@ final class ClientPresets {
                 });
     }
 
-    private static Map<String, Object> missing(Map<String, Object> given, ClientConfig.Builder preset) {
+    private static Map<String, Object> missingPresetSettings(Map<String, Object> given, ClientConfig.Builder preset) {
         for (String key : CONTEXT) {
             Object value = given.get(key);
             if (value != null) {

@@ -20,13 +20,17 @@ import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
 import org.springframework.kafka.core.RoutingKafkaTemplate;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
-/** Adds the presets to every client factory of the application, Spring Boot's or its own. What the user wrote stays. */
+/**
+ * Adds the presets of {@code quorate.clients} to every producer and consumer factory, whether Spring Boot or the application defines it.
+ * The user's own settings are never replaced.
+ */
 final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrdered {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientPresetsPostProcessor.class);
 
-    /** Read late: a bean that a post-processor needs for its construction is not post-processed, and so not bound. */
+    /** Read lazily: a bean that a post-processor needs for its construction is not post-processed, so its properties would not be bound. */
     private final Supplier<QuorateProperties.Clients> settings;
 
+    /** The factories that have been given the preset. Several beans can share one factory. */
     private final Set<Object> done = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /**
@@ -61,12 +65,12 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
                 BootIsolationLevel.fillIn(bean, preset);
             }
         }
-        producers(bean, name);
+        applyProducerPreset(bean, name);
         consumers(bean, name);
         return bean;
     }
 
-    private void producers(Object bean, String name) {
+    private void applyProducerPreset(Object bean, String name) {
         if (bean instanceof RoutingKafkaTemplate && settings.get().producer() != null) {
             LOGGER.warn("quorate.clients.producer applies to the factories of {} only if they are beans", name);
         }
@@ -78,6 +82,7 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
         });
     }
 
+    /** Applies the consumer preset, if one is configured, to the consumer factory behind the bean, if it has one. */
     void consumers(Object bean, String name) {
         ClientFactories.consumers(bean).ifPresent(factory -> {
             ClientPreset preset = settings.get().consumer();
@@ -103,6 +108,10 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
         return overrides;
     }
 
+    /**
+     * Adds the preset's values the first time that a factory is passed. Every call also removes from the factory those values of the preset
+     * that conflict with the user's settings, including {@code overrides}.
+     */
     private void apply(ClientPreset preset, FactorySettings factory, Map<String, Object> overrides, String name) {
         boolean first = done.add(factory.factory());
         Map<String, Object> config = factory.read();

@@ -42,7 +42,10 @@ record ClientSource(String bean, String role, Supplier<Map<String, Object>> read
         return security.getOrDefault(PROTOCOL, "PLAINTEXT").strip().equalsIgnoreCase("PLAINTEXT") ? Map.of() : security;
     }
 
-    /** Keeps all other keys too, because callback handlers and config providers have their own. */
+    /**
+     * Returns this source with the admin's request and API timeouts, and without {@code retries}. All other keys stay, because callback
+     * handlers and config providers read keys of their own.
+     */
     ClientSource withTimeoutsOf(ClientSource admin) {
         return new ClientSource(bean, role, () -> {
             Map<String, Object> settings = new HashMap<>(settings());
@@ -56,7 +59,7 @@ record ClientSource(String bean, String role, Supplier<Map<String, Object>> read
         });
     }
 
-    /** Equal for the settings of any clients that reach the same cluster as the same principal. */
+    /** Returns the address and security settings as text. Clients with equal results reach the same cluster as the same principal. */
     static Map<String, String> identity(Map<String, Object> configs) {
         Map<String, String> identity = new HashMap<>();
         configs.forEach((key, value) -> {

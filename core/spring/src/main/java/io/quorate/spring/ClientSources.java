@@ -24,14 +24,16 @@ import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
 
 /**
- * Chooses the settings with which the starter connects. Spring Boot defines a {@code KafkaAdmin} even if the application never uses
- * it, and has given its security settings only to its other clients. Thread-safe.
+ * Chooses the settings with which the start-up check and the health monitors connect: those of the {@code KafkaAdmin}, or else those of a
+ * producer, a consumer or Kafka Streams. The choice is needed because Spring Boot defines a {@code KafkaAdmin} even for an application that
+ * never uses it, and that has given its security settings only to its other clients. Thread-safe.
  */
 final class ClientSources {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientSources.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Set<String> OF_BOOT =
             Set.of("kafkaProducerFactory", "kafkaConsumerFactory", "defaultKafkaStreamsConfig");
+    /** The problems that do not show whether the cluster would accept a client's settings. */
     private static final Set<ConnectionProblem> UNDECIDED = Set.of(
             ConnectionProblem.UNKNOWN_HOST,
             ConnectionProblem.PORT_CLOSED,
@@ -50,7 +52,10 @@ final class ClientSources {
         this.beans = context.getBeanFactory();
     }
 
-    /** The admin's own settings, with the login of {@code spring.kafka.jaas}, which Spring installs only after all beans exist. */
+    /**
+     * Returns the admin's own settings. First installs the JVM-wide login of {@code spring.kafka.jaas}, which Spring itself installs only
+     * after all beans exist.
+     */
     ClientSource own(KafkaAdmin admin) {
         for (String name : beans.getBeanNamesForType(KafkaJaasLoginModuleInitializer.class, false, false)) {
             if (bean(name, true).orElse(null) instanceof KafkaJaasLoginModuleInitializer login && logins.add(login)) {
@@ -69,17 +74,17 @@ final class ClientSources {
     /** Whether the cluster was seen to reject the admin, and another client takes its place. */
     boolean isRejected(KafkaAdmin admin) {
         ClientSource own = own(admin);
-        return substitute(own).isPresent() && isRejected(own);
+        return findSubstitute(own).isPresent() && isRejected(own);
     }
 
     private boolean isRejected(ClientSource source) {
-        return problem(source).filter(found -> !UNDECIDED.contains(found)).isPresent();
+        return testConnection(source).filter(found -> !UNDECIDED.contains(found)).isPresent();
     }
 
     /** The admin's own settings if they work, and otherwise those of a client with the same address. */
     ClientSource choose(KafkaAdmin admin) {
         ClientSource own = own(admin);
-        ClientSource chosen = substitute(own).orElse(own);
+        ClientSource chosen = findSubstitute(own).orElse(own);
         if (!chosen.isAdmin() && logged.add(chosen.bean())) {
             LOGGER.info(
                     "Quorate connects with the security settings of the bean {}, which {} lacks.",
@@ -89,10 +94,15 @@ final class ClientSources {
         return chosen;
     }
 
-    /** Connects only if there is a choice. A login or key store in the admin's settings is never replaced, because the ACLs belong to it. */
-    private Optional<ClientSource> substitute(ClientSource admin) {
+    /**
+     * Returns a client whose settings should be used instead of the admin's; empty if the admin can connect, or if no client is suitable.
+     * Test connections are opened only if there is a candidate.
+     */
+    private Optional<ClientSource> findSubstitute(ClientSource admin) {
         Map<String, String> own = admin.security();
-        List<ClientSource> others = clients().stream()
+        // A candidate shares an address with the admin, and has a security setting that the admin lacks. If the admin
+        // has a login or a key store, the candidate must have the same one, because the ACLs belong to it.
+        List<ClientSource> candidates = clients().stream()
                 .filter(client -> client.sharesAddressWith(admin)
                         && !own.entrySet().containsAll(client.security().entrySet())
                         && Stream.of(ClientSource.LOGIN, "ssl.keystore.location", "ssl.keystore.key")
@@ -101,29 +111,38 @@ final class ClientSources {
                                         client.security().getOrDefault(key, "").equals(own.get(key))))
                 .map(client -> client.withTimeoutsOf(admin))
                 .toList();
-        if (others.isEmpty() || problem(admin).isEmpty()) {
+        if (candidates.isEmpty() || testConnection(admin).isEmpty()) {
             return Optional.empty();
         }
         boolean hasLoginOfJvm = own.getOrDefault(ClientSource.PROTOCOL, "").matches("(?i)SASL.*")
                 && (!logins.isEmpty() || System.getProperty(JaasUtils.JAVA_LOGIN_CONFIG_PARAM) != null);
-        // If nothing connects, as in an outage, the likely settings are those that only add to the admin's.
-        return others.stream()
+        // If the cluster rejects the admin, prefer a candidate that it does not reject. Otherwise, as in an outage, the
+        // likely settings are those that only add to the admin's, unless the admin uses the JVM's login.
+        return candidates.stream()
                 .filter(client -> isRejected(admin) && !isRejected(client))
                 .findFirst()
-                .or(() -> others.stream()
+                .or(() -> candidates.stream()
                         .filter(client ->
                                 !hasLoginOfJvm && client.security().entrySet().containsAll(own.entrySet()))
                         .findFirst());
     }
 
-    private Optional<ConnectionProblem> problem(ClientSource source) {
+    /**
+     * Opens a test connection, once for each combination of address and security settings. A problem with an advertised address does not
+     * count.
+     */
+    private Optional<ConnectionProblem> testConnection(ClientSource source) {
         Map<String, Object> settings = source.settings();
         return tested.computeIfAbsent(ClientSource.identity(settings), key -> ConnectionDiagnosis.of(settings, PATIENCE)
                 .problem()
                 .filter(found -> found != ConnectionProblem.ADVERTISED_ADDRESS));
     }
 
-    /** Whether the application may well work although its admin cannot connect, given the remedy for that. */
+    /**
+     * Whether the application may work although its admin cannot connect. That is so if the admin has only Spring Boot's default address,
+     * if the application's clients all use other addresses, or if the remedy for the failure concerns security and the admin's security
+     * settings are absent or differ from a client's.
+     */
     boolean mayConnectOtherwise(KafkaAdmin admin, String remedy) {
         ClientSource own = own(admin);
         List<ClientSource> clients = clients();
@@ -141,7 +160,10 @@ final class ClientSources {
         return new SettingOrigins(source, context.getEnvironment(), ofBoot);
     }
 
-    /** The application's own factories are not created ahead of their turn, unless all beans are lazy and so have none. */
+    /**
+     * Returns the settings of the producers, consumers and Streams configurations that are available now. Creates Spring Boot's factories
+     * if necessary. The application's own factories are created early only if all beans are lazy.
+     */
     private List<ClientSource> clients() {
         boolean allLazy = context.getEnvironment().getProperty("spring.main.lazy-initialization", Boolean.class, false);
         Set<Class<?>> factories = Set.of(ProducerFactory.class, ConsumerFactory.class, KafkaStreamsConfiguration.class);
@@ -175,7 +197,8 @@ final class ClientSources {
                     ? Optional.of(beans.getBean(name))
                     : Optional.empty();
         } catch (BeansException e) {
-            // It may wait for the bean that asks. If it is broken, Spring reports that when the application needs it.
+            // The bean may depend on the one that is being created. If it is broken, Spring reports that when the
+            // application needs it.
             LOGGER.debug("The settings of the bean {} are not available yet.", name, e);
             return Optional.empty();
         }

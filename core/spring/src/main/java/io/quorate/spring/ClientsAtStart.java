@@ -24,7 +24,10 @@ import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
 
-/** Tells in the log what is wrong with the settings that the application's producers and consumers really run with. */
+/**
+ * Audits the effective settings of the application's producer and consumer factories when the context has been refreshed, and logs the
+ * errors. A finding never stops the application.
+ */
 final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientsAtStart.class);
     private static final String NO_LOGIN = "C09";
@@ -43,14 +46,14 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
             return;
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        running().forEach((name, bean) -> {
-            ClientFactories.producers(bean).filter(seen::add).ifPresent(factory -> producer(name, factory));
-            ClientFactories.consumers(bean).filter(seen::add).ifPresent(factory -> listener(name, factory));
+        existingFactoryHolders().forEach((name, bean) -> {
+            ClientFactories.producers(bean).filter(seen::add).ifPresent(factory -> auditProducer(name, factory));
+            ClientFactories.consumers(bean).filter(seen::add).ifPresent(factory -> auditConsumer(name, factory));
         });
     }
 
-    /** Those that somebody uses: a lazy one is not made for the audit. */
-    private Map<String, Object> running() {
+    /** Returns the existing beans that are or hold a client factory, by name. A lazy bean is not created for the audit. */
+    private Map<String, Object> existingFactoryHolders() {
         Map<String, Object> found = new LinkedHashMap<>();
         for (Class<?> type : ClientFactories.HOLDERS) {
             for (String name : context.getBeanNamesForType(type, false, false)) {
@@ -62,7 +65,7 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
         return found;
     }
 
-    private void producer(String name, ProducerFactory<?, ?> factory) {
+    private void auditProducer(String name, ProducerFactory<?, ?> factory) {
         Map<String, Object> config = FactorySettings.of(factory).read();
         if (config.isEmpty()) {
             return;
@@ -71,18 +74,18 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
             // Spring appends a number to the prefix.
             config.putIfAbsent("transactional.id", factory.getTransactionIdPrefix() + "0");
         }
-        tell(name, audit(ClientRole.PRODUCER, settings.producer(), config));
+        logErrors(name, audit(ClientRole.PRODUCER, settings.producer(), config));
     }
 
-    /** Listeners bring a group of their own, and Spring commits for them unless it is told otherwise. */
-    private void listener(String name, ConsumerFactory<?, ?> factory) {
+    /** Assumes that listeners use the factory: they bring their own group id, and Spring turns auto-commit off unless it is set. */
+    private void auditConsumer(String name, ConsumerFactory<?, ?> factory) {
         Map<String, Object> config = FactorySettings.of(factory).read();
         if (config.isEmpty()) {
             return;
         }
         config.putIfAbsent("group.id", "that of the listener");
         config.putIfAbsent("enable.auto.commit", false);
-        tell(name, audit(ClientRole.CONSUMER, settings.consumer(), config));
+        logErrors(name, audit(ClientRole.CONSUMER, settings.consumer(), config));
     }
 
     private AuditReport audit(ClientRole role, @Nullable ClientPreset preset, Map<String, Object> config) {
@@ -93,7 +96,7 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
         return ConfigDumps.without(parsed, context, () -> audit.audit(config));
     }
 
-    private void tell(String name, AuditReport report) {
+    private void logErrors(String name, AuditReport report) {
         String client = "Kafka " + report.role().lowerCase() + " settings (" + name + "): ";
         // The audit sees only a client's settings, and spring.kafka.jaas gives the login to the JVM.
         boolean hasLogin = context.getBeanNamesForType(KafkaJaasLoginModuleInitializer.class, false, false).length > 0;

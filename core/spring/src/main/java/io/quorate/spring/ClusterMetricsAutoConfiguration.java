@@ -15,7 +15,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 
-/** Publishes the monitor's results. It is not nested beside the monitor, because nested classes have no defined order. */
+/**
+ * Publishes the results of the {@code HealthMonitor} as Micrometer metrics. It is not nested in {@link MonitorAutoConfiguration}, because
+ * it must come after the monitor, and nested classes have no defined order.
+ */
 @AutoConfiguration(after = MonitorAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")

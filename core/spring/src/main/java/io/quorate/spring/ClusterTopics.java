@@ -15,7 +15,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.core.KafkaAdmin;
 
-/** What the application declares for the cluster of one {@code KafkaAdmin}: properties and {@link NewTopic} beans together. */
+/**
+ * The topics that the application declares for the cluster of one {@code KafkaAdmin}: properties and {@link NewTopic} beans, merged into
+ * policies. The start-up check and the health monitors use it.
+ */
 final class ClusterTopics {
     private final SpringAdmin admin;
     private final ClientSources sources;
@@ -52,7 +55,7 @@ final class ClusterTopics {
         }
         selected.stream()
                 .collect(Collectors.groupingBy(NewTopic::name, TreeMap::new, Collectors.toList()))
-                .forEach((name, same) -> policyOf(name, same).ifPresent(policy -> merged.put(name, policy)));
+                .forEach((name, same) -> adoptBeans(name, same).ifPresent(policy -> merged.put(name, policy)));
         try {
             TopicPolicies.Builder others = TopicPolicies.builder();
             merged.values().stream()
@@ -65,8 +68,11 @@ final class ClusterTopics {
         }
     }
 
-    /** Spring accepts some beans that make no policy. Those stay its own. */
-    private Optional<TopicPolicy> policyOf(String name, List<NewTopic> same) {
+    /**
+     * Returns the policy for the {@code NewTopic} beans of one topic, merged with the properties, and records the bean in {@code beans}. If
+     * the beans contradict each other or make no valid policy, adds the reason to {@code unchecked} and leaves them to Spring.
+     */
+    private Optional<TopicPolicy> adoptBeans(String name, List<NewTopic> same) {
         List<NewTopic> own = same.stream()
                 .filter(bean -> !NewTopicBeans.isForRetries(bean))
                 .distinct()
@@ -78,6 +84,8 @@ final class ClusterTopics {
         NewTopic bean = own.isEmpty() ? same.get(0) : own.get(0);
         try {
             TopicPolicy policy = NewTopicBeans.policy(bean);
+            // A topic that the properties name is merged only with that entry, which overrides the bean. Any other
+            // topic is merged with the patterns that match it, and the bean overrides them.
             for (TopicPolicy declared : fromProperties.policies()) {
                 if (declared.appliesTo(name) && declared.topic().isPresent() == propertyTopics.contains(name)) {
                     policy = declared.topic().isPresent()
@@ -150,7 +158,10 @@ final class ClusterTopics {
         return admin;
     }
 
-    /** The topics of beans are created only with the settings of their {@code KafkaAdmin}. */
+    /**
+     * Returns the settings to connect with. The topics of {@code NewTopic} beans are created only with the settings of their
+     * {@code KafkaAdmin}, so another client's settings are considered only if there are no such beans.
+     */
     ClientSource connection() {
         return beans.isEmpty() ? sources.choose(admin.admin()) : sources.own(admin.admin());
     }
@@ -159,7 +170,7 @@ final class ClusterTopics {
         return policies;
     }
 
-    /** Whether the user declared anything to Quorate, as opposed to Spring. */
+    /** Whether the {@code quorate.*} properties declare anything for this cluster, as opposed to {@code NewTopic} beans alone. */
     boolean hasProperties() {
         return !DeclaredTopics.isEmpty(fromProperties);
     }

@@ -7,11 +7,14 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 
-/** Kafka logs all settings, some eighty lines, whenever it parses them: also for what lives for a moment. */
+/**
+ * Suppresses the dump of all settings, some eighty lines, that Kafka logs whenever it parses a client's configuration. Used for the audit
+ * and for the short-lived clients of the start-up check.
+ */
 final class ConfigDumps {
     private ConfigDumps() {}
 
-    /** Does something without these lines; {@code config} is a class of Kafka's such as {@code ProducerConfig}. */
+    /** Runs {@code work} with the logger of {@code config}, such as {@code ProducerConfig}, set to WARN. */
     static synchronized <T> T without(Class<?> config, BeanFactory beans, Supplier<T> work) {
         LoggingSystem logging = beans.getBeanProvider(LoggingSystem.class).getIfAvailable();
         if (logging == null) {

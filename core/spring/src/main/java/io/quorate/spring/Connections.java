@@ -26,7 +26,10 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.springframework.beans.factory.BeanFactory;
 
-/** The clients of a check: one for each cluster and login, kept until it ends, because connecting takes most of its requests. */
+/**
+ * The Admin clients of the start-up check, and the timeout that its calls share. There is one client for each cluster and login. It is kept
+ * until the check ends, because connecting accounts for most of the check's requests.
+ */
 final class Connections implements AutoCloseable {
     private static final String REQUEST = AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG;
     private static final Duration SHORTEST = Duration.ofSeconds(1);
@@ -47,7 +50,10 @@ final class Connections implements AutoCloseable {
         this.beans = beans;
     }
 
-    /** All calls share the timeout. A later one gets a second if the earlier ones have used it up. */
+    /**
+     * Runs {@code work} with the time that earlier calls have left of the timeout. It gets at least a second, or the whole timeout if that
+     * is shorter.
+     */
     <T> T call(Map<String, Object> configs, BiFunction<TopicReconciler, Duration, T> work) {
         long start = Time.system().nanos();
         try {
@@ -60,7 +66,11 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    /** Runs a check on one cluster, and tells a cluster that cannot be asked from topics that differ. */
+    /**
+     * Runs a check on one cluster.
+     *
+     * @throws UnreachableException if the cluster could not be read, or the check failed only for lack of a response
+     */
     StartUpResult check(
             ClientSource source, Duration hostWait, BiFunction<TopicReconciler, Duration, StartUpResult> check) {
         StartUpResult result;
@@ -79,6 +89,8 @@ final class Connections implements AutoCloseable {
         List<StepResult> failed = result.details().results().stream()
                 .filter(step -> !step.isSuccess())
                 .toList();
+        // The failure is a timeout if every failed step was unanswered or its topic is not usable yet, and every
+        // violation either concerns the topic of such a step or is an unanswered read.
         if (!result.isSuccess()
                 && failed.stream()
                         .allMatch(step -> step.outcome() == StepResult.Outcome.UNREACHABLE
@@ -89,7 +101,10 @@ final class Connections implements AutoCloseable {
         return result;
     }
 
-    /** A container's name resolves only once it runs. The JVM caches a failed lookup, for 10 s by default. */
+    /**
+     * Waits until a bootstrap host name resolves. A container's name resolves only once the container runs, and the JVM caches a failed
+     * lookup, for 10 s by default.
+     */
     private void awaitHost(Map<String, Object> configs, Duration limit) {
         long start = Time.system().nanos();
         var unused = Poller.every(SHORTEST, Time.system()) // after a timeout, creating the client reports the host
@@ -98,7 +113,10 @@ final class Connections implements AutoCloseable {
         spend(Time.system().nanos() - start);
     }
 
-    /** Diagnoses the connection. The timeout is usually used up by now, so a silent address gets little more. */
+    /**
+     * Diagnoses the connection, and returns the exception that explains the failure. The timeout is usually used up by now, so the
+     * diagnosis gets only a short one.
+     */
     StartRefusedException refusal(ClientSource source, UnreachableException cause) {
         Duration patience = Collections.min(List.of(timeout, LONGEST_DIAGNOSIS));
         return Refusals.unreachable(origins(source), cause, ConnectionDiagnosis.of(source.settings(), patience));

@@ -18,7 +18,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.Resource;
 
-/** The topics and rules that the properties declare, or the file that they name. */
+/** Reads the topics and rules under {@code quorate}, or in {@code quorate.topics-file}, into policies for {@link ClusterTopics}. */
 final class DeclaredTopics {
     /** Stands for the primary or only {@code KafkaAdmin}, to whose cluster the rules and the cluster id apply. */
     static final String PRIMARY = "";
@@ -137,7 +137,7 @@ final class DeclaredTopics {
     }
 
     static boolean isEmpty(TopicPolicies policies) {
-        // Rules for the whole cluster concern any name.
+        // Rules for the whole cluster concern every topic name, so the empty name detects them.
         return policies.policies().isEmpty()
                 && policies.clusterId().isEmpty()
                 && policies.owned().names().isEmpty()

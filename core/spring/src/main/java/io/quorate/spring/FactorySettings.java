@@ -37,7 +37,10 @@ record FactorySettings(
         }
     }
 
-    /** Whether the factory took the change. The interfaces' default methods ignore it silently. */
+    /**
+     * Removes and adds settings, and returns whether the factory accepted the change. The default methods of the factory interfaces ignore
+     * changes silently, so the added keys are read back.
+     */
     boolean change(Map<String, Object> added, Set<String> removed) {
         try {
             removed.forEach(remover);

@@ -6,8 +6,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 
 /**
- * Shows the presets the containers of {@code @KafkaListener} methods, whose {@code properties} may conflict with them. These
- * containers are no beans: they exist only after all singletons, and start in a later phase than this one.
+ * Passes the containers of {@code @KafkaListener} methods to {@link ClientPresetsPostProcessor}, because their {@code properties} may
+ * conflict with the consumer preset. These containers are not beans, so no post-processor sees them. They exist only after all singletons,
+ * and start in a later lifecycle phase than this bean.
  */
 final class ListenerOverrides implements SmartLifecycle {
     private final ClientPresetsPostProcessor presets;

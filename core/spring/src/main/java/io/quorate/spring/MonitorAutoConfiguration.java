@@ -24,11 +24,11 @@ import org.springframework.core.Ordered;
 import org.springframework.kafka.core.KafkaAdmin;
 
 /**
- * Looks at the application's topics while it runs, if there is somebody to tell: a health endpoint or a meter registry. A {@code
- * HealthMonitor} bean of the application takes the place of this one.
+ * Defines the {@code HealthMonitor} that polls the application's topics. It is lazy, and normally starts only for a health endpoint or a
+ * meter registry. A {@code HealthMonitor} bean of the application replaces it.
  *
- * <p>A bean condition sees only the beans defined before it. So this class, and those that follow it, come after the
- * auto-configurations of other libraries, which may define a {@code KafkaAdmin} or a monitor.
+ * <p>A bean condition sees only the beans defined before it. So this class, and those that follow it, come after the auto-configurations of
+ * other libraries, which may define a {@code KafkaAdmin} or a monitor.
  */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
@@ -39,7 +39,10 @@ final class MonitorAutoConfiguration {
     static final String MONITOR = "quorateHealthMonitor";
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitors.class);
 
-    /** With several {@code KafkaAdmin} beans and no primary one, there is no {@code HealthMonitor} bean. */
+    /**
+     * Matches if there is a {@code HealthMonitor} bean, or if monitoring is enabled and there is a {@code KafkaAdmin}. The second case
+     * covers several {@code KafkaAdmin} beans without a primary one, for which no {@code HealthMonitor} bean is defined.
+     */
     static final class HasSomethingToMonitor extends AnyNestedCondition {
         HasSomethingToMonitor() {
             super(ConfigurationPhase.REGISTER_BEAN);
@@ -95,7 +98,7 @@ final class MonitorAutoConfiguration {
             try {
                 return Optional.of(ClusterTopics.of(properties, context).get(0));
             } catch (StartRefusedException e) {
-                // The start-up check refuses; if that is off, the health endpoint has the reason.
+                // The start-up check reports the invalid declaration. If that check is off, the health endpoint does.
                 return Optional.empty();
             }
         }

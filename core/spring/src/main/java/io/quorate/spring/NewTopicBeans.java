@@ -26,7 +26,10 @@ import org.springframework.kafka.support.TopicForRetryable;
 final class NewTopicBeans {
     private NewTopicBeans() {}
 
-    /** Leaves out those that wait for the bean that is being created. */
+    /**
+     * Returns the {@code NewTopic} beans, also those inside {@code KafkaAdmin.NewTopics}, and creates them if necessary. Omits those that
+     * depend on a bean that is still being created.
+     */
     static List<NewTopic> find(ConfigurableListableBeanFactory beans) {
         Stream<?> wrapped = available(beans, KafkaAdmin.NewTopics.class)
                 .flatMap(wrapper -> SpringAdmin.field(KafkaAdmin.NewTopics.class, "newTopics", wrapper).stream())
@@ -63,7 +66,10 @@ final class NewTopicBeans {
                 .toList();
     }
 
-    /** Where circular references are allowed, Spring would call the method before the fields of its class are injected. */
+    /**
+     * Whether the bean does not exist yet and its configuration class is still being created. Such a bean must not be requested: where
+     * circular references are allowed, Spring would call its {@code @Bean} method before the fields of the class are injected.
+     */
     private static boolean isWaiting(ConfigurableListableBeanFactory beans, String name) {
         String owner = beans.containsBeanDefinition(name)
                 ? beans.getBeanDefinition(name).getFactoryBeanName()

@@ -52,53 +52,53 @@ final class PresetConflicts {
     /** The keys to leave out; {@code config} has the user's settings and those of the preset. */
     static Set<String> ofProducer(Map<String, Object> config, Set<String> ofPreset) {
         PresetConflicts conflicts = new PresetConflicts(config, ofPreset, ProducerConfig.configDef());
-        conflicts.backOffs();
-        conflicts.producer();
+        conflicts.dropBackoffConflicts();
+        conflicts.dropProducerConflicts();
         return conflicts.dropped;
     }
 
     /** The keys to leave out; {@code config} has the user's settings and those of the preset. */
     static Set<String> ofConsumer(Map<String, Object> config, Set<String> ofPreset) {
         PresetConflicts conflicts = new PresetConflicts(config, ofPreset, ConsumerConfig.configDef());
-        conflicts.backOffs();
-        conflicts.consumer();
+        conflicts.dropBackoffConflicts();
+        conflicts.dropConsumerConflicts();
         return conflicts.dropped;
     }
 
     /** Kafka caps a back-off at its maximum. */
-    private void backOffs() {
-        keepIf(number(RETRY_BACKOFF) <= number(MAX_RETRY_BACKOFF), MAX_RETRY_BACKOFF);
-        keepIf(number("reconnect.backoff.ms") <= number("reconnect.backoff.max.ms"), "reconnect.backoff.max.ms");
+    private void dropBackoffConflicts() {
+        dropPresetValueUnless(number(RETRY_BACKOFF) <= number(MAX_RETRY_BACKOFF), MAX_RETRY_BACKOFF);
+        dropPresetValueUnless(number("reconnect.backoff.ms") <= number("reconnect.backoff.max.ms"), "reconnect.backoff.max.ms");
     }
 
-    private void producer() {
+    private void dropProducerConflicts() {
         // Kafka refuses a delivery timeout that is written out and too short, but stretches its default.
         for (String key : new String[] {DELIVERY, LINGER, REQUEST}) {
-            keepIf(!config.containsKey(DELIVERY) || number(LINGER) + number(REQUEST) <= number(DELIVERY), key);
+            dropPresetValueUnless(!config.containsKey(DELIVERY) || number(LINGER) + number(REQUEST) <= number(DELIVERY), key);
         }
         // Shorter pauses would use up a limited number of retries sooner.
         boolean unlimited = number("retries") >= Integer.MAX_VALUE;
-        keepIf(unlimited, RETRY_BACKOFF);
-        keepIf(unlimited, MAX_RETRY_BACKOFF);
-        keepIf(number(BATCH) <= number("buffer.memory") && number(BATCH) <= number("max.request.size"), BATCH);
-        keepIf(!text("transaction.two.phase.commit.enable").equalsIgnoreCase("true"), "transaction.timeout.ms");
+        dropPresetValueUnless(unlimited, RETRY_BACKOFF);
+        dropPresetValueUnless(unlimited, MAX_RETRY_BACKOFF);
+        dropPresetValueUnless(number(BATCH) <= number("buffer.memory") && number(BATCH) <= number("max.request.size"), BATCH);
+        dropPresetValueUnless(!text("transaction.two.phase.commit.enable").equalsIgnoreCase("true"), "transaction.timeout.ms");
         // Some builds exclude the native compression libraries.
         String codec = CODECS.get(text(COMPRESSION));
-        keepIf(codec == null || ClassUtils.isPresent(codec, ProducerConfig.class.getClassLoader()), COMPRESSION);
+        dropPresetValueUnless(codec == null || ClassUtils.isPresent(codec, ProducerConfig.class.getClassLoader()), COMPRESSION);
     }
 
-    private void consumer() {
-        keepIf(!text("group.protocol").equalsIgnoreCase("consumer"), "partition.assignment.strategy");
+    private void dropConsumerConflicts() {
+        dropPresetValueUnless(!text("group.protocol").equalsIgnoreCase("consumer"), "partition.assignment.strategy");
         // Otherwise every fetch from an idle partition times out.
-        keepIf(number("fetch.max.wait.ms") < number(REQUEST), REQUEST);
+        dropPresetValueUnless(number("fetch.max.wait.ms") < number(REQUEST), REQUEST);
         // The user chose a shorter poll interval for no more than Kafka's number of records.
-        keepIf(
+        dropPresetValueUnless(
                 number("max.poll.records") <= byDefault("max.poll.records")
                         || number("max.poll.interval.ms") >= byDefault("max.poll.interval.ms"),
                 "max.poll.records");
     }
 
-    private void keepIf(boolean fits, String key) {
+    private void dropPresetValueUnless(boolean fits, String key) {
         if (!fits && ofPreset.contains(key) && config.remove(key) != null) {
             dropped.add(key);
         }
@@ -108,7 +108,10 @@ final class PresetConflicts {
         return String.valueOf(config.getOrDefault(key, defaults.get(key))).strip();
     }
 
-    /** Not a number if a config provider fills it in later: no comparison holds then, and the preset gives way. */
+    /**
+     * Returns NaN if the value is not an integer, as when a config provider fills it in later. Every comparison is false then, so the
+     * preset's value is dropped.
+     */
     private double number(String key) {
         String text = text(key);
         return text.matches("-?[0-9]+") ? Double.parseDouble(text) : Double.NaN;

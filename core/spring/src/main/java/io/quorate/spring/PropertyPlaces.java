@@ -16,7 +16,10 @@ record PropertyPlaces(Environment environment) implements Function<List<String>,
     private static final Pattern SIMPLE = Pattern.compile("[a-z][a-z0-9-]*");
     private static final Pattern DOTTED = Pattern.compile("[a-z][a-z0-9-]*(\\.[a-z][a-z0-9-]*)*");
     private static final Pattern HUMP = Pattern.compile("([A-Z])");
-    /** In {@code topics.orders.configs.segment.ms} the second key is the user's and what follows {@code configs} is Kafka's. */
+    /**
+     * Positions in a path such as {@code topics.orders.configs.segment.ms}: the key at {@code ID} is chosen by the user, and the keys from
+     * {@code OURS} on are Kafka's. Both keep their spelling, while Quorate's own keys are converted to kebab case.
+     */
     private static final int ID = 1;
 
     private static final int OURS = 3;

@@ -39,7 +39,7 @@ public final class QuorateAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnProperty(name = "quorate.startup.enabled", matchIfMissing = true)
     static final class Topics {
-        /** Not lazy where all others are: there may be nobody who asks for it. */
+        /** Eager even with {@code spring.main.lazy-initialization}, because possibly no other bean requests it. */
         @Bean(TopicsBeforeClients.CHECK)
         @Lazy(false)
         TopicsAtStart quorateTopics(
@@ -47,7 +47,10 @@ public final class QuorateAutoConfiguration {
             return new TopicsAtStart(properties, context, connections);
         }
 
-        /** Created after the application's own beans and before {@code KafkaAdmin} acts, however early the check itself was. */
+        /**
+         * Checks the topics that were declared after an early first check. This bean is created after the application's own beans, and
+         * before {@code KafkaAdmin} creates topics.
+         */
         @Bean
         @Lazy(false)
         InitializingBean quorateTopicsOfLaterBeans(TopicsAtStart topics) {

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.springframework.boot.SpringBootVersion;
 
-/** Why an application does not start, and what to do about it, which always ends with the switch. */
+/** Builds the {@link StartRefusedException}s, which say why the application does not start and what to do about it. */
 final class Refusals {
     private static final String WITHOUT_CHECK =
             "quorate.startup.enabled=false starts the application without the check.";

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code quorate.rules} says: a name for several rules, or the words of a policy file. */
+/** The properties under {@code quorate.rules}: either the name of a set of rules, or single rules with the keys of a policy file. */
 final class RuleSettings {
     /** Minimum replication factor. */
     private @Nullable String minReplicationFactor;
@@ -27,13 +27,14 @@ final class RuleSettings {
 
     private @Nullable String all;
 
-    /** Makes rules of their name; Spring calls this by its name. */
+    /** Converts the name of a set of rules, such as {@code highly-available}. Spring finds this method by its name. */
     public static RuleSettings valueOf(String name) {
         RuleSettings rules = new RuleSettings();
         rules.all = name;
         return rules;
     }
 
+    /** Returns the value of {@code rules} as a policy file would have it: a name, or a map of the rules that are set. */
     Object words() {
         String name = all;
         if (name != null) {

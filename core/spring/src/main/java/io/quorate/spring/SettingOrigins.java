@@ -17,7 +17,10 @@ record SettingOrigins(ClientSource source, Environment environment, boolean ofBo
     private static final String SHARED = "spring.kafka.";
     private static final Pattern KEY = Pattern.compile(
             "(?<![\\w.])(bootstrap\\.servers|security\\.protocol|(sasl|ssl)(\\.[a-z]+)+|KafkaClient\\b)");
-    /** The entry of a JAAS file, and what a broker expects of a token: the client's part in both is its login. */
+    /**
+     * The entry of a JAAS file, and the broker settings that validate a token. A client fixes a problem with either in
+     * {@code sasl.jaas.config}.
+     */
     private static final Pattern OF_THE_LOGIN = Pattern.compile("KafkaClient|sasl\\.oauthbearer\\.expected\\..+");
     /** The settings for which Spring Boot has a property outside its {@code properties} maps. */
     private static final Pattern TYPED =
@@ -77,7 +80,7 @@ record SettingOrigins(ClientSource source, Environment environment, boolean ofBo
         return key + " comes from "
                 + candidates(key)
                         .filter(name -> value(name)
-                                .filter(stated -> gives(key, stated, actual))
+                                .filter(stated -> suppliesValue(key, stated, actual))
                                 .isPresent())
                         .findFirst()
                         .orElse(code);
@@ -102,8 +105,11 @@ record SettingOrigins(ClientSource source, Environment environment, boolean ofBo
                 : "properties." + key;
     }
 
-    /** Code may have replaced the property's value. Spring Boot itself turns a resource into an absolute path. */
-    private static boolean gives(String key, String stated, String actual) {
+    /**
+     * Whether the property's value is the one that the client has, since code may have replaced it. Locations are compared by their ends,
+     * because Spring Boot turns a resource into an absolute path.
+     */
+    private static boolean suppliesValue(String key, String stated, String actual) {
         return key.endsWith(".location")
                 ? actual.replace('\\', '/')
                         .endsWith(stated.replace('\\', '/').replaceFirst("^(file:|classpath:)?[./]*", ""))

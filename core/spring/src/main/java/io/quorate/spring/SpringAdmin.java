@@ -45,7 +45,7 @@ record SpringAdmin(String name, KafkaAdmin admin) {
         return isSet("fatalIfBrokerNotAvailable");
     }
 
-    /** Replaces what was withheld before. */
+    /** Keeps the {@code KafkaAdmin} from creating or modifying these topics. Each call replaces the previous selection. */
     void withhold(Predicate<String> topics) {
         ownFilter().ifPresent(own -> admin.setCreateOrModifyTopic(new Filter(own, topics)));
     }

@@ -5,7 +5,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/** The application is not to start. Spring Boot shows what is wrong and what to do; see {@link StartRefusedAnalyzer}. */
+/** Stops the application from starting. {@link StartRefusedAnalyzer} lets Spring Boot show what is wrong and what to do. */
 final class StartRefusedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -34,11 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The check of one cluster. Core decides what is harmful; this adds what Spring knows: a {@code NewTopic} bean asks for its topic to be
- * created or to grow, as far as the settings of its {@code KafkaAdmin} say so.
+ * The start-up check of one cluster, which {@link TopicsAtStart} and {@link BackgroundCheck} run. Core decides which drifts are harmful.
+ * This class adds Spring's rules: a {@code NewTopic} bean asks for its topic to be created or to get more partitions, as far as the
+ * settings of its {@code KafkaAdmin} allow.
  *
- * <p>The check's client keeps a stated {@code request.timeout.ms} that is shorter than the timeout. Otherwise it has an eighth of
- * the timeout (1 to 5 s), to get past a frozen broker. Once the timeout is used up, each further cluster gets a second.
+ * <p>The check's client keeps a configured {@code request.timeout.ms} that is shorter than the check's timeout. Otherwise it uses an eighth
+ * of the timeout (1 to 5 s), to get past a frozen broker. Once the timeout is used up, each further cluster gets a second.
  */
 final class TopicCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicsAtStart.class);
@@ -70,7 +71,10 @@ final class TopicCheck {
         return cluster;
     }
 
-    /** With only {@code NewTopic} beans, a {@code KafkaAdmin} that is set to wait longer than the check gets its turn. */
+    /**
+     * Whether {@code KafkaAdmin} may still try to create its topics if the check cannot reach the cluster. This applies if there are only
+     * {@code NewTopic} beans, and its operation timeout is longer than the check's timeout.
+     */
     boolean leavesUnreachableClusterToSpring() {
         return hasOnlyBeans()
                 && settings.onUnreachable() != OnUnreachable.BACKGROUND
@@ -78,7 +82,10 @@ final class TopicCheck {
                 && Duration.ofSeconds(admin.admin().getOperationTimeout()).compareTo(settings.timeout()) > 0;
     }
 
-    /** An application that has only {@code NewTopic} beans starts without a cluster in plain Spring, too. */
+    /**
+     * Whether the application may start although the cluster is unreachable. With only {@code NewTopic} beans, plain Spring starts without
+     * a cluster too, unless {@code KafkaAdmin} is set to fail fast.
+     */
     boolean mayContinueInBackground() {
         return settings.onUnreachable() == OnUnreachable.BACKGROUND
                 || leavesUnreachableClusterToSpring()
@@ -89,21 +96,26 @@ final class TopicCheck {
         return !cluster.hasProperties() && !isStrict();
     }
 
-    /** Checks, and changes what is allowed. Returns whether {@code KafkaAdmin} has work left, after which {@link #verify} is due. */
+    /**
+     * Checks the topics, makes the changes that are allowed, and withholds from {@code KafkaAdmin} the topics that need nothing more.
+     * Returns whether {@code KafkaAdmin} has work left, after which {@link #verify} must run.
+     */
     boolean prepare(Connections connections) {
-        StartUpResult result = ensure(connections).failingOn(drift -> !isLeftToSpring(drift) && fails(drift));
-        Set<String> left = result.warnings().stream()
+        StartUpResult result = ensure(connections).failingOn(drift -> !isLeftToSpring(drift) && failsStart(drift));
+        Set<String> leftToSpring = result.warnings().stream()
                 .filter(this::isLeftToSpring)
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
         ClusterState state = result.details().after().state();
+        // The policy of a retry topic has no partition count, so too few partitions cause no drift. KafkaAdmin adds
+        // them.
         all.topics().stream()
                 .filter(topic -> !declared.contains(topic) && admin.autoCreates())
                 .filter(topic -> state.topic(topic).map(Topic::partitionCount).orElse(0)
                         < cluster.bean(topic).map(NewTopic::numPartitions).orElse(0))
-                .forEach(left::add);
-        if (left.isEmpty() || !result.isSuccess()) {
-            report(result);
+                .forEach(leftToSpring::add);
+        if (leftToSpring.isEmpty() || !result.isSuccess()) {
+            logOrRefuseStart(result);
         } else {
             warnOfGrowth(result);
         }
@@ -111,16 +123,16 @@ final class TopicCheck {
                 .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && isLeftToSpring(drift))
                 .toList();
         if (!growing.isEmpty()) {
-            warnOfBeans(connections, growing);
+            warnOfGrowthByKafkaAdmin(connections, growing);
         }
-        admin.withhold(topic -> cluster.bean(topic).isPresent() && !left.contains(topic));
+        admin.withhold(topic -> cluster.bean(topic).isPresent() && !leftToSpring.contains(topic));
         if (admin.admin().getClusterId() == null) {
             admin.admin().setClusterId(state.clusterId()); // saves it a client of its own for observations
         }
-        return !left.isEmpty();
+        return !leftToSpring.isEmpty();
     }
 
-    private void warnOfBeans(Connections connections, List<TopicDrift> growing) {
+    private void warnOfGrowthByKafkaAdmin(Connections connections, List<TopicDrift> growing) {
         TopicUsage.Builder usage = TopicUsage.builder();
         for (TopicDrift drift : growing) {
             usage.addsPartitionsTo(drift.topic());
@@ -140,7 +152,10 @@ final class TopicCheck {
         }
     }
 
-    /** For a result that is not reported, because a later read cannot tell whom the added partitions affect. */
+    /**
+     * Warns about Kafka Streams applications that are affected by partitions that the check has added. Called for a result that is not
+     * reported itself, because a later read cannot tell whom the added partitions affect.
+     */
     private static void warnOfGrowth(StartUpResult result) {
         for (StepResult done : result.details().results()) {
             if (done.isSuccess() && done.step() instanceof TopicStep.GrowPartitions growth) {
@@ -152,38 +167,42 @@ final class TopicCheck {
 
     /** Checks what {@code KafkaAdmin} has done. */
     void verify(Connections connections) {
-        report(ensure(connections, all, Mode.VALIDATE).failingOn(this::fails));
+        logOrRefuseStart(ensure(connections, all, Mode.VALIDATE).failingOn(this::failsStart));
     }
 
-    /** One read is enough if all topics are as declared, whichever of them may be changed. */
+    /** Checks all topics, and changes those for which {@link #mayChange} holds. One read is enough if all topics are as declared. */
     private StartUpResult ensure(Connections connections) {
+        // The topics of NewTopic beans are created even in mode VALIDATE, as they are in plain Spring.
         Mode mode = settings.mode() == Mode.VALIDATE ? Mode.CREATE_MISSING : settings.mode();
-        Set<String> fixed = all.topics();
-        fixed.removeIf(this::mayChange);
-        if (fixed.isEmpty()) {
+        Set<String> readOnlyTopics = all.topics();
+        readOnlyTopics.removeIf(this::mayChange);
+        if (readOnlyTopics.isEmpty()) {
             return ensure(connections, all, mode);
         }
         StartUpResult found = ensure(connections, all, Mode.VALIDATE);
         List<TopicDrift> drifts = found.details().after().violations();
-        if (drifts.stream().allMatch(drift -> fixed.contains(drift.topic()))
+        // Change nothing if no changeable topic has a drift, or if a drift of a read-only topic fails the start anyway.
+        if (drifts.stream().allMatch(drift -> readOnlyTopics.contains(drift.topic()))
                 || (settings.onDrift() != OnDrift.WARN
                         && drifts.stream()
                                 .anyMatch(drift ->
-                                        fixed.contains(drift.topic()) && !isLeftToSpring(drift) && fails(drift)))) {
+                                        readOnlyTopics.contains(drift.topic()) && !isLeftToSpring(drift) && failsStart(drift)))) {
             return found;
         }
-        // A policy that is only a name leads to no change.
+        // Reduce the policies of the read-only topics to their names, which leads to no change.
         StartUpResult changed = ensure(
                 connections,
-                all.with(policy -> fixed.contains(policy.subject())
+                all.with(policy -> readOnlyTopics.contains(policy.subject())
                         ? TopicPolicy.named(policy.subject()).build()
                         : policy),
                 mode);
         warnOfGrowth(changed);
+        // Validate against the full policies again. The exception is a failed step together with a violation of a
+        // changeable topic that KafkaAdmin will not fix: unless drifts only warn, that result is returned as it is.
         return changed.details().results().stream().allMatch(StepResult::isSuccess)
                         || settings.onDrift() == OnDrift.WARN
                         || changed.violations().stream()
-                                .allMatch(drift -> fixed.contains(drift.topic()) || isLeftToSpring(drift))
+                                .allMatch(drift -> readOnlyTopics.contains(drift.topic()) || isLeftToSpring(drift))
                 ? ensure(connections, all, Mode.VALIDATE)
                 : changed;
     }
@@ -199,7 +218,10 @@ final class TopicCheck {
                 .failingOn(drift -> policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
     }
 
-    /** The key of a consent may come from a variable, too. */
+    /**
+     * Returns the configured consents. A key that comes from an environment variable has lost its case and separators, so it stands for the
+     * declared topic that it matches, if there is exactly one.
+     */
     private TopicConsent[] consents() {
         List<TopicConsent> consents = new ArrayList<>();
         settings.consents().forEach((key, risks) -> {
@@ -211,6 +233,11 @@ final class TopicCheck {
         return consents.stream().distinct().toArray(TopicConsent[]::new);
     }
 
+    /**
+     * Whether the check itself may create or change the topic: it has a bean that {@code KafkaAdmin} would create, or it is in the
+     * properties and the mode allows changes. Beans with replica assignments are left to {@code KafkaAdmin}, and a topic that only an
+     * environment variable names is never created.
+     */
     private boolean mayChange(String topic) {
         Optional<NewTopic> bean = cluster.bean(topic).filter(any -> admin.autoCreates());
         if (bean.filter(placed -> placed.replicasAssignments() != null).isPresent()
@@ -242,17 +269,21 @@ final class TopicCheck {
                 : isHiddenBean(drift);
     }
 
-    private boolean fails(TopicDrift drift) {
+    private boolean failsStart(TopicDrift drift) {
         boolean onlyBean = cluster.bean(drift.topic()).isPresent() && !cluster.isInProperties(drift.topic());
+        // A topic that only @RetryableTopic asks for never fails the start.
         if (onlyBean && !declared.contains(drift.topic())) {
             return false;
         }
-        // The application may call initialize() itself.
+        // With autoCreate off, the application may create the topic later by calling initialize() itself.
         boolean comesLater = onlyBean && drift instanceof TopicDrift.Missing && !admin.autoCreates();
         return isStrict() || (!comesLater && !isHiddenBean(drift) && all.isHarmful(drift));
     }
 
-    /** The clients may have another principal than {@code KafkaAdmin}, which would only log this. */
+    /**
+     * Whether the drift is a denied read of a topic that only a {@code NewTopic} bean declares. The application's clients may have another
+     * principal than {@code KafkaAdmin}, which would only log the denial.
+     */
     private boolean isHiddenBean(TopicDrift drift) {
         return drift instanceof TopicDrift.NotReadable unread
                 && unread.gap().kind() == Gap.Kind.DENIED
@@ -282,7 +313,7 @@ final class TopicCheck {
                 : Optional.empty();
     }
 
-    private void report(StartUpResult result) {
+    private void logOrRefuseStart(StartUpResult result) {
         if (!result.isSuccess() && settings.onDrift() != OnDrift.WARN) {
             List<String> hints = new ArrayList<>();
             result.violations().forEach(drift -> hint(drift).ifPresent(hints::add));

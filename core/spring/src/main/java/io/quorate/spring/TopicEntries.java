@@ -42,7 +42,9 @@ final class TopicEntries {
             .toList();
 
     private final Map<String, Map<String, Object>> entries = new LinkedHashMap<>();
+    /** The keys that are spelled out in a source other than environment variables, and the bean topics that a variable overrides. */
     private final Set<String> written = new HashSet<>();
+    /** The properties, as {@code key/property}, that are set in a source with a higher precedence than the variables. */
     private final Set<String> aboveVariables = new HashSet<>();
     private final Map<String, String> variables = new TreeMap<>();
     private final Set<String> unnamed = new HashSet<>();
@@ -53,28 +55,30 @@ final class TopicEntries {
         bound.forEach((key, settings) -> entries.put(key, settings.words()));
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> names) {
-                Stream.of(names.getPropertyNames()).forEach(name -> note(name, source, environment));
+                Stream.of(names.getPropertyNames()).forEach(name -> recordProperty(name, source, environment));
             }
         }
+        // Spring has bound the first token of each variable as a key. Such an entry is removed below, unless its key is
+        // also written elsewhere, or a variable that overrides no topic declares a new topic with it.
         Set<String> invented = variables.keySet().stream()
                 .map(variable -> tokens(variable).get(0))
                 .filter(key -> !written.contains(key))
                 .collect(Collectors.toCollection(HashSet::new));
-        Set<String> own = new HashSet<>();
+        Set<String> newTopicKeys = new HashSet<>();
         variables.forEach((variable, value) -> {
             List<String> tokens = tokens(variable);
-            if (override(variable, value, beanTopics)) {
+            if (applyToDeclaredTopic(variable, value, beanTopics)) {
                 return;
             }
-            if (tokens.size() == 1 || word(tokens.subList(1, tokens.size())).isPresent()) {
-                own.add(tokens.get(0));
+            if (tokens.size() == 1 || propertyName(tokens.subList(1, tokens.size())).isPresent()) {
+                newTopicKeys.add(tokens.get(0));
             } else {
                 ineffective.add(variable);
             }
         });
-        invented.removeIf(key -> own.contains(key) || written.contains(key));
+        invented.removeIf(key -> newTopicKeys.contains(key) || written.contains(key));
         entries.keySet().removeAll(invented);
-        own.stream().filter(key -> !written.contains(key) && !isNamed(key)).forEach(unnamed::add);
+        newTopicKeys.stream().filter(key -> !written.contains(key) && !isNamed(key)).forEach(unnamed::add);
     }
 
     /** The keys of a policy file, by entry. */
@@ -92,7 +96,7 @@ final class TopicEntries {
         return ineffective;
     }
 
-    private void note(String name, PropertySource<?> source, Environment environment) {
+    private void recordProperty(String name, PropertySource<?> source, Environment environment) {
         String upper = name.toUpperCase(Locale.ROOT);
         if (source instanceof SystemEnvironmentPropertySource
                 && upper.startsWith(PREFIX)
@@ -120,13 +124,17 @@ final class TopicEntries {
         return entry.containsKey("name") || entry.containsKey("matching");
     }
 
-    /** Tries the longest name first, since {@code ORDER_EVENTS} is another way to write {@code order-events}. */
-    private boolean override(String variable, String value, Set<String> beanTopics) {
+    /**
+     * Applies the variable to the declared topic that it names, unless a source with a higher precedence sets the same property. Returns
+     * whether it names such a topic and a property. Tries the longest topic name first, since {@code ORDER_EVENTS} is another way to write
+     * {@code order-events}.
+     */
+    private boolean applyToDeclaredTopic(String variable, String value, Set<String> beanTopics) {
         List<String> tokens = tokens(variable);
         for (int split = tokens.size() - 1; split > 0; split--) {
             List<String> property = tokens.subList(split, tokens.size());
-            Optional<String> word = word(property);
-            List<String> keys = meant(String.join("", tokens.subList(0, split)), beanTopics);
+            Optional<String> word = propertyName(property);
+            List<String> keys = matchingKeys(String.join("", tokens.subList(0, split)), beanTopics);
             if (word.isEmpty() || keys.isEmpty()) {
                 continue;
             }
@@ -143,7 +151,11 @@ final class TopicEntries {
         return false;
     }
 
-    private List<String> meant(String uniform, Set<String> beanTopics) {
+    /**
+     * Returns the keys that a name without case and separators stands for. Tries the written keys, then their {@code name} properties, then
+     * the topics of beans.
+     */
+    private List<String> matchingKeys(String uniform, Set<String> beanTopics) {
         Predicate<Object> same =
                 name -> NearestName.uniform(String.valueOf(name)).equals(uniform);
         List<String> keys = entries.keySet().stream().filter(written::contains).toList();
@@ -169,7 +181,7 @@ final class TopicEntries {
         entry.put(CONFIGS, configs);
     }
 
-    private static Optional<String> word(List<String> property) {
+    private static Optional<String> propertyName(List<String> property) {
         return property.size() > 1 && property.get(0).equals(CONFIGS)
                 ? Optional.of(CONFIGS)
                 : WORDS.stream()

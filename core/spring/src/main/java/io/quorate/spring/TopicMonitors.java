@@ -15,7 +15,11 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The monitors behind the health endpoint: the {@code HealthMonitor} bean for the primary cluster, and one for the topics that it does not cover. */
+/**
+ * Supplies the health endpoint with the worst status of the monitors and of the start-up checks that continue in the background. Quorate's
+ * {@code HealthMonitor} bean covers the primary cluster. For every cluster with declared topics that this bean does not cover, this class
+ * starts a monitor of its own.
+ */
 final class TopicMonitors implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -30,14 +34,14 @@ final class TopicMonitors implements AutoCloseable {
         HealthMonitor bean = context.getBeanProvider(HealthMonitor.class).getIfUnique();
         // A monitor of the application, or of a parent context, may cover other topics than those declared here.
         boolean coversPrimary = context.containsLocalBean(MonitorAutoConfiguration.MONITOR);
-        List<ClusterTopics> clusters = withClassLoaderOf(context, () -> clusters(properties, context));
+        List<ClusterTopics> clusters = withClassLoaderOf(context, () -> readClustersOrAddProblem(properties, context));
         if (bean != null && (!coversPrimary || clusters.isEmpty())) {
             parts.add(() -> TopicsHealth.of(bean));
         }
         for (ClusterTopics cluster : clusters) {
             if (coversPrimary && cluster.admin().name().equals(DeclaredTopics.PRIMARY)) {
                 if (bean != null) {
-                    watch(bean, cluster);
+                    addHealthOf(bean, cluster);
                 }
             } else if (!cluster.declaredTopics().isEmpty()) {
                 HealthMonitor monitor = withClassLoaderOf(
@@ -47,12 +51,12 @@ final class TopicMonitors implements AutoCloseable {
                                 cluster.declaredTopics(),
                                 properties.health().interval()));
                 own.add(monitor);
-                watch(monitor, cluster);
+                addHealthOf(monitor, cluster);
             }
         }
     }
 
-    private void watch(HealthMonitor monitor, ClusterTopics cluster) {
+    private void addHealthOf(HealthMonitor monitor, ClusterTopics cluster) {
         SettingOrigins origins = sources.origins(cluster.connection());
         parts.add(() -> {
             TopicsHealth health = TopicsHealth.of(monitor);
@@ -61,7 +65,8 @@ final class TopicMonitors implements AutoCloseable {
                 return health;
             }
             MonitorCounters polls = monitor.counters();
-            // Settings that have never worked, and that the application may not use, say nothing about its health.
+            // Report UNKNOWN if Quorate's properties declare nothing, no poll was ever answered, and the application
+            // may connect with other settings. Such an outage says nothing about the application's health.
             boolean unused = !cluster.hasProperties()
                     && polls.looks() == polls.unanswered() + polls.skipped()
                     && (cluster.admin().isOpaque()
@@ -72,7 +77,10 @@ final class TopicMonitors implements AutoCloseable {
         });
     }
 
-    /** Any thread may create a lazy bean, and one of the common pool does not see the classes in an executable jar. */
+    /**
+     * Runs {@code work} with the application's class loader. Any thread may create a lazy bean, and a thread of the common pool does not
+     * see the classes in an executable jar.
+     */
     static <T> T withClassLoaderOf(ConfigurableApplicationContext context, Supplier<T> work) {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(context.getBeanFactory().getBeanClassLoader());
@@ -83,8 +91,11 @@ final class TopicMonitors implements AutoCloseable {
         }
     }
 
-    /** Invalid declarations stop the application only through the start-up check, which may be turned off. */
-    private List<ClusterTopics> clusters(QuorateProperties properties, ConfigurableApplicationContext context) {
+    /**
+     * Returns the clusters. If the declarations are invalid, adds an UNKNOWN status with the reason instead: only the start-up check, which
+     * may be turned off, stops the application for that.
+     */
+    private List<ClusterTopics> readClustersOrAddProblem(QuorateProperties properties, ConfigurableApplicationContext context) {
         try {
             return ClusterTopics.of(properties, context);
         } catch (StartRefusedException e) {

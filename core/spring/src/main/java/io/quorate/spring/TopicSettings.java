@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code quorate.topics} says about one topic: the words of a policy file. All are text, which core reads and judges. A bean with
- * setters, because that is what every IDE completes in the values of a map.
+ * The properties of one topic under {@code quorate.topics}, with the keys of a policy file. The values stay text, which core parses and
+ * validates. It is a bean with setters, because every IDE can complete those in the values of a map.
  */
 final class TopicSettings {
     /** The one key that a policy file does not have. */
@@ -65,7 +65,10 @@ final class TopicSettings {
     /** Other topic configs, by their Kafka names. */
     private Map<String, String> configs = new LinkedHashMap<>();
 
-    /** {@code orders:} with nothing behind it declares a topic by its name alone; Spring calls this by its name. */
+    /**
+     * Converts an entry without a value, such as {@code orders:}, which declares a topic by its name alone. Spring finds this method by its
+     * name.
+     */
     public static TopicSettings valueOf(String text) {
         if (!text.isBlank()) {
             throw new IllegalArgumentException(
@@ -74,6 +77,7 @@ final class TopicSettings {
         return new TopicSettings();
     }
 
+    /** Returns the properties that are set, by their keys in a policy file, and {@link #KAFKA_ADMIN}. */
     Map<String, Object> words() {
         Map<String, Object> words = new LinkedHashMap<>();
         put(words, "name", name);

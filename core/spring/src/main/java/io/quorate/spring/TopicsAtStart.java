@@ -70,7 +70,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
     /** Checks the clusters whose topics have not been checked yet. */
     void prepare() {
         for (TopicCheck check : checks()) {
-            if (isNew(check)) {
+            if (recordBeanTopicsIfChanged(check)) {
                 run(check, () -> {
                     if (check.prepare(connections)) {
                         unfinished.add(check.cluster().admin().name());
@@ -95,11 +95,19 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
                 .toList();
     }
 
-    private boolean isNew(TopicCheck check) {
+    /**
+     * Records the cluster's {@code NewTopic} topics. Returns true for the first call for a cluster, and whenever these topics have changed
+     * since the previous call.
+     */
+    private boolean recordBeanTopicsIfChanged(TopicCheck check) {
         Set<String> beans = check.cluster().beanTopics();
         return !beans.equals(checkedBeans.put(check.cluster().admin().name(), beans));
     }
 
+    /**
+     * Runs a step of the check, unless its cluster is known to be unreachable. If the step cannot reach the cluster, either refuses the
+     * start, or marks the cluster for a {@link BackgroundCheck}.
+     */
     private void run(TopicCheck check, Runnable step) {
         SpringAdmin admin = check.cluster().admin();
         if (unreachable.contains(admin.name())) {
@@ -131,7 +139,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         for (TopicCheck check : checks()) {
             SpringAdmin admin = check.cluster().admin();
             declared.addAll(check.cluster().declaredTopics());
-            if (isNew(check) || unfinished.contains(admin.name())) {
+            if (recordBeanTopicsIfChanged(check) || unfinished.contains(admin.name())) {
                 run(check, () -> check.verify(connections));
             }
             if (unreachable.contains(admin.name())) {
@@ -148,7 +156,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         }
     }
 
-    /** What the checks that continue in the background have to say. */
+    /** Returns the problems of the background checks that have not passed yet. */
     List<TopicsHealth> problems() {
         return background.stream().flatMap(check -> check.problem().stream()).toList();
     }

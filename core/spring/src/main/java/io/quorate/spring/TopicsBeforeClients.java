@@ -44,8 +44,8 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
         if (bean instanceof KafkaAdmin admin && isPrimary(name)) {
             requireClusterId(admin);
         }
-        ClientFactories.producers(bean).filter(guarded::add).ifPresent(this::guard);
-        ClientFactories.consumers(bean).filter(guarded::add).ifPresent(this::guard);
+        ClientFactories.producers(bean).filter(guarded::add).ifPresent(this::checkBeforeFirstClient);
+        ClientFactories.consumers(bean).filter(guarded::add).ifPresent(this::checkBeforeFirstClient);
         return bean;
     }
 
@@ -55,25 +55,25 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
         guarded.clear();
     }
 
-    private <K, V> void guard(ProducerFactory<K, V> factory) {
+    private <K, V> void checkBeforeFirstClient(ProducerFactory<K, V> factory) {
         if (factory instanceof DefaultKafkaProducerFactory) {
             factory.addPostProcessor(producer -> afterCheck(producer, () -> producer.close(Duration.ZERO)));
         } else {
-            check();
+            triggerCheck();
         }
     }
 
-    private <K, V> void guard(ConsumerFactory<K, V> factory) {
+    private <K, V> void checkBeforeFirstClient(ConsumerFactory<K, V> factory) {
         if (factory instanceof DefaultKafkaConsumerFactory) {
             factory.addPostProcessor(consumer -> afterCheck(consumer, consumer::close));
         } else {
-            check();
+            triggerCheck();
         }
     }
 
     private <T> T afterCheck(T client, Runnable close) {
         try {
-            check();
+            triggerCheck();
             return client;
         } catch (RuntimeException e) {
             close.run();
@@ -81,7 +81,8 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
         }
     }
 
-    private void check() {
+    /** Runs the start-up check, if it has not run yet, by requesting the bean {@link TopicsAtStart}. */
+    private void triggerCheck() {
         try {
             if (!checked) {
                 beans.getBean(CHECK);
@@ -100,7 +101,10 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
                 || (names.contains(name) && beans.getMergedBeanDefinition(name).isPrimary());
     }
 
-    /** Any bean that gets the {@code KafkaAdmin} could create topics with it. */
+    /**
+     * Verifies {@code quorate.cluster-id} as soon as the primary {@code KafkaAdmin} exists, because any bean that gets it could create
+     * topics in the wrong cluster.
+     */
     private void requireClusterId(KafkaAdmin admin) {
         QuorateProperties properties = beans.getBean(QuorateProperties.class);
         String id = properties.clusterId();

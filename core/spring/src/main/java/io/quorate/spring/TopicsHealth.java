@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the health endpoint says, independent of the line of Spring Boot. */
+/** The status and the reason that the health endpoint shows, independent of the version of Spring Boot. */
 record TopicsHealth(TopicReadiness.Status status, String reason) {
     /** The worst status, with the reasons for it. */
     static TopicsHealth worst(List<TopicsHealth> parts) {
@@ -48,7 +48,10 @@ record TopicsHealth(TopicReadiness.Status status, String reason) {
                 .orElse("");
     }
 
-    /** From the monitor's own diagnosis of an outage, so that a request opens no connection. The reason of a stale snapshot lacks the cause. */
+    /**
+     * Returns the cause and the remedy of an outage, to be appended to {@code reason}, which lacks the cause if the snapshot is stale. They
+     * come from the monitor's latest snapshot, so that a health request opens no connection.
+     */
     private static String diagnosis(HealthMonitor monitor, String reason) {
         return outage(monitor)
                 .map(finding ->

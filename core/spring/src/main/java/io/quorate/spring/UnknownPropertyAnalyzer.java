@@ -20,7 +20,10 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Says which property is meant where one below {@code quorate} is misspelt. Comes before Spring Boot's own, which only says that it is. */
+/**
+ * Suggests the intended property when the start fails on a misspelled one under {@code quorate}. It runs before Spring Boot's own analyzer,
+ * which only reports that the property is unknown.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfigurationPropertiesException> {
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("quorate");
@@ -43,7 +46,7 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
         return "There is no property " + property.getName() + place + ". " + advice(property.getName());
     }
 
-    /** Goes down as far as the name is right, and looks there for what is meant. */
+    /** Follows the name to its first unknown element, and suggests the most similar property at that level, or lists the valid ones. */
     static String advice(ConfigurationPropertyName name) {
         Class<?> level = QuorateProperties.class;
         String right = "quorate";

@@ -30,7 +30,10 @@ import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.TopicPartitionOffset;
 
-/** Warns about the topics of listeners and Kafka Streams that nobody declared. It never stops an application, and hardly delays it. */
+/**
+ * Warns about the topics that listeners and Kafka Streams use but that are not declared. {@link TopicsAtStart} runs it before the listeners
+ * start. It never stops the application, and delays it by at most {@code HEAD_START}.
+ */
 final class UsedTopics implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(UsedTopics.class);
 
@@ -58,7 +61,7 @@ final class UsedTopics implements AutoCloseable {
         this.connections = connections;
     }
 
-    /** Closes the connections when it is done. */
+    /** Collects the topics in use, inspects them in a background thread, and closes the connections when that is done. */
     void inspect(Set<String> declared) {
         for (KafkaListenerEndpointRegistry registry : context.getBeansOfType(
                         KafkaListenerEndpointRegistry.class, false, false)
@@ -98,6 +101,7 @@ final class UsedTopics implements AutoCloseable {
         Map<String, Object> configs = new HashMap<>(factory.getConfigurationProperties());
         configs.putAll(asMap(container.getContainerProperties().getKafkaConsumerProperties()));
         Usage usage = usage(configs);
+        // A container for a retry topic names its main listener, from whose topics it gets the failed records.
         List<String> mainTopics = Optional.ofNullable(container.getMainListenerId())
                 .map(registry::getListenerContainer)
                 .map(UsedTopics::topics)

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The files of an application that count under some profiles, as Spring Boot chooses them: {@code application.yml} and {@code
- * application.properties}, then those for each profile; the later wins, and {@code .properties} over YAML
- * (StandardConfigDataLocationResolver).
+ * Reads an application's files in Spring Boot's order: {@code application.yml} and {@code application.properties}, then the files of each
+ * active profile. A later file overrides an earlier one, and {@code .properties} overrides YAML (see
+ * {@code StandardConfigDataLocationResolver}).
  */
 final class ApplicationFiles {
     private static final List<String> EXTENSIONS = List.of("yaml", "yml", "properties");
 
     private ApplicationFiles() {}
 
-    /** Reads a file and those beside it; one of another kind alone. */
+    /** Reads a file together with its siblings. A file that is neither YAML nor {@code .properties} is read alone. */
     static ApplicationSettings read(Path file, List<String> profiles) throws IOException {
         String name = String.valueOf(file.getFileName());
         int dot = name.lastIndexOf('.');
@@ -28,18 +28,18 @@ final class ApplicationFiles {
         String base = name.substring(0, dot);
         List<Document> documents = documents(file, base);
         for (String profile :
-                naming(file, () -> Profiles.of(documents, profiles)).inOrder()) {
+                withFileNameInErrors(file, () -> Profiles.of(documents, profiles)).inOrder()) {
             documents.addAll(documents(file, base + "-" + profile));
         }
-        return naming(file, () -> ApplicationSettings.of(documents, profiles));
+        return withFileNameInErrors(file, () -> ApplicationSettings.of(documents, profiles));
     }
 
     static ApplicationSettings alone(Path file, List<String> profiles) throws IOException {
         List<Document> documents = SettingsFormat.documents(file);
-        return naming(file, () -> ApplicationSettings.of(documents, profiles));
+        return withFileNameInErrors(file, () -> ApplicationSettings.of(documents, profiles));
     }
 
-    private static <T> T naming(Path file, Supplier<T> step) {
+    private static <T> T withFileNameInErrors(Path file, Supplier<T> step) {
         try {
             return step.get();
         } catch (IllegalArgumentException e) {

@@ -13,22 +13,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** The settings of an application with the order of precedence and the spellings of Spring Boot. Immutable. */
+/**
+ * The settings in an application's configuration files, with Spring Boot's profiles, order of precedence and relaxed names. The audit of
+ * client config files reads them through this class. Immutable.
+ */
 public final class ApplicationSettings {
-    /** The strongest first. */
+    /** The active documents, with the highest precedence first. */
     private final List<Document> documents;
 
     private final Map<String, String> variables;
     private final Set<String> profiles;
-    private final List<String> leftOut;
+    private final List<String> inactiveProfiles;
 
     private ApplicationSettings(
-            List<Document> documents, Map<String, String> variables, Set<String> profiles, List<String> leftOut) {
+            List<Document> documents, Map<String, String> variables, Set<String> profiles, List<String> inactiveProfiles) {
         this.documents = List.copyOf(documents);
         this.variables = Map.copyOf(variables);
         this.profiles = Set.copyOf(profiles);
-        this.leftOut = List.copyOf(leftOut);
-        // Values are filled in when they are asked for; a file that would exceed the limits then is refused now.
+        this.inactiveProfiles = List.copyOf(inactiveProfiles);
+        // Placeholders are resolved on demand. Resolve them all once here, to reject a file that exceeds the limits.
         Placeholders all = new Placeholders(this::value);
         documents.forEach(document -> document.asWritten().values().forEach(all::fill));
     }
@@ -48,13 +51,13 @@ public final class ApplicationSettings {
     }
 
     /**
-     * Reads a file and those beside it that count under some profiles.
+     * Reads a file together with its siblings, such as {@code application-prod.yml} if that profile is active.
      *
      * @param file the file
-     * @param profiles what the application is started with; if there are none, those that the files name
+     * @param profiles the active profiles; if empty, those that the files activate
      * @return the settings
      * @throws IOException if a file cannot be read
-     * @throws IllegalArgumentException if a file is not in its format
+     * @throws IllegalArgumentException if a file is malformed
      */
     public static ApplicationSettings read(Path file, List<String> profiles) throws IOException {
         return ApplicationFiles.read(file, profiles);
@@ -73,12 +76,12 @@ public final class ApplicationSettings {
     }
 
     /**
-     * Reads variables of an environment.
+     * Reads a file of environment variables.
      *
-     * @param file with a line for each
-     * @return their values by their names
-     * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if a line is no variable
+     * @param file a file with one {@code NAME=value} on each line
+     * @return the values by name
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if a line has another form
      */
     public static Map<String, String> readVariables(Path file) throws IOException {
         try {
@@ -91,60 +94,48 @@ public final class ApplicationSettings {
     }
 
     /**
-     * Reads a text alone, without profiles.
+     * Parses the content of one file, without profiles.
      *
-     * @param text what stands in a file
-     * @param format its form
+     * @param text the content
+     * @param format its format
      * @return the settings
-     * @throws IllegalArgumentException if it is not in this form
+     * @throws IllegalArgumentException if the text is not in this format
      */
     public static ApplicationSettings parse(String text, SettingsFormat format) {
         return of(format.documents(text), List.of());
     }
 
     /**
-     * Adds the variables of the environment, which fill in placeholders.
+     * Returns a copy with environment variables, which resolve placeholders.
      *
-     * @param environment the variables by their names
-     * @param settings what the application takes from them, by the names of settings; they win over those of files
-     * @return all settings
+     * @param environment the variables by name
+     * @param settings the settings that the variables stand for; they override those of the files
+     * @return the combined settings
      */
     public ApplicationSettings with(Map<String, String> environment, Map<String, String> settings) {
         List<Document> all = new ArrayList<>(documents);
         all.add(0, new Document(settings));
-        return new ApplicationSettings(all, environment, profiles, leftOut);
+        return new ApplicationSettings(all, environment, profiles, inactiveProfiles);
     }
 
-    /**
-     * Returns the profiles that count.
-     *
-     * @return their names; {@code default} if there are no others
-     */
+    /** {@return the active profiles; {@code default} if there are no others} */
     public Set<String> profiles() {
         return profiles;
     }
 
-    /** {@return the profiles of documents that do not count} */
+    /** {@return the profile expressions of the documents that are not active} */
     public List<String> leftOut() {
-        return leftOut;
+        return inactiveProfiles;
     }
 
-    /**
-     * Returns everything that counts.
-     *
-     * @return the strongest setting for each name, by the name's plain spelling
-     */
+    /** {@return the setting with the highest precedence for each name, by the name's {@link SettingName#plain()} form} */
     public Map<String, Setting> all() {
         Map<String, Setting> all = new LinkedHashMap<>();
         documents.forEach(document -> document.settings().forEach(all::putIfAbsent));
         return all;
     }
 
-    /**
-     * Returns everything that counts, where each spelling is a name of its own.
-     *
-     * @return values by names as they are written
-     */
+    /** {@return the values of the active documents by their names as written, so that two spellings of a name are two entries} */
     public Map<String, String> asWritten() {
         Map<String, String> all = new LinkedHashMap<>();
         documents.forEach(document -> document.asWritten().forEach(all::putIfAbsent));
@@ -166,10 +157,10 @@ public final class ApplicationSettings {
     }
 
     /**
-     * Looks a list up, which stands whole in one document.
+     * Looks up a list. It comes entirely from the document with the highest precedence that has it.
      *
-     * @param name in any spelling
-     * @return its items with their placeholders
+     * @param name the name in any spelling
+     * @return the items, with unresolved placeholders
      */
     public Optional<List<String>> list(String name) {
         return documents.stream()
@@ -178,10 +169,10 @@ public final class ApplicationSettings {
     }
 
     /**
-     * Looks a map up, to which all documents add.
+     * Looks up a map. Its entries are merged from all active documents.
      *
-     * @param name in any spelling, without brackets
-     * @return the strongest setting for each key
+     * @param name the name in any spelling, without brackets
+     * @return the setting with the highest precedence for each key
      */
     public Map<String, Setting> map(String name) {
         SettingName parent = SettingName.of(name);
@@ -219,10 +210,10 @@ public final class ApplicationSettings {
     }
 
     /**
-     * A text whose placeholders were filled in.
+     * A text whose placeholders were resolved as far as possible.
      *
      * @param text the text
-     * @param open whether somebody else has to fill in the rest
+     * @param open whether an unresolved placeholder remains in it
      */
     public record Filled(String text, boolean open) {}
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Settings that stand together in a file, and count only under some profiles. */
+/** One document of a settings file, such as the part between two {@code ---} lines of YAML. It may be active only for some profiles. */
 final class Document {
     private static final String ON_PROFILE = "spring.config.activate.on-profile";
 
@@ -19,7 +19,7 @@ final class Document {
         this.entries = entries;
         entries.forEach((name, value) -> {
             Setting setting = new Setting(name, SettingName.of(name), value);
-            // Where one setting has two spellings, the usual one counts.
+            // If a setting is written in two spellings, the one in lower case without underscores wins.
             settings.merge(
                     setting.parsed().plain(), setting, (one, two) -> one.isUsual() || !two.isUsual() ? one : two);
         });
@@ -37,7 +37,7 @@ final class Document {
         return Optional.ofNullable(settings.get(SettingName.of(name).plain()));
     }
 
-    /** A list is one text with commas, or an item for each index. */
+    /** Returns a list, which is written either as one comma-separated value or as {@code name[0]}, {@code name[1]} and so on. */
     Optional<List<String>> list(String name) {
         Optional<Setting> text = get(name);
         if (text.isPresent()) {
@@ -62,7 +62,7 @@ final class Document {
         return items;
     }
 
-    /** The expressions that say for which profiles this counts; empty for all. */
+    /** Returns the profile expressions that activate this document; empty if it is always active. */
     List<String> profiles() {
         return list(ON_PROFILE).orElse(List.of());
     }

@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /** Fills in {@code ${name:default}}, where names, defaults and values may have placeholders themselves. */
 final class Placeholders {
-    /** Below this, names are not looked up, so that a placeholder that refers to itself stays open. */
+    /** Names are not looked up beyond this depth, so that a placeholder that refers to itself stays unresolved. */
     private static final int DEEPEST_LOOKUP = 20;
 
     private static final int DEEPEST = 100;
@@ -15,7 +15,7 @@ final class Placeholders {
     private static final int MOST_LOOKUPS = 200_000;
 
     private final Function<String, Optional<String>> values;
-    private boolean open;
+    private boolean hasUnresolved;
     private long characters;
     private int lookups;
 
@@ -25,9 +25,9 @@ final class Placeholders {
     }
 
     Filled fill(String text) {
-        open = false;
+        hasUnresolved = false;
         String filled = fill(text, 0);
-        return new Filled(filled, open);
+        return new Filled(filled, hasUnresolved);
     }
 
     private String fill(String text, int depth) {
@@ -54,7 +54,7 @@ final class Placeholders {
         return filled.append(text, from, text.length()).toString();
     }
 
-    /** Where the placeholder ends that begins before {@code from}; -1 if nowhere. */
+    /** Returns the index of the brace that closes the placeholder whose content starts at {@code from}; -1 if there is none. */
     private static int end(String text, int from) {
         int depth = 0;
         for (int i = from; i < text.length(); i++) {
@@ -81,7 +81,7 @@ final class Placeholders {
         if (colon >= 0) {
             return fill(inside.substring(colon + 1), depth + 1);
         }
-        open = true;
+        hasUnresolved = true;
         return "${" + name + "}";
     }
 }

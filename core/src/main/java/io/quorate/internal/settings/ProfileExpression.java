@@ -3,7 +3,10 @@ package io.quorate.internal.settings;
 
 import java.util.Set;
 
-/** An expression such as {@code prod & !(eu | us)}, as Spring's {@code Profiles} reads it: not, then and or or, parentheses. */
+/**
+ * Evaluates an expression such as {@code prod & !(eu | us)} against the active profiles, as Spring's {@code Profiles} does. It is a
+ * recursive descent parser in which {@code !} binds more tightly than {@code &} and {@code |}.
+ */
 final class ProfileExpression {
     private static final int DEEPEST = 100;
 
@@ -19,7 +22,7 @@ final class ProfileExpression {
 
     static boolean matches(String text, Set<String> active) {
         ProfileExpression reader = new ProfileExpression(text, active);
-        boolean matches = reader.joined();
+        boolean matches = reader.readExpression();
         if (reader.at < text.length()) {
             throw reader.malformed();
         }
@@ -27,45 +30,45 @@ final class ProfileExpression {
     }
 
     /** Terms with one kind of operator between them; Spring refuses to mix them without parentheses. */
-    private boolean joined() {
-        boolean matches = term();
+    private boolean readExpression() {
+        boolean matches = readTerm();
         char operator = 0;
-        while (next() == '&' || next() == '|') {
-            if (operator != 0 && operator != next()) {
+        while (skipSpacesAndPeek() == '&' || skipSpacesAndPeek() == '|') {
+            if (operator != 0 && operator != skipSpacesAndPeek()) {
                 throw malformed();
             }
-            operator = next();
+            operator = skipSpacesAndPeek();
             at++;
-            boolean other = term();
+            boolean other = readTerm();
             matches = operator == '&' ? matches && other : matches || other;
         }
         return matches;
     }
 
-    private boolean term() {
+    private boolean readTerm() {
         depth++;
         if (depth > DEEPEST) {
             throw new IllegalArgumentException(
                     "spring.config.activate.on-profile is nested more than " + DEEPEST + " levels deep");
         }
-        boolean matches = operand();
+        boolean matches = readOperand();
         depth--;
         return matches;
     }
 
-    private boolean operand() {
-        if (next() == '!') {
+    private boolean readOperand() {
+        if (skipSpacesAndPeek() == '!') {
             at++;
-            return !term();
+            return !readTerm();
         }
-        if (next() == '(') {
+        if (skipSpacesAndPeek() == '(') {
             at++;
-            boolean inner = joined();
-            if (next() != ')') {
+            boolean inner = readExpression();
+            if (skipSpacesAndPeek() != ')') {
                 throw malformed();
             }
             at++;
-            next();
+            skipSpacesAndPeek();
             return inner;
         }
         int begin = at;
@@ -79,7 +82,7 @@ final class ProfileExpression {
         return active.contains(profile);
     }
 
-    private char next() {
+    private char skipSpacesAndPeek() {
         while (at < text.length() && text.charAt(at) == ' ') {
             at++;
         }

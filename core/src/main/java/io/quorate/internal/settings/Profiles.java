@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The profiles that an application runs with: those it is started with, or those that its files name, with the members of their
- * groups; {@code default} if there are none.
+ * The active profiles of an application: those that it is started with or that its files activate, and the members of their groups;
+ * {@code default} if there are none.
  *
- * @param inOrder the later wins
+ * @param inOrder the profiles, in rising order of precedence
  */
 record Profiles(List<String> inOrder) {
     private static final int MOST = 200;
 
-    /** Documents for some profiles have no say in which profiles there are. */
+    /** Determines the active profiles. Documents that depend on a profile themselves are ignored for this. */
     static Profiles of(List<Document> documents, List<String> given) {
         List<Document> deciding =
                 documents.stream().filter(one -> one.profiles().isEmpty()).toList();

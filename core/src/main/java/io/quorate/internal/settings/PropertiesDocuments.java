@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Documents of a properties file, which a line {@code #---} or {@code !---} parts. */
+/** Splits a properties file into documents at the lines {@code #---} and {@code !---}, and parses each of them. */
 final class PropertiesDocuments {
     private static final Pattern OF_CODE = Pattern.compile("[(){};,]|^<");
 
@@ -19,8 +19,8 @@ final class PropertiesDocuments {
         String before = "";
         for (String line : text.split("\\R", -1)) {
             boolean isNext = line.matches("[#!]---\\s*");
-            // After a comment of the same kind the line is one more comment, and after a backslash it is a part of a
-            // value.
+            // The line is no separator after a comment with the same marker, where it is one more comment, or after a
+            // backslash, where it continues a value.
             if (isNext && !before.startsWith(line.substring(0, 1)) && !before.endsWith("\\")) {
                 documents.add(entries(document.toString()));
                 document.setLength(0);

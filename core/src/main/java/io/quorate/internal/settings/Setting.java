@@ -4,11 +4,11 @@ package io.quorate.internal.settings;
 import java.util.Locale;
 
 /**
- * A setting of an application.
+ * A setting as it is written in an application's configuration.
  *
- * @param name as it is written, with all levels
- * @param parsed the name in its levels
- * @param value its text, with placeholders
+ * @param name the full name in its original spelling
+ * @param parsed the name, split into its elements
+ * @param value the value, with unresolved placeholders
  */
 public record Setting(String name, SettingName parsed, String value) {
     boolean isUsual() {

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The name of a setting, which Spring Boot takes in many spellings: {@code batch-size}, {@code batchSize} and {@code BATCH_SIZE}
- * are one. Keys of maps keep theirs, and stand in brackets if they have dots that are no levels.
+ * The name of a setting, with Spring Boot's relaxed binding: {@code batch-size}, {@code batchSize} and {@code BATCH_SIZE} are the same
+ * name. The keys of a map keep their spelling, and an element in brackets is taken literally, including its dots.
  *
- * @param elements its levels as they are written
+ * @param elements the levels of the name, as they are written
  */
 public record SettingName(List<Element> elements) {
     private static final Pattern NOT_PLAIN = Pattern.compile("[^a-z0-9]");
@@ -24,7 +24,7 @@ public record SettingName(List<Element> elements) {
      * @param bracketed whether it stands in brackets, and means exactly what it says
      */
     public record Element(String text, boolean bracketed) {
-        /** Only letters and digits count, and no capitals. */
+        /** Returns the letters and digits in lower case, or a bracketed element unchanged. */
         String plain() {
             return bracketed
                     ? "[" + text + "]"
@@ -72,9 +72,9 @@ public record SettingName(List<Element> elements) {
     }
 
     /**
-     * Returns the one spelling that all others have in common.
+     * Returns the canonical form, which is the same for all spellings of the name.
      *
-     * @return the levels in small letters and digits, with dots between them
+     * @return the levels, reduced to lower-case letters and digits unless they are in brackets, and joined by dots
      */
     public String plain() {
         return elements.stream().map(Element::plain).collect(Collectors.joining("."));

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The forms in which settings are kept. */
+/** The file formats from which settings can be read. */
 public enum SettingsFormat {
     /** As {@link java.util.Properties} reads them. */
     PROPERTIES,
@@ -42,9 +42,9 @@ public enum SettingsFormat {
             Map.entry("jar", "an archive"));
 
     /**
-     * Tells the form of a file by its name.
+     * Determines the format of a file from its name.
      *
-     * @throws IllegalArgumentException if nobody reads settings from such a file
+     * @throws IllegalArgumentException if the extension is that of an unsupported kind of file, such as source code or XML
      */
     public static SettingsFormat of(Path file) {
         String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);

@@ -13,7 +13,7 @@ final class SettingsLimits {
     private long characters;
     private long levels;
 
-    /** Checks a name, or the beginning of one: nesting repeats it in every name below. */
+    /** Returns the name, or throws if it is too long. Prefixes are checked too, because nesting repeats a prefix in every name below it. */
     static String name(String name) {
         if (name.length() > NAME_LENGTH) {
             throw new IllegalArgumentException("the name of a setting has more than " + NAME_LENGTH + " characters");

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Variables as Docker and shells take them from a file: {@code export NAME="value"}. */
+/** Parses a file of environment variables in the form that Docker and shells accept: {@code export NAME="value"}. */
 final class VariableLines {
     private static final Pattern LINE = Pattern.compile("\\s*(?:export\\s+)?([A-Za-z_][A-Za-z0-9_.-]*)=(.*)");
 

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a scalar without quotes becomes as text where it went through YAML 1.1, as in Spring Boot: {@code off} is false, {@code
- * 010} is 8, {@code 1_000} is 1000 and {@code 2:30} is 150 (yaml.org/type/int.html, bool.html, float.html).
+ * Converts an unquoted scalar to the text that Spring Boot gets under the rules of YAML 1.1: {@code off} is false, {@code 010} is 8,
+ * {@code 1_000} is 1000 and {@code 2:30} is 150 (yaml.org/type/int.html, bool.html, float.html).
  */
 final class YamlScalar {
     private static final Set<String> TRUE = Set.of("yes", "true", "on");
@@ -19,18 +19,18 @@ final class YamlScalar {
     private static final Pattern OCTAL = Pattern.compile("[-+]?0_*[0-7][0-7_]*");
     private static final Pattern HEXADECIMAL = Pattern.compile("[-+]?0x_*[0-9a-fA-F][0-9a-fA-F_]*");
     private static final Pattern BINARY = Pattern.compile("[-+]?0b_*[01][01_]*");
-    private static final Pattern SIXTIES = Pattern.compile("[-+]?[1-9][0-9_]*(?::[0-5]?[0-9])++");
+    private static final Pattern BASE_60 = Pattern.compile("[-+]?[1-9][0-9_]*(?::[0-5]?[0-9])++");
     private static final Pattern FLOAT = Pattern.compile(
             "[-+]?[0-9][0-9_]*\\.[0-9_]*([eE][-+]?[0-9]+)?|[-+]?[0-9][0-9_]*[eE][-+]?[0-9]+|\\.[0-9][0-9_]*([eE][-+]?[0-9]+)?");
 
     private YamlScalar() {}
 
     static String text(String plain) {
-        // SnakeYAML takes no longer text for a number.
+        // SnakeYAML does not read a scalar of this length as a number.
         if (plain.length() > 1_024) {
             return plain;
         }
-        String word = hasOneCase(plain) ? plain.toLowerCase(Locale.ROOT) : plain;
+        String word = hasKeywordCase(plain) ? plain.toLowerCase(Locale.ROOT) : plain;
         if (NULL.contains(word)) {
             return "";
         }
@@ -50,19 +50,19 @@ final class YamlScalar {
         if (BINARY.matcher(plain).matches()) {
             return new BigInteger(digits.replaceFirst("0b", ""), 2).toString();
         }
-        if (SIXTIES.matcher(plain).matches()) {
-            return sixties(digits);
+        if (BASE_60.matcher(plain).matches()) {
+            return parseBase60(digits);
         }
         return FLOAT.matcher(plain).matches() ? String.valueOf(Double.parseDouble(digits)) : plain;
     }
 
-    /** {@code On} and {@code ON} are words, {@code oN} is none. */
-    private static boolean hasOneCase(String text) {
+    /** Whether the text is in lower case, capitalized or in upper case. {@code On} and {@code ON} are keywords, but {@code oN} is not. */
+    private static boolean hasKeywordCase(String text) {
         String rest = text.isEmpty() ? "" : text.substring(1);
         return rest.equals(rest.toLowerCase(Locale.ROOT)) || text.equals(text.toUpperCase(Locale.ROOT));
     }
 
-    private static String sixties(String digits) {
+    private static String parseBase60(String digits) {
         boolean negative = digits.startsWith("-");
         BigInteger sum = BigInteger.ZERO;
         for (String part : digits.substring(negative ? 1 : 0).split(":", -1)) {

@@ -55,7 +55,10 @@ final class YamlSettings {
         return SettingsLimits.name(name + (name.isEmpty() || own.text().startsWith("[") ? "" : ".") + own.text());
     }
 
-    /** What is merged yields to what stands beside it, also where one is written {@code a.b} and the other nested. */
+    /**
+     * Adds a value to the current document. A value from a YAML merge key never replaces another, even if one name is written as
+     * {@code a.b} and the other is nested.
+     */
     private void put(String name, String value, boolean merged) {
         limits.count(name);
         documents.get(documents.size() - 1).merge(name, value, (first, second) -> merged ? first : second);

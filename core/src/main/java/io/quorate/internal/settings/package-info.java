@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Files of settings as applications have them: properties and YAML, documents, profiles, placeholders. */
+/** Reads the configuration files of applications as Spring Boot does, with documents, profiles and placeholders, for the client audit. */
 @NullMarked
 package io.quorate.internal.settings;
 
