@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Counts by broker the replicas that are out of sync, and looks for what explains it. */
+/** Counts each broker's out-of-sync replicas and finds the likely causes. {@link PartitionScan} fills it during one health check. */
 final class BehindTally {
-    /** Less is no more than the segment that is just being written or deleted. */
-    private static final long FAR_BEHIND = 1 << 20;
+    /** A smaller difference in size is ignored, because it may be only the segment that is being written or deleted. */
+    private static final long FAR_BEHIND_BYTES = 1 << 20;
 
     private final ClusterState state;
     private final Roster roster;
@@ -38,14 +38,14 @@ final class BehindTally {
         private long missingBytes;
     }
 
-    /** Since when brokers have been behind and what they did before, and now. */
+    /** The memory of the health checks and the current time, which together give how long a broker has been behind. */
     record Since(HealthMemory memory, Instant now) {}
 
     /**
-     * Adds a partition that has replicas out of sync.
+     * Counts the out-of-sync replicas of a partition against their brokers.
      *
-     * @param adding the replicas that a reassignment is adding: they have a right to be out of sync; null if there is none
-     * @return false if all that are out of sync are just being added
+     * @param adding the replicas that a reassignment is adding, which are expected to be out of sync; null if there is no reassignment
+     * @return whether any replica was counted; false if every out-of-sync replica is being added
      */
     boolean add(Topic topic, int index, @Nullable List<Integer> adding) {
         boolean found = false;
@@ -75,7 +75,7 @@ final class BehindTally {
         TopicPartition partition = topic.topicPartition(index);
         long own = dirs.stream().mapToLong(dir -> dir.size(partition).orElse(0)).sum();
         long missing = state.sizeOf(partition).orElse(0) - own;
-        return missing < FAR_BEHIND ? 0 : missing;
+        return missing < FAR_BEHIND_BYTES ? 0 : missing;
     }
 
     Set<Integer> nodeIds() {
@@ -85,14 +85,14 @@ final class BehindTally {
     /** The brokers that are behind, the one with most replicas first. */
     List<BehindBroker> brokers(Since since) {
         return byBroker.entrySet().stream()
-                .map(entry -> behind(entry.getKey(), entry.getValue(), since))
+                .map(entry -> diagnoseBroker(entry.getKey(), entry.getValue(), since))
                 .sorted(Comparator.comparingInt(BehindBroker::partitions)
                         .reversed()
                         .thenComparingInt(BehindBroker::nodeId))
                 .toList();
     }
 
-    private BehindBroker behind(int nodeId, Tally tally, Since since) {
+    private BehindBroker diagnoseBroker(int nodeId, Tally tally, Since since) {
         Set<BehindBroker.Cause> causes = EnumSet.copyOf(tally.causes);
         if (!roster.isOnline(nodeId)) {
             causes.add(BehindBroker.Cause.BROKER_DOWN);

@@ -13,30 +13,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Where a broker is between going and being back, as far as looks tell.
+ * The stage of a broker's outage or restart, derived from consecutive health checks. A broker that is online and has caught up has no
+ * phase.
  *
- * <p>A fenced broker that follows the metadata log is alive: it starts, or has just shut down. One that dies is fenced only when
- * its session has ended, so it has been silent for that long by then.
+ * <p>A fenced broker that fetches the metadata log is alive: it is starting, or has just shut down. A broker that crashes is fenced only
+ * when its session has expired, so by then it has not fetched for a whole session timeout.
  */
 enum BrokerPhase {
-    /** Not online, and nobody knows why. */
+    /** The broker is offline, and nothing indicates that it is starting or was shut down. */
     GONE,
-    /** It followed the metadata log until it was fenced, a moment ago: it told the controllers that it goes. */
+    /** The broker was just fenced and fetched the metadata log until then, which indicates a controlled shutdown. */
     SHUTTING_DOWN,
-    /** The same, and it follows no more. */
+    /** The broker was shutting down, and has stopped fetching the metadata log. */
     SHUT_DOWN,
-    /** It follows the metadata log and is fenced. */
+    /** The broker is fenced and fetches the metadata log, and was not observed to go from online to fenced just before. */
     STARTING,
-    /** It was gone, is online again, and has replicas that are out of sync. */
+    /** The broker was offline, is online again, and still has out-of-sync replicas. */
     BACK;
 
     private static final String SESSION_TIMEOUT = "broker.session.timeout.ms";
     private static final int DEFAULT_SESSION_MILLIS = 9_000;
 
-    /** The phases now, of those who are in one; {@code before} is empty at the first look. */
+    /**
+     * Returns the current phase of each broker that has one.
+     *
+     * @param behind the brokers that have out-of-sync replicas
+     * @param before the phases at the previous check; empty at the first check
+     */
     static Map<Integer, BrokerPhase> next(
             ClusterState now, Roster roster, Collection<Integer> behind, Optional<Map<Integer, BrokerPhase>> before) {
-        Duration alive = aliveWithin(now);
+        Duration alive = maxSilenceOfLiveBroker(now);
         Map<Integer, BrokerPhase> phases = new TreeMap<>();
         TreeSet<Integer> nodeIds = new TreeSet<>(behind);
         now.brokers().orElse(List.of()).stream()
@@ -47,7 +53,7 @@ enum BrokerPhase {
             if (!roster.isOnline(nodeId)) {
                 boolean wasOnline = before.isPresent()
                         && last.filter(phase -> phase != BACK).isEmpty();
-                phases.put(nodeId, ofAbsent(isAlive(now, nodeId, alive), wasOnline, last.orElse(GONE)));
+                phases.put(nodeId, phaseOfOfflineBroker(isAlive(now, nodeId, alive), wasOnline, last.orElse(GONE)));
             } else if (last.isPresent()) {
                 phases.put(nodeId, BACK);
             }
@@ -55,7 +61,7 @@ enum BrokerPhase {
         return phases;
     }
 
-    private static BrokerPhase ofAbsent(boolean isAlive, boolean wasOnline, BrokerPhase last) {
+    private static BrokerPhase phaseOfOfflineBroker(boolean isAlive, boolean wasOnline, BrokerPhase last) {
         if (isAlive) {
             return wasOnline || last == SHUTTING_DOWN ? SHUTTING_DOWN : STARTING;
         }
@@ -69,8 +75,8 @@ enum BrokerPhase {
                 .isPresent();
     }
 
-    /** Half a session: whoever dies has been silent for longer when it is fenced. */
-    private static Duration aliveWithin(ClusterState now) {
+    /** Returns half of the shortest session timeout. A crashed broker has been silent for longer than that when it is fenced. */
+    private static Duration maxSilenceOfLiveBroker(ClusterState now) {
         int shortest = now.brokerConfigs().orElse(Map.<Integer, ConfigSet>of()).values().stream()
                 .flatMapToInt(configs -> configs.intValue(SESSION_TIMEOUT).stream())
                 .min()

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Judges who is there. */
+/** The part of {@link HealthCheck} that finds missing brokers and racks, silent brokers and stale registrations. */
 final class BrokerRules {
     private final ClusterState state;
     private final HealthPolicy policy;
@@ -30,9 +30,9 @@ final class BrokerRules {
 
     List<HealthFinding> check(HealthMemory memory) {
         List<HealthFinding> findings = new ArrayList<>();
-        List<Integer> stale = stale(memory.fencedSince());
+        List<Integer> stale = staleRegistrations(memory.fencedSince());
         List<BrokerFinding.Missing> missing = new ArrayList<>();
-        for (int nodeId : wanted()) {
+        for (int nodeId : brokersExpectedOnline()) {
             if (!roster.isOnline(nodeId) && !stale.contains(nodeId)) {
                 missing.add(new BrokerFinding.Missing(nodeId, absence(nodeId, memory)));
             }
@@ -78,8 +78,11 @@ final class BrokerRules {
         return roster.indexOf(nodeId) >= 0 ? BrokerFinding.Absence.FENCED : BrokerFinding.Absence.NOT_REGISTERED;
     }
 
-    /** Everybody who should be online. */
-    private Set<Integer> wanted() {
+    /**
+     * Returns the brokers that should be online: those that host a replica, and those that the policy expects or, if it names none, all
+     * registered brokers. Returns none if the brokers could not be read.
+     */
+    private Set<Integer> brokersExpectedOnline() {
         Set<Integer> wanted = new TreeSet<>(holders);
         if (state.brokers().value().isEmpty()) {
             return Set.of();
@@ -90,8 +93,8 @@ final class BrokerRules {
         return wanted;
     }
 
-    /** Fenced for long, nobody wants them, and it is known that no replica is on them. */
-    private List<Integer> stale(Map<Integer, Instant> fencedSince) {
+    /** Returns the brokers that have been fenced for long, are not expected by the policy, and are known to host no replica. */
+    private List<Integer> staleRegistrations(Map<Integer, Instant> fencedSince) {
         return state.brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
                 .map(Broker::nodeId)

@@ -21,7 +21,10 @@ final class Few {
 
     private Few() {}
 
-    /** How many, of what, and the first of them; what is said of them comes after: {@code 2 topics (a, b) have}. */
+    /**
+     * Returns a count with the first few items in parentheses, for example {@code 2 topics (a, b) have}. {@code one} and {@code many} are a
+     * noun, optionally followed by a verb, which goes after the parentheses.
+     */
     static String counted(Collection<?> all, String one, String many) {
         String counted = Text.count(all.size(), one, many);
         int verb = counted.lastIndexOf(' ');

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** Explains a log dir that is low on space: what fills it, and which goal is worth planning. */
+/** Explains the fullest log dir for {@link LogDirFinding.Filling}: what fills it, and which reassignment goal could free enough space. */
 final class FillingDisk {
     private static final int TOPICS_SHOWN = 3;
 
-    /** A relief aims this far below the warning, so that the next records do not raise it again. */
+    /** The suggested target usage is this far below the warning threshold, so that new records do not raise the warning again at once. */
     private static final double MARGIN = 0.05;
 
     private final int nodeId;
@@ -37,10 +37,10 @@ final class FillingDisk {
     }
 
     Explanation explain(Optional<String> tiered) {
-        return new Explanation(contents(), goal(), tiered);
+        return new Explanation(describeContents(), suggestGoal(), tiered);
     }
 
-    private String contents() {
+    private String describeContents() {
         Map<String, Long> topics = new TreeMap<>();
         dir.sizes().forEach((partition, size) -> topics.merge(partition.topic(), size, Long::sum));
         List<String> largest = topics.entrySet().stream()
@@ -58,7 +58,7 @@ final class FillingDisk {
                 + "; other files and reserved space take " + Text.bytes(other) + " of its volume.";
     }
 
-    private String goal() {
+    private String suggestGoal() {
         if (sum(dir.sizes()) < excess) {
             return "Moving or deleting its replicas would not free enough.";
         }
@@ -74,7 +74,11 @@ final class FillingDisk {
                 : "No other broker is known to be able to take enough replicas: add one, then plan " + relieve + ".";
     }
 
-    /** An estimate: only a plan considers racks, and how the replicas fit together. */
+    /**
+     * Whether the log dirs of these brokers have room for enough of this log dir's replicas to end the warning. A replica can move to a
+     * broker if it fits into one usable log dir there, and if that broker has no other replica of the partition. This is an estimate: only
+     * a plan considers racks, and how the replicas fit together.
+     */
     private boolean canTakeExcess(List<Integer> brokers) {
         Map<TopicPartition, Long> movable = new HashMap<>();
         long totalRoom = 0;

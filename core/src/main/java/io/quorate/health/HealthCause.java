@@ -52,7 +52,10 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
                         .collect(Collectors.joining());
     }
 
-    /** A voter outlasts its broker, a rack has its own guide, and the move that replaces a broker can be stuck. */
+    /**
+     * Whether the remedy of the cause may not be enough for this effect: removing a lost broker does not remove its voter, a lost rack has
+     * its own guide, and the reassignment that replaces a broker can be stuck.
+     */
     private static boolean needsItsOwnRemedy(HealthFinding effect) {
         return effect instanceof QuorumFinding
                 || effect instanceof RacksMissing
@@ -61,22 +64,25 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
                                 .anyMatch(broker -> broker.causes().contains(BehindBroker.Cause.REASSIGNMENT)));
     }
 
-    /** Puts what follows from a broker or disk that is gone below the finding on it; the worst comes first. */
+    /**
+     * Groups each finding under the finding about missing brokers, silent brokers or failed log dirs that explains it. Every other finding
+     * is a cause of its own. The worst cause comes first.
+     */
     static List<HealthCause> of(List<HealthFinding> findings) {
         Map<HealthFinding, List<HealthFinding>> effects = new LinkedHashMap<>();
         Map<HealthFinding, Set<Integer>> causes = new LinkedHashMap<>();
         findings.forEach(finding -> {
-            Set<Integer> gone = gone(finding);
+            Set<Integer> gone = failedBrokers(finding);
             if (!gone.isEmpty()) {
                 causes.put(finding, gone);
             }
         });
         Set<Integer> behind = findings.stream()
                 .filter(PartitionFinding.UnderReplicated.class::isInstance)
-                .flatMap(finding -> affected(finding, Set.of()).stream())
+                .flatMap(finding -> explainingNodes(finding, Set.of()).stream())
                 .collect(Collectors.toSet());
         for (HealthFinding finding : findings) {
-            Set<Integer> affected = causes.containsKey(finding) ? Set.of() : affected(finding, behind);
+            Set<Integer> affected = causes.containsKey(finding) ? Set.of() : explainingNodes(finding, behind);
             Optional<HealthFinding> cause = causes.entrySet().stream()
                     .filter(entry -> !affected.isEmpty() && entry.getValue().containsAll(affected))
                     .map(Map.Entry::getKey)
@@ -93,7 +99,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     }
 
     /** The brokers that a finding says are gone, or have lost a disk. */
-    private static Set<Integer> gone(HealthFinding finding) {
+    private static Set<Integer> failedBrokers(HealthFinding finding) {
         Set<Integer> gone = new HashSet<>();
         if (finding instanceof BrokerFinding.BrokersMissing missing) {
             missing.brokers().forEach(broker -> gone.add(broker.nodeId()));
@@ -105,8 +111,8 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
         return gone;
     }
 
-    /** The nodes on which a finding depends: if all of them are gone for one reason, it follows from that. */
-    private static Set<Integer> affected(HealthFinding finding, Set<Integer> behind) {
+    /** Returns the nodes whose failure would explain a finding. The finding is an effect of a cause that covers all of these nodes. */
+    private static Set<Integer> explainingNodes(HealthFinding finding, Set<Integer> behind) {
         Set<Integer> affected = new HashSet<>();
         if (finding instanceof QuorumFinding.Degraded degraded
                 && degraded.replaced().isEmpty()) {

@@ -132,7 +132,7 @@ public final class HealthCheck {
                         .isPresent();
     }
 
-    /** What was not seen now is remembered as it was. */
+    /** Returns the memory for the next check. A part that depends on a section that could not be read keeps its previous value. */
     private static HealthMemory remember(ClusterState now, HealthMemory before, Roster roster, BehindTally behind) {
         List<Integer> fenced = now.brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)

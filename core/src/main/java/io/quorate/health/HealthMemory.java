@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a verdict hands on to the next, so that a check can tell what lasts: since when a broker is fenced, since when
- * it has had replicas that are out of sync, and where it is between going and being back.
+ * What one health check passes on to the next inside {@link ClusterHealth}, so that a check knows how long a condition has lasted.
+ *
+ * @param fencedSince when each fenced broker was first observed as fenced
+ * @param behindSince when each broker with out-of-sync replicas was first observed to have some
+ * @param phases the phase of each broker that has one; empty until a check has read both brokers and topics
  */
 record HealthMemory(
         Map<Integer, Instant> fencedSince,
@@ -24,19 +27,19 @@ record HealthMemory(
         phases = phases.map(Map::copyOf);
     }
 
-    /** Where a broker is between going and being back; empty if it is there and well. */
+    /** Returns the stage of a broker's outage or restart; empty if none was observed. */
     Optional<BrokerPhase> phase(int nodeId) {
         return phases.map(all -> all.get(nodeId));
     }
 
-    /** Keeps since when it was so for those for whom it still is. */
+    /** Returns a start time for each of {@code nodeIds}: its time in {@code before}, or else {@code now}. Other nodes are dropped. */
     static Map<Integer, Instant> carried(Map<Integer, Instant> before, Collection<Integer> nodeIds, Instant now) {
         Map<Integer, Instant> carried = new HashMap<>();
         nodeIds.forEach(nodeId -> carried.put(nodeId, before.getOrDefault(nodeId, now)));
         return carried;
     }
 
-    /** How long it has been so; never negative, whatever the clock did. */
+    /** Returns the time since the node's entry in {@code since}; zero if it has no entry or the clock went back. */
     static Duration lasting(Map<Integer, Instant> since, int nodeId, Instant now) {
         Instant from = since.getOrDefault(nodeId, now);
         return from.isAfter(now) ? Duration.ZERO : Duration.between(from, now);

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Judges the disks. */
+/** The part of {@link HealthCheck} that finds failed, filling and cordoned log dirs. */
 final class LogDirRules {
     private final ClusterState state;
     private final HealthPolicy policy;
@@ -22,8 +22,8 @@ final class LogDirRules {
     private final List<LogDirFinding.Place> failed = new ArrayList<>();
     private final Map<LogDirFinding.Fill, LogDir> filling = new LinkedHashMap<>();
     private final List<LogDirFinding.Place> cordoned = new ArrayList<>();
-    private final Set<Integer> full = new TreeSet<>();
-    private String problem = "";
+    private final Set<Integer> brokersWithFullDir = new TreeSet<>();
+    private String firstProblem = "";
 
     private LogDirRules(ClusterState state, HealthPolicy policy) {
         this.state = state;
@@ -40,7 +40,7 @@ final class LogDirRules {
     private void add(int nodeId, LogDir dir) {
         LogDirFinding.Place place = new LogDirFinding.Place(nodeId, dir.path());
         dir.problem().ifPresent(what -> {
-            problem = failed.isEmpty() ? what : problem;
+            firstProblem = failed.isEmpty() ? what : firstProblem;
             failed.add(place);
         });
         dir.space().filter(space -> space.totalBytes() > 0).ifPresent(space -> {
@@ -49,7 +49,7 @@ final class LogDirRules {
                 filling.put(new LogDirFinding.Fill(place, usable, space.usableBytes()), dir);
             }
             if (usable < policy.usableCritical()) {
-                full.add(nodeId);
+                brokersWithFullDir.add(nodeId);
             }
         });
         if (dir.cordoned()) {
@@ -62,13 +62,13 @@ final class LogDirRules {
     }
 
     boolean isFull(int nodeId) {
-        return full.contains(nodeId);
+        return brokersWithFullDir.contains(nodeId);
     }
 
     List<HealthFinding> findings() {
         List<HealthFinding> findings = new ArrayList<>();
         if (!failed.isEmpty()) {
-            findings.add(new LogDirFinding.Failed(failed, problem));
+            findings.add(new LogDirFinding.Failed(failed, firstProblem));
         }
         if (!filling.isEmpty()) {
             List<LogDirFinding.Fill> fills = new ArrayList<>(filling.keySet());
@@ -78,7 +78,7 @@ final class LogDirRules {
             var topics = filling.values().stream().flatMap(one -> one.topics().stream());
             findings.add(new LogDirFinding.Filling(
                     PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.ofTiered(state, topics))),
-                    full.isEmpty() ? HealthSeverity.WARNING : HealthSeverity.CRITICAL));
+                    brokersWithFullDir.isEmpty() ? HealthSeverity.WARNING : HealthSeverity.CRITICAL));
         }
         if (!cordoned.isEmpty()) {
             findings.add(new LogDirFinding.Cordoned(cordoned));

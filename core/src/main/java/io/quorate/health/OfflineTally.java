@@ -18,27 +18,28 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions without leader, and which broker to start first: the one that brings most of them back without loss; then,
- * of what is left, the next. What cannot come back without loss comes last.
+ * Collects the offline partitions during a {@link PartitionScan}, and suggests the order in which to start brokers. The first broker is the
+ * one that recovers the most partitions without loss, the second recovers the most of the rest, and so on. Brokers whose recovery may lose
+ * records come last.
  */
 final class OfflineTally {
     private final Roster roster;
     private final List<TopicPartition> partitions = new ArrayList<>();
-    private final Map<Way, Integer> ways = new HashMap<>();
+    private final Map<Way, Integer> partitionCountByOption = new HashMap<>();
 
     OfflineTally(Roster roster) {
         this.roster = roster;
     }
 
-    /** Who may lead a partition again, and what becomes of its records then. */
+    /** The brokers that could lead an offline partition again, and whether records would be lost. */
     private record Way(Recovery recovery, Set<Integer> brokers) {}
 
     void add(Topic topic, int index) {
         partitions.add(topic.topicPartition(index));
-        ways.merge(way(topic.partition(index)), 1, Integer::sum);
+        partitionCountByOption.merge(recoveryOption(topic.partition(index)), 1, Integer::sum);
     }
 
-    private static Way way(Partition partition) {
+    private static Way recoveryOption(Partition partition) {
         Set<Integer> eligible = new TreeSet<>(Partitions.eligible(partition));
         return eligible.isEmpty()
                 ? new Way(Recovery.UNCLEAN, new TreeSet<>(partition.replicas()))
@@ -48,18 +49,18 @@ final class OfflineTally {
     }
 
     Optional<HealthFinding> finding() {
-        return partitions.isEmpty() ? Optional.empty() : Optional.of(new PartitionFinding.Offline(partitions, order()));
+        return partitions.isEmpty() ? Optional.empty() : Optional.of(new PartitionFinding.Offline(partitions, startOrder()));
     }
 
-    private List<StartFirst> order() {
+    private List<StartFirst> startOrder() {
         List<StartFirst> order = new ArrayList<>();
         for (Recovery recovery : Recovery.values()) {
-            List<Map.Entry<Way, Integer>> left = new ArrayList<>(ways.entrySet().stream()
+            List<Map.Entry<Way, Integer>> left = new ArrayList<>(partitionCountByOption.entrySet().stream()
                     .filter(way -> way.getKey().recovery() == recovery
                             && !way.getKey().brokers().isEmpty())
                     .toList());
             while (!left.isEmpty()) {
-                StartFirst next = best(left, recovery);
+                StartFirst next = bestBrokerToStart(left, recovery);
                 order.add(next);
                 left.removeIf(way -> way.getKey().brokers().contains(next.nodeId()));
             }
@@ -67,11 +68,11 @@ final class OfflineTally {
         return order;
     }
 
-    private StartFirst best(Collection<Map.Entry<Way, Integer>> left, Recovery recovery) {
+    private StartFirst bestBrokerToStart(Collection<Map.Entry<Way, Integer>> left, Recovery recovery) {
         Map<Integer, Integer> byBroker = new TreeMap<>();
         left.forEach(
                 way -> way.getKey().brokers().forEach(nodeId -> byBroker.merge(nodeId, way.getValue(), Integer::sum)));
-        // Of two that bring back as many, the one that is down: that which runs has not brought them back.
+        // On a tie, prefer the broker that is down: the one that is running has not recovered the partitions.
         Map.Entry<Integer, Integer> best = byBroker.entrySet().stream()
                 .min(Comparator.comparingInt((Map.Entry<Integer, Integer> found) -> -found.getValue())
                         .thenComparing(found -> roster.isOnline(found.getKey())))

@@ -18,15 +18,18 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over all partitions. It makes objects only of those that something is wrong with. */
+/**
+ * The part of {@link HealthCheck} that passes once over all partitions, and finds problems of leaders, ISRs and placement. It allocates
+ * objects only for partitions that have a problem.
+ */
 final class PartitionScan {
     private final ClusterState state;
     private final Roster roster;
     private final BehindTally behind;
-    private final Map<String, Map<Integer, List<Integer>>> added = new HashMap<>();
+    private final Map<String, Map<Integer, List<Integer>>> addingReplicas = new HashMap<>();
 
-    private final boolean[] holding;
-    private final Set<Integer> strangers = new TreeSet<>();
+    private final boolean[] hostsReplica;
+    private final Set<Integer> unregisteredHolders = new TreeSet<>();
     private final OfflineTally offline;
     private final List<TopicPartition> underMinIsr = new ArrayList<>();
     private final List<TopicPartition> atMinIsr = new ArrayList<>();
@@ -34,9 +37,9 @@ final class PartitionScan {
     private final List<TopicPartition> rackUnsafe = new ArrayList<>();
     private final List<TopicPartition> single = new ArrayList<>();
     private final List<TopicPartition> singleInternal = new ArrayList<>();
-    private final List<PlacementFinding.TopicSetting> spareless = new ArrayList<>();
-    private final Set<Gap> unread = new LinkedHashSet<>();
-    private int led;
+    private final List<PlacementFinding.TopicSetting> minIsrWithoutSpare = new ArrayList<>();
+    private final Set<Gap> gaps = new LinkedHashSet<>();
+    private int partitionsWithLeader;
     private int imbalanced;
 
     private PartitionScan(ClusterState state, Roster roster, BehindTally behind) {
@@ -44,9 +47,9 @@ final class PartitionScan {
         this.roster = roster;
         this.behind = behind;
         this.offline = new OfflineTally(roster);
-        this.holding = new boolean[roster.size()];
+        this.hostsReplica = new boolean[roster.size()];
         for (OngoingReassignment reassignment : state.reassignments().orElse(List.of())) {
-            added.computeIfAbsent(reassignment.partition().topic(), topic -> new HashMap<>())
+            addingReplicas.computeIfAbsent(reassignment.partition().topic(), topic -> new HashMap<>())
                     .put(reassignment.partition().partition(), reassignment.adding());
         }
     }
@@ -61,17 +64,17 @@ final class PartitionScan {
         OptionalInt minIsr = state.minInSyncReplicas(topic.name());
         Optional<Gap> unreported = state.minIsr().unreported(topic.name());
         if (unreported.isPresent()) {
-            unread.add(unreported.get());
+            gaps.add(unreported.get());
         } else if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
-            // The section says that nothing is missing, and yet it is: the topic is younger than its configs.
-            unread.add(new Gap(Gap.topicConfigsSubject(topic.name()), Gap.Kind.VANISHED, "not read"));
+            // The configs have no gap but lack this topic, so it was created after they were read.
+            gaps.add(new Gap(Gap.topicConfigsSubject(topic.name()), Gap.Kind.VANISHED, "not read"));
         }
-        state.minIsr().unknownCap(topic).ifPresent(unread::add);
-        Map<Integer, List<Integer>> moving = added.getOrDefault(topic.name(), Map.of());
-        int smallest = Integer.MAX_VALUE;
+        state.minIsr().unknownCap(topic).ifPresent(gaps::add);
+        Map<Integer, List<Integer>> moving = addingReplicas.getOrDefault(topic.name(), Map.of());
+        int minReplicationFactor = Integer.MAX_VALUE;
         for (int index = 0; index < topic.partitionCount(); index++) {
             int replicas = topic.replicationFactor(index);
-            smallest = Math.min(smallest, topic.targetReplicationFactor(index));
+            minReplicationFactor = Math.min(minReplicationFactor, topic.targetReplicationFactor(index));
             addPlacement(topic, index);
             if (topic.leader(index) == Partition.NO_LEADER) {
                 offline.add(topic, index);
@@ -80,11 +83,13 @@ final class PartitionScan {
                 addInSync(topic, index, minIsr.orElse(0), moving.get(index));
             }
         }
-        if (smallest == 0) {
-            topic.replicaGap().ifPresent(unread::add);
+        // A replication factor of 0 means that the cluster does not report the replicas.
+        if (minReplicationFactor == 0) {
+            topic.replicaGap().ifPresent(gaps::add);
         }
-        if (minIsr.isPresent() && smallest > 1 && minIsr.getAsInt() >= smallest && topic.partitionCount() > 0) {
-            spareless.add(new PlacementFinding.TopicSetting(topic.name(), minIsr.getAsInt(), smallest));
+        // Single replicas have a finding of their own.
+        if (minIsr.isPresent() && minReplicationFactor > 1 && minIsr.getAsInt() >= minReplicationFactor && topic.partitionCount() > 0) {
+            minIsrWithoutSpare.add(new PlacementFinding.TopicSetting(topic.name(), minIsr.getAsInt(), minReplicationFactor));
         }
     }
 
@@ -94,9 +99,9 @@ final class PartitionScan {
             int nodeId = topic.replica(index, position);
             int at = roster.indexOf(nodeId);
             if (at >= 0) {
-                holding[at] = true;
+                hostsReplica[at] = true;
             } else {
-                strangers.add(nodeId);
+                unregisteredHolders.add(nodeId);
             }
         }
         if (roster.racks() > 1 && !topic.isReassigning(index) && roster.isUneven(topic, index)) {
@@ -108,7 +113,7 @@ final class PartitionScan {
     }
 
     private void addLeadership(Topic topic, int index) {
-        led++;
+        partitionsWithLeader++;
         int preferred = topic.replica(index, 0);
         if (topic.leader(index) != preferred && topic.isInSync(index, preferred)) {
             imbalanced++;
@@ -136,18 +141,18 @@ final class PartitionScan {
 
     /** The brokers that hold a replica, registered or not. */
     Set<Integer> holders() {
-        Set<Integer> holders = new TreeSet<>(strangers);
-        for (int i = 0; i < holding.length; i++) {
-            if (holding[i]) {
+        Set<Integer> holders = new TreeSet<>(unregisteredHolders);
+        for (int i = 0; i < hostsReplica.length; i++) {
+            if (hostsReplica[i]) {
                 holders.add(roster.nodeId(i));
             }
         }
         return holders;
     }
 
-    /** Topics that should have configs and have none. */
+    /** Returns the gaps that the scan found itself: topics whose replicas or effective {@code min.insync.replicas} are unknown. */
     List<Gap> unread() {
-        return List.copyOf(unread);
+        return List.copyOf(gaps);
     }
 
     List<HealthFinding> findings(double imbalance, BehindTally.Since since) {
@@ -165,16 +170,16 @@ final class PartitionScan {
         if (!rackUnsafe.isEmpty()) {
             findings.add(new PlacementFinding.RackUnsafe(rackUnsafe, roster.racks()));
         }
-        if (!spareless.isEmpty()) {
-            findings.add(new PlacementFinding.MinIsrWithoutSpare(spareless));
+        if (!minIsrWithoutSpare.isEmpty()) {
+            findings.add(new PlacementFinding.MinIsrWithoutSpare(minIsrWithoutSpare));
         }
         if (!single.isEmpty() || !singleInternal.isEmpty()) {
             List<TopicPartition> all = new ArrayList<>(singleInternal);
             all.addAll(single);
             findings.add(new PlacementFinding.SingleReplica(all, singleInternal.size()));
         }
-        if (imbalanced > imbalance * led) {
-            findings.add(new PlacementFinding.LeadersImbalanced(imbalanced, led));
+        if (imbalanced > imbalance * partitionsWithLeader) {
+            findings.add(new PlacementFinding.LeadersImbalanced(imbalanced, partitionsWithLeader));
         }
         return findings;
     }

@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** Judges the controllers and the finalized features. */
+/** The part of {@link HealthCheck} that checks the metadata quorum and the finalized features. */
 final class QuorumRules {
     private static final String METADATA_VERSION = "metadata.version";
-    private static final int SPARELESS = 2;
+    private static final int MAX_VOTERS_WITHOUT_SPARE = 2;
 
     private QuorumRules() {}
 
     static List<HealthFinding> check(ClusterState state, HealthPolicy policy) {
         List<HealthFinding> findings = new ArrayList<>();
         state.quorum().value().ifPresent(quorum -> {
-            checkQuorum(quorum, policy, findings);
+            addQuorumFindings(quorum, policy, findings);
             state.features()
                     .value()
                     .filter(features -> !features.isQuorumDynamic())
@@ -34,7 +34,7 @@ final class QuorumRules {
         return findings;
     }
 
-    private static void checkQuorum(MetadataQuorum quorum, HealthPolicy policy, List<HealthFinding> findings) {
+    private static void addQuorumFindings(MetadataQuorum quorum, HealthPolicy policy, List<HealthFinding> findings) {
         if (quorum.leadership().leaderId() < 0) {
             findings.add(new QuorumFinding.WithoutLeader(quorum.leadership().epoch(), ids(quorum.voters())));
             return;
@@ -45,7 +45,7 @@ final class QuorumRules {
         if (!behind.isEmpty()) {
             findings.add(new QuorumFinding.Degraded(
                     ids(behind), quorum.voters().size(), policy.toleratedVoters(), quorum.replacedVoters()));
-        } else if (quorum.voters().size() <= SPARELESS) {
+        } else if (quorum.voters().size() <= MAX_VOTERS_WITHOUT_SPARE) {
             findings.add(new QuorumFinding.WithoutSpare(quorum.voters().size()));
         }
     }

@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rules of {@link TopicReadiness}, for one use. */
+/** Computes one {@link TopicReadiness}. An instance collects problems as it goes, so it serves only one call. */
 final class ReadinessCheck {
     private static final int SHOWN = 5;
 
@@ -37,7 +37,7 @@ final class ReadinessCheck {
                     : new TopicReadiness(Status.UP, "the brokers respond; no topics were checked");
         }
         for (String name : new TreeSet<>(topics)) {
-            state.topic(name).ifPresentOrElse(this::check, () -> absent(name));
+            state.topic(name).ifPresentOrElse(this::addTopicProblems, () -> addAbsentTopic(name));
         }
         if (!down.isEmpty()) {
             return new TopicReadiness(Status.DOWN, Text.clauses(down, SHOWN));
@@ -48,10 +48,10 @@ final class ReadinessCheck {
         return new TopicReadiness(
                 Status.UP,
                 Text.count(topics.size(), "topic exists", "topics exist") + ", every partition has a leader"
-                        + replicas());
+                        + describeReplicaChecks());
     }
 
-    private String replicas() {
+    private String describeReplicaChecks() {
         if (replicasUnreported) {
             return "; the cluster does not report replicas, so the ISR was not checked";
         }
@@ -65,7 +65,7 @@ final class ReadinessCheck {
                         + " is unknown: before Kafka 3.7, a value above the replication factor rejects writes";
     }
 
-    private void absent(String name) {
+    private void addAbsentTopic(String name) {
         Optional<Gap> gap = GapSubjects.hidingTopic(state, name).findFirst();
         if (gap.isPresent()) {
             (gap.get().kind() == Gap.Kind.DENIED ? down : unknown)
@@ -81,7 +81,7 @@ final class ReadinessCheck {
         down.add("topic " + name + " was not found" + (mayBeHidden ? ", or DESCRIBE on it is denied" : ""));
     }
 
-    private void check(Topic topic) {
+    private void addTopicProblems(Topic topic) {
         replicasUnreported |= topic.replicaGap().isPresent();
         withoutMinIsr += state.minIsr().highest(topic.name()).isEmpty() ? 1 : 0;
         List<String> failures = new ArrayList<>();
@@ -94,22 +94,22 @@ final class ReadinessCheck {
             OptionalInt minIsr = state.minIsr().of(topic.name(), partition.leader());
             outOfSync += partition.isFullyInSync() ? 0 : 1;
             if (minIsr.isEmpty() && !partition.isFullyInSync()) {
-                doubts.add(inSync(topic, partition));
+                doubts.add(describeIsr(topic, partition));
             } else if (!partition.replicas().isEmpty()
                     && partition.isr().size() < state.minIsr().required(topic, partition.index(), minIsr.orElse(0))) {
-                failures.add(inSync(topic, partition) + ", below min.insync.replicas=" + minIsr.getAsInt());
+                failures.add(describeIsr(topic, partition) + ", below min.insync.replicas=" + minIsr.getAsInt());
             }
         }
         if (!failures.isEmpty()) {
-            down.add(first(failures));
+            down.add(firstWithCount(failures));
         } else if (!doubts.isEmpty()) {
-            unknown.add(first(doubts) + ", and min.insync.replicas is unknown: " + whyNoMinIsr(topic.name()));
+            unknown.add(firstWithCount(doubts) + ", and min.insync.replicas is unknown: " + whyNoMinIsr(topic.name()));
         } else {
             state.minIsr().unknownCap(topic).ifPresent(gap -> unknown.add(gap.subject() + ": " + gap.cause()));
         }
     }
 
-    private static String inSync(Topic topic, Partition partition) {
+    private static String describeIsr(Topic topic, Partition partition) {
         return "partition " + topic.topicPartition(partition.index()) + " has "
                 + partition.isr().size() + " of " + partition.replicas().size() + " replicas in sync";
     }
@@ -122,7 +122,7 @@ final class ReadinessCheck {
                 .orElse("the topic's configs were not read");
     }
 
-    private static String first(List<String> ofPartitions) {
+    private static String firstWithCount(List<String> ofPartitions) {
         return ofPartitions.get(0)
                 + (ofPartitions.size() == 1 ? "" : " (" + ofPartitions.size() + " partitions are affected)");
     }

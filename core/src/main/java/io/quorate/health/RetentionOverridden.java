@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * A dynamic retention is shorter than the one in a broker's file, or a broker's own is shorter than the cluster's dynamic default.
- * A pin that hides an edit looks the same as a deliberate override.
+ * A dynamic retention is shorter than the one in a broker's file, or a broker's own dynamic retention is shorter than the cluster's dynamic
+ * default. A pin that hides a later edit of the file looks the same as a deliberate override.
  *
- * @param brokers their ids, by what they have
+ * @param brokers the broker ids, grouped by their effective and overridden times
  */
 record RetentionOverridden(Map<Times, List<Integer>> brokers) implements SettingFinding {
     private static final String KEY = RetentionReset.RETENTION;

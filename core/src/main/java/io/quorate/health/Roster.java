@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Who is registered, in arrays, so that a pass over all replicas makes no objects; and who of them is listed as online and
- * yet silent.
+ * The registered brokers and their racks, for one health check. They are kept in arrays, so that a pass over all replicas allocates no
+ * objects. The roster also knows the silent brokers, which are listed as online but have stopped fetching the metadata log.
  */
 final class Roster {
     private static final int NO_RACK = -1;
@@ -23,11 +23,11 @@ final class Roster {
     private final int[] nodeIds;
     private final int[] rackOf;
     private final int racks;
-    private final boolean[] receives;
+    private final boolean[] canReceive;
     private final int[] receiversByRack;
     // By rack, for the partition that isUneven is checking.
-    private final int[] held;
-    private final int[] free;
+    private final int[] replicasByRack;
+    private final int[] freeReceiversByRack;
     private final Set<Integer> online;
     private final Map<Integer, Duration> silent;
 
@@ -43,16 +43,16 @@ final class Roster {
             rackOf[i] = rack == null ? NO_RACK : numbers.computeIfAbsent(rack, name -> numbers.size());
         }
         this.racks = numbers.size();
-        this.receives = new boolean[nodeIds.length];
+        this.canReceive = new boolean[nodeIds.length];
         this.receiversByRack = new int[racks];
-        this.held = new int[racks];
-        this.free = new int[racks];
+        this.replicasByRack = new int[racks];
+        this.freeReceiversByRack = new int[racks];
         Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
         for (int i = 0; i < nodeIds.length; i++) {
             boolean hasOpenDir = dirs.getOrDefault(nodeIds[i], List.of()).stream()
                     .anyMatch(dir -> dir.problem().isEmpty() && !dir.cordoned());
             if (rackOf[i] != NO_RACK && online.contains(nodeIds[i]) && (hasOpenDir || dirs.isEmpty())) {
-                receives[i] = true;
+                canReceive[i] = true;
                 receiversByRack[rackOf[i]]++;
             }
         }
@@ -70,7 +70,7 @@ final class Roster {
         return new Roster(state, silent);
     }
 
-    /** Where a broker stands in the list of those that are registered; negative if it is not. */
+    /** Returns the index of a broker in this roster; negative if it is not registered. */
     int indexOf(int nodeId) {
         return Arrays.binarySearch(nodeIds, nodeId);
     }
@@ -101,18 +101,18 @@ final class Roster {
      * without a rack do not count: while racks are being set, that move would crowd the first brokers that have one.
      */
     boolean isUneven(Topic topic, int partition) {
-        Arrays.fill(held, 0);
-        System.arraycopy(receiversByRack, 0, free, 0, racks);
+        Arrays.fill(replicasByRack, 0);
+        System.arraycopy(receiversByRack, 0, freeReceiversByRack, 0, racks);
         int most = 0;
         for (int position = 0; position < topic.replicationFactor(partition); position++) {
             int at = indexOf(topic.replica(partition, position));
             if (at >= 0 && rackOf[at] != NO_RACK) {
-                most = Math.max(most, ++held[rackOf[at]]);
-                free[rackOf[at]] -= receives[at] ? 1 : 0;
+                most = Math.max(most, ++replicasByRack[rackOf[at]]);
+                freeReceiversByRack[rackOf[at]] -= canReceive[at] ? 1 : 0;
             }
         }
         for (int rack = 0; rack < racks; rack++) {
-            if (free[rack] > 0 && held[rack] + 1 < most) {
+            if (freeReceiversByRack[rack] > 0 && replicasByRack[rack] + 1 < most) {
                 return true;
             }
         }

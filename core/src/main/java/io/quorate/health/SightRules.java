@@ -17,19 +17,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Judges what could not be read. A gap lowers the status while it could change the verdict, and is a note otherwise. */
+/**
+ * The part of {@link HealthCheck} that turns gaps into findings. Each gap goes into one of three findings:
+ *
+ * <ul>
+ *   <li>{@link SightFinding.NotVisible} if it is expected: the cluster does not support the read, the policy excuses it, or it cannot
+ *       change the result at present. It lowers the status only if it concerns a decisive section that the policy requires.
+ *   <li>{@link QuorumFinding.Unreadable} for any other gap of the quorum.
+ *   <li>{@link SightFinding.NotObserved} for the rest, which always lowers the status.
+ * </ul>
+ */
 final class SightRules {
-    /** A release that does not tell these hides whether the cluster works; the others can be done without. */
+    /** Without one of these sections, it is unknown whether the cluster works. The check can do without the others. */
     private static final Set<HealthSection> DECISIVE =
             EnumSet.of(HealthSection.QUORUM, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS);
 
-    /** What the one who asks decided, or somebody for him, in contrast to what went wrong. */
+    /** The kinds of gap that follow from the release, the ACLs or the request, rather than from a failure. */
     private static final Set<Gap.Kind> BY_CHOICE =
             EnumSet.of(Gap.Kind.UNSUPPORTED, Gap.Kind.DENIED, Gap.Kind.NOT_ASKED);
 
     private final HealthPolicy policy;
-    private final List<Gap> missing = new ArrayList<>();
-    private final List<Gap> invisible = new ArrayList<>();
+    private final List<Gap> notObserved = new ArrayList<>();
+    private final List<Gap> notVisible = new ArrayList<>();
     private final List<HealthFinding> findings = new ArrayList<>();
     private HealthStatus status = HealthStatus.DEGRADED;
     private HealthSeverity severity = HealthSeverity.INFO;
@@ -38,20 +47,20 @@ final class SightRules {
         this.policy = policy;
     }
 
-    /** The findings; {@code unread} are things that a complete section does not have. */
-    static List<HealthFinding> check(ClusterState state, List<Gap> unread, HealthPolicy policy) {
+    /** Returns the findings about the gaps of the state, and about {@code scanGaps}, which the scan of the partitions found. */
+    static List<HealthFinding> check(ClusterState state, List<Gap> scanGaps, HealthPolicy policy) {
         SightRules rules = new SightRules(policy);
         if (state.topics().value().isPresent()) {
             rules.addVisibility(state.topicVisibility());
         }
-        Set<Gap> noted = rules.addNotes(state);
+        Set<Gap> noted = rules.addHarmlessGaps(state);
         for (HealthSection section : HealthSection.values()) {
             section.in(state).stream()
                     .flatMap(part -> part.gaps().stream())
                     .filter(gap -> !noted.contains(gap))
                     .forEach(gap -> rules.add(section, gap));
         }
-        unread.forEach(gap -> rules.add(HealthSection.TOPIC_CONFIGS, gap));
+        scanGaps.forEach(gap -> rules.add(HealthSection.TOPIC_CONFIGS, gap));
         return rules.findings();
     }
 
@@ -62,25 +71,28 @@ final class SightRules {
     static List<HealthFinding> extend(
             List<HealthFinding> found, Map<HealthSection, List<Gap>> more, HealthPolicy policy) {
         SightRules rules = new SightRules(policy);
-        found.forEach(rules::keep);
-        Set<Gap> told = new HashSet<>(rules.missing);
-        told.addAll(rules.invisible);
+        found.forEach(rules::takeOverFinding);
+        Set<Gap> reported = new HashSet<>(rules.notObserved);
+        reported.addAll(rules.notVisible);
         new TreeMap<>(more).forEach((section, gaps) -> {
             for (Gap gap : gaps) {
-                if (gap.kind() != Gap.Kind.NOT_ASKED && gap.kind() != Gap.Kind.VANISHED && told.add(gap)) {
-                    (isInvisible(section, gap, policy) ? rules.invisible : rules.missing).add(gap);
+                if (gap.kind() != Gap.Kind.NOT_ASKED && gap.kind() != Gap.Kind.VANISHED && reported.add(gap)) {
+                    (isExpectedGap(section, gap, policy) ? rules.notVisible : rules.notObserved).add(gap);
                 }
             }
         });
         return rules.findings();
     }
 
-    /** Notes the gaps that cannot change the verdict now, and returns them. */
-    private Set<Gap> addNotes(ClusterState state) {
+    /**
+     * Records the gaps that cannot change the result at present as not visible, and returns them. They are the quorum of a cluster that
+     * uses ZooKeeper, and the denied configs of topics whose replicas are all in sync.
+     */
+    private Set<Gap> addHarmlessGaps(ClusterState state) {
         Set<Gap> noted = new HashSet<>();
         if (ZooKeeperMode.isCertain(state)) {
             noted.addAll(state.quorum().gaps());
-            invisible.add(ZooKeeperMode.ZOOKEEPER_NOT_CHECKED);
+            notVisible.add(ZooKeeperMode.ZOOKEEPER_NOT_CHECKED);
         }
         List<Gap> denied = state.topicConfigs().gaps().stream()
                 .filter(gap -> gap.kind() == Gap.Kind.DENIED && !FailedLogins.caused(gap))
@@ -92,12 +104,12 @@ final class SightRules {
         if (!denied.isEmpty()) {
             String uncapped =
                     state.minIsr().isCapped() ? "" : ", or before Kafka 3.7 if it exceeds the replication factor";
-            invisible.add(new Gap(
+            notVisible.add(new Gap(
                     "min.insync.replicas, which needs DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
                             + uncapped,
                     Gap.Kind.DENIED,
                     denied.get(0).cause()));
-            invisible.addAll(denied);
+            notVisible.addAll(denied);
             noted.addAll(denied);
         }
         return noted;
@@ -109,54 +121,57 @@ final class SightRules {
                         .allMatch(index -> topic.inSyncCount(index) >= topic.targetReplicationFactor(index));
     }
 
-    private void keep(HealthFinding finding) {
+    private void takeOverFinding(HealthFinding finding) {
         if (finding instanceof SightFinding.NotObserved before) {
-            missing.addAll(before.gaps());
+            notObserved.addAll(before.gaps());
             status = before.status();
         } else if (finding instanceof SightFinding.NotVisible before) {
-            invisible.addAll(before.gaps());
+            notVisible.addAll(before.gaps());
             severity = before.severity();
         } else {
             findings.add(finding);
         }
     }
 
-    /** Tells whether nobody vouches for what brokers tell, although somebody should. */
+    /** Whether the quorum could not be read although it should be readable, so that the brokers' metadata may be stale. */
     static boolean isQuorumUnreadable(ClusterState state, HealthPolicy policy) {
         return state.quorum().value().isEmpty()
-                && !isInvisible(HealthSection.QUORUM, state.quorum().gaps().get(0), policy);
+                && !isExpectedGap(HealthSection.QUORUM, state.quorum().gaps().get(0), policy);
     }
 
-    private static boolean isInvisible(HealthSection section, Gap gap, HealthPolicy policy) {
+    private static boolean isExpectedGap(HealthSection section, Gap gap, HealthPolicy policy) {
         return gap.kind() == Gap.Kind.UNSUPPORTED || (!policy.isToBeSeen(section) && BY_CHOICE.contains(gap.kind()));
     }
 
     private void add(HealthSection section, Gap gap) {
-        if (isInvisible(section, gap, policy)) {
-            invisible.add(gap);
+        if (isExpectedGap(section, gap, policy)) {
+            notVisible.add(gap);
             if (policy.isToBeSeen(section) && DECISIVE.contains(section)) {
                 severity = HealthSeverity.WARNING;
             }
         } else if (section == HealthSection.QUORUM) {
             findings.add(new QuorumFinding.Unreadable(gap));
         } else {
-            missing.add(gap);
-            // Deleted while we looked, or too new: gone at the next look.
+            notObserved.add(gap);
+            // VANISHED means deleted during the poll or too new to be known, so the next poll will not have the gap.
             status = status.worse(gap.kind() == Gap.Kind.VANISHED ? HealthStatus.DEGRADED : HealthStatus.UNKNOWN);
         }
     }
 
     private List<HealthFinding> findings() {
-        if (!missing.isEmpty()) {
-            findings.add(new SightFinding.NotObserved(missing, status));
+        if (!notObserved.isEmpty()) {
+            findings.add(new SightFinding.NotObserved(notObserved, status));
         }
-        if (!invisible.isEmpty()) {
-            findings.add(new SightFinding.NotVisible(invisible, severity));
+        if (!notVisible.isEmpty()) {
+            findings.add(new SightFinding.NotVisible(notVisible, severity));
         }
         return findings;
     }
 
-    /** The check relies on log dirs, so a policy that excludes them accepts an unverified topic list, but not one known to be partial. */
+    /**
+     * Records that the topic list is partial or unverified. The visibility check relies on log dirs, so a policy that ignores log dirs
+     * accepts an unverified list. Only {@code visibleTopicsOnly} accepts a list that is known to be partial.
+     */
     private void addVisibility(TopicVisibility visibility) {
         Gap gap = visibility.gap().orElse(null);
         if (gap == null || gap.kind() == Gap.Kind.NOT_ASKED) {
@@ -165,7 +180,7 @@ final class SightRules {
         boolean partial = visibility.status() == TopicVisibility.Status.PARTIAL;
         boolean uncheckable = gap.kind() == Gap.Kind.UNSUPPORTED || !policy.isToBeSeen(HealthSection.LOG_DIRS);
         if (policy.visibleTopicsOnly() || (!partial && uncheckable)) {
-            invisible.add(new Gap(
+            notVisible.add(new Gap(
                     partial
                             ? "hidden topics: the topic list is partial"
                             : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() is not set",

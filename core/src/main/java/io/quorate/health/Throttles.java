@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The replication throttles that are set: rates on brokers, and on topics the replicas that they hold back. */
+/** Answers a health check's questions about replication throttles. A throttle is a rate on a broker and a list of replicas on a topic. */
 final class Throttles {
     private static final String LEADER_RATE = "leader.replication.throttled.rate";
     private static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
@@ -24,7 +24,7 @@ final class Throttles {
         this.state = state;
     }
 
-    /** What is left of a throttle when it is known that nothing is being reassigned. */
+    /** Returns a finding if throttles are set although it is known that no partition is being reassigned. */
     Optional<HealthFinding> leftBehind() {
         boolean idle = state.reassignments().isComplete()
                 && state.reassignments().orElse(List.of()).isEmpty();
@@ -70,7 +70,7 @@ final class Throttles {
         return value != null && !value.value().isEmpty();
     }
 
-    /** Tells whether a throttle holds back the replica of a partition on a broker: at its own end or at its leader's. */
+    /** Whether a throttle limits a follower's replication of a partition, either on the follower or on the leader. */
     boolean holdBack(String topic, int partition, int leader, int follower) {
         return isThrottled(topic, partition, follower, FOLLOWER_REPLICAS, FOLLOWER_RATE)
                 || isThrottled(topic, partition, leader, LEADER_REPLICAS, LEADER_RATE);

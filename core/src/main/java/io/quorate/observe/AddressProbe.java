@@ -27,8 +27,9 @@ import org.apache.kafka.common.requests.SaslHandshakeResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one IP address through the steps of a client. The login has a second connection, which is opened only after the first has
- * shown a Kafka listener with the configured transport and mechanism. One instance serves one test.
+ * Tests one IP address for {@link ConnectionProbe}, with the steps of a client: TCP, TLS, ApiVersions, SASL and metadata. The login uses a
+ * second connection, which is opened only after the first has shown a Kafka listener with the configured transport and mechanism. One
+ * instance serves one test.
  */
 final class AddressProbe {
     /** A load balancer may choose a dead back end several times in a row. A client just connects again. */
@@ -36,7 +37,7 @@ final class AddressProbe {
 
     private final ProbeSettings settings;
     private final InetSocketAddress address;
-    /** As it was given. The address itself takes another name when a login looks it up in reverse. */
+    /** The host name as it was given. A login may change the name in {@code address} by a reverse lookup. */
     private final String host;
 
     private final Duration timeout;
@@ -49,12 +50,12 @@ final class AddressProbe {
         T on(ProbeChannel channel) throws IOException, ConnectionFailure;
     }
 
-    /** The channels that log in, or why there are none. */
+    /** Supplies the channels that log in, or throws the reason why the login could not be prepared. */
     interface Login {
         ChannelBuilder channels() throws ConnectionFailure;
     }
 
-    /** The steps that worked, and then the failure or else the metadata, of which a controller has none. */
+    /** The steps that passed, and the failure if there was one. The metadata is empty after a failure, and for a controller. */
     record Outcome(
             List<String> passed,
             @Nullable ConnectionFailure failure,
@@ -79,11 +80,11 @@ final class AddressProbe {
 
     Outcome run(ChannelBuilder transport, Login login) {
         try {
-            Greeting greeting = connected(channel -> greet(channel, transport));
+            Greeting greeting = exchangeWithRetries(channel -> greet(channel, transport));
             MetadataResponseData metadata = greeting.metadata();
             if (metadata == null) {
                 ChannelBuilder channels = login.channels();
-                metadata = connected(channel -> withLogin(channel, greeting.versions(), channels));
+                metadata = exchangeWithRetries(channel -> logInAndReadMetadata(channel, greeting.versions(), channels));
             }
             return new Outcome(List.copyOf(passed), null, metadata, identity);
         } catch (ConnectionFailure e) {
@@ -97,8 +98,11 @@ final class AddressProbe {
         }
     }
 
-    /** Connects again if the connection is refused or closed, and once more, briefly, if it stays silent. */
-    private <T> T connected(Exchange<T> exchange) throws IOException, ConnectionFailure {
+    /**
+     * Runs an exchange on a new connection. Retries if the connection is refused or closed, unless the peer is not Kafka. After a timeout,
+     * it uses a quarter of the timeout, and gives up at the second one.
+     */
+    private <T> T exchangeWithRetries(Exchange<T> exchange) throws IOException, ConnectionFailure {
         boolean wasSilent = false;
         for (int attempt = 1; ; attempt++) {
             try (ProbeChannel channel = new ProbeChannel(wasSilent ? timeout.dividedBy(4) : timeout)) {
@@ -122,7 +126,7 @@ final class AddressProbe {
         passed.addAll(settings.usesTls() ? List.of("TLS", "Kafka") : List.of("Kafka"));
         checkRole(versions);
         if (!settings.usesSasl()) {
-            return new Greeting(versions, withoutLogin(channel, versions, transport));
+            return new Greeting(versions, readMetadataWithoutLogin(channel, versions, transport));
         }
         checkMechanism(channel);
         return new Greeting(versions, null);
@@ -145,13 +149,17 @@ final class AddressProbe {
         }
     }
 
-    private MetadataResponseData withoutLogin(
+    /**
+     * Reads the metadata for a client without SASL. If the listener closes the connection, or if it is a controller, which is not asked for
+     * metadata, finds out on a second connection whether it requires SASL.
+     */
+    private MetadataResponseData readMetadataWithoutLogin(
             ProbeChannel channel, ApiVersionsResponseData versions, ChannelBuilder transport)
             throws IOException, ConnectionFailure {
         IOException closed = null;
         try {
             if (!settings.wantsControllers()) {
-                return metadata(channel, versions);
+                return readMetadataAndIdentity(channel, versions);
             }
         } catch (SocketTimeoutException e) {
             throw e;
@@ -159,7 +167,7 @@ final class AddressProbe {
             closed = e;
         }
         // A SASL listener closes the connection without a word. Asked for an unknown mechanism, it lists its own.
-        SaslHandshakeResponse response = connected(second -> {
+        SaslHandshakeResponse response = exchangeWithRetries(second -> {
             second.prepare(transport);
             return handshake(second, "UNKNOWN");
         });
@@ -193,7 +201,7 @@ final class AddressProbe {
         }
     }
 
-    private MetadataResponseData withLogin(ProbeChannel channel, ApiVersionsResponseData versions, ChannelBuilder login)
+    private MetadataResponseData logInAndReadMetadata(ProbeChannel channel, ApiVersionsResponseData versions, ChannelBuilder login)
             throws IOException, ConnectionFailure {
         try {
             channel.prepare(login);
@@ -203,17 +211,17 @@ final class AddressProbe {
                     .noneMatch(cause -> cause instanceof SaslException || AdminErrors.isFailedLogin(cause))) {
                 throw e;
             }
-            boolean mayPass = e instanceof SaslException && !ProbeSettings.mentions(e, "Server not found");
+            boolean mayBeTransient = e instanceof SaslException && !ProbeSettings.mentions(e, "Server not found");
             throw new ConnectionFailure(
-                    mayPass ? ConnectionProblem.UNDETERMINED : ConnectionProblem.LOGIN_FAILED,
+                    mayBeTransient ? ConnectionProblem.UNDETERMINED : ConnectionProblem.LOGIN_FAILED,
                     "The login failed: " + settings.reason(e),
                     new LoginRemedies(settings).rejected(e, address));
         }
         passed.add("SASL");
-        return settings.wantsControllers() ? new MetadataResponseData() : metadata(channel, versions);
+        return settings.wantsControllers() ? new MetadataResponseData() : readMetadataAndIdentity(channel, versions);
     }
 
-    private MetadataResponseData metadata(ProbeChannel channel, ApiVersionsResponseData versions)
+    private MetadataResponseData readMetadataAndIdentity(ProbeChannel channel, ApiVersionsResponseData versions)
             throws IOException, ConnectionFailure {
         ApiVersionsResponseData.ApiVersion known = versions.apiKeys().find(ApiKeys.METADATA.id);
         // Version 0 would ask for all topics.

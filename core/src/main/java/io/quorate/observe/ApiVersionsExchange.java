@@ -19,8 +19,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks a node for its {@code ApiVersions} without {@code Admin}, which reaches no controller whose {@code metadata.version}
- * is below 3.7-IV0 and names no single broker in requests that any may answer. Nodes answer it before authentication.
+ * Asks a node for its {@code ApiVersions} over a socket of its own, for {@link KafkaVersionProbe}. Nodes answer this request before
+ * authentication. {@code Admin} cannot be used: it reaches no controller whose {@code metadata.version} is below 3.7-IV0, and it chooses
+ * the broker itself for requests that any broker may answer.
  */
 final class ApiVersionsExchange {
     private static final int API_KEY = 18;
@@ -29,10 +30,10 @@ final class ApiVersionsExchange {
     /** Since Kafka 2.4, and the first with features. An older node answers it with an error in version 0. */
     private static final short WITH_FEATURES = 3;
 
-    /** The longest answer seen is 1 kB. More is no Kafka. */
+    /** The longest observed response is 1 kB, so a peer that announces more than this limit is not Kafka. */
     static final int MAX_ANSWER = 1 << 20;
 
-    /** How TLS begins to refuse what is no TLS: a record of type alert, major version 3. */
+    /** The first two bytes with which a TLS listener refuses plaintext: a record of type alert, major version 3. */
     private static final int TLS_ALERT = 0x1503;
 
     private static final String NOT_KAFKA = "not a Kafka response: ";
@@ -117,7 +118,7 @@ final class ApiVersionsExchange {
         if (correlationId != CORRELATION_ID) {
             throw new IOException(NOT_KAFKA + "expected correlation id " + CORRELATION_ID + ", found " + correlationId);
         }
-        // Whoever does not know the version says so in the oldest form of the answer.
+        // A node that does not support the requested version responds in version 0.
         boolean refused = buffer.getShort(buffer.position()) == Errors.UNSUPPORTED_VERSION.code();
         try {
             return new ApiVersionsResponseData(new ByteBufferAccessor(buffer), refused ? (short) 0 : version);

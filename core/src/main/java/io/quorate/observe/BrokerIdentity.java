@@ -14,10 +14,11 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
 /**
- * Which broker is at an address. No response states that, but a broker names itself when it is asked for the configs of another.
+ * Which broker answers at an address, for a connection diagnosis. No response states that directly, but a broker names itself in the error
+ * when it is asked for the configs of another broker.
  *
- * @param id the broker, if it is not the only one that advertises the address
- * @param denied whether the principal may not ask
+ * @param id the broker that answered, if another broker advertises the address; otherwise, or if it is unknown, empty
+ * @param denied whether the principal may not describe broker configs, so that the broker could not be identified
  */
 record BrokerIdentity(Optional<Integer> id, boolean denied) {
     static final BrokerIdentity AS_ADVERTISED = new BrokerIdentity(Optional.empty(), false);

@@ -14,7 +14,10 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 
-/** Reads who is registered. The controller that {@code describeCluster} names is not read: it is an arbitrary broker. */
+/**
+ * Reads the cluster id and the registered brokers, as the first step of an {@link Observation}. The controller that {@code describeCluster}
+ * names is ignored, because it is an arbitrary broker.
+ */
 final class BrokerReader {
     private static final String SUBJECT = "brokers";
     private static final String FENCED = "fenced brokers";
@@ -45,7 +48,7 @@ final class BrokerReader {
             if (AdminErrors.classify(e) == AdminErrors.Kind.UNSUPPORTED) {
                 return read(calls.cluster().describe(), List.of(AdminErrors.gap(FENCED, e)));
             }
-            // So the client says that a controller does not know.
+            // This is how the client reports that a controller cannot list fenced brokers.
             if (e.getCause() instanceof IllegalArgumentException
                     && calls.cluster().isControllerEndpoint()) {
                 return ofController();
@@ -60,7 +63,7 @@ final class BrokerReader {
                 : read(calls.cluster().describe(), List.of(ClientFeature.FENCED_BROKERS.gap(FENCED)));
     }
 
-    /** The nodes that a controller lists are controllers, which the quorum tells of. */
+    /** Returns only the cluster id, because the nodes that a controller lists are controllers, not brokers. */
     private Registered ofController() {
 
         Gap gap = new Gap(

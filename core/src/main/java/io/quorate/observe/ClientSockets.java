@@ -57,7 +57,7 @@ public final class ClientSockets {
         }
     }
 
-    /** The name of the host is checked as Kafka's clients do; a socket of the JDK does not by itself. */
+    /** Creates TLS sockets that verify the host name as Kafka's clients do. The JDK's sockets do not verify it by default. */
     private static final class Verifying extends SocketFactory {
         private final SSLSocketFactory sockets;
         private final String algorithm;

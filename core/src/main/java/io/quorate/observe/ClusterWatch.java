@@ -29,16 +29,16 @@ import java.util.function.Supplier;
 public final class ClusterWatch {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
-    private final Supplier<ClusterState> look;
+    private final Supplier<ClusterState> observer;
     private final Time time;
     private final int polls;
 
-    ClusterWatch(Supplier<ClusterState> look, Time time) {
-        this(look, time, 1);
+    ClusterWatch(Supplier<ClusterState> observer, Time time) {
+        this(observer, time, 1);
     }
 
-    private ClusterWatch(Supplier<ClusterState> look, Time time, int polls) {
-        this.look = Objects.requireNonNull(look, "look");
+    private ClusterWatch(Supplier<ClusterState> observer, Time time, int polls) {
+        this.observer = Objects.requireNonNull(observer, "look");
         this.time = Objects.requireNonNull(time, "time");
         this.polls = polls;
     }
@@ -76,7 +76,7 @@ public final class ClusterWatch {
         if (polls < 1) {
             throw new IllegalArgumentException("polls must be at least 1, but is " + polls);
         }
-        return new ClusterWatch(look, time, polls);
+        return new ClusterWatch(observer, time, polls);
     }
 
     /**
@@ -111,7 +111,7 @@ public final class ClusterWatch {
 
     private Poll poll(ClusterCondition condition) {
         try {
-            ClusterState state = look.get();
+            ClusterState state = observer.get();
             return new Poll(Optional.of(state), condition.missing(state));
         } catch (ClusterObservationException e) {
             return new Poll(Optional.empty(), List.of(e.gap().describe()));

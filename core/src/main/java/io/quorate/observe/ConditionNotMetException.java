@@ -13,7 +13,7 @@ public final class ConditionNotMetException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
     private static final int SHOWN = 10;
 
-    /** What was still missing at the last look. */
+    /** The conditions that were unmet at the last poll. */
     private final ArrayList<String> missing;
 
     ConditionNotMetException(Duration timeout, List<String> missing) {

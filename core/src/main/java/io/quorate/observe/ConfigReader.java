@@ -27,10 +27,13 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Reads the configs that decide about safety; a broker has some 300, most of which do not. */
+/**
+ * Reads the configs of topics and brokers, and keeps those that are set explicitly or affect safety; most of a broker's some 300 are
+ * neither. Each {@code ask} method sends its requests at once, and returns a supplier that waits for the responses.
+ */
 final class ConfigReader {
 
-    /** Everything that was set on a topic is kept beside these. */
+    /** The topic configs that are kept even if they are not set on the topic. */
     private static final Set<String> TOPIC_KEYS =
             Set.of("min.insync.replicas", "unclean.leader.election.enable", "cleanup.policy", "max.message.bytes");
 
@@ -53,7 +56,7 @@ final class ConfigReader {
             "share.coordinator.state.topic.min.isr",
             // Its presence tells MinIsr that the broker is 3.7 or newer.
             "telemetry.max.bytes",
-            // What decides about replacing binaries.
+            // These matter for upgrades.
             "inter.broker.protocol.version",
             "log.message.format.version",
             "zookeeper.metadata.migration.enable",
@@ -62,7 +65,7 @@ final class ConfigReader {
             "log.segment.bytes",
             "num.replica.fetchers");
 
-    /** That they are set decides about an upgrade, or about ACLs; what they are, nobody is told. */
+    /** Configs whose values are hidden. That they are set is still recorded, because it matters for an upgrade or for ACLs. */
     private static final Set<String> BROKER_SECRETS =
             Set.of("delegation.token.master.key", "delegation.token.secret.key", "allow.everyone.if.no.acl.found");
 
@@ -85,7 +88,7 @@ final class ConfigReader {
         this.topicKeys.addAll(moreTopicKeys);
     }
 
-    /** Asks for topics that were listed, and for others by name: of these, one that does not exist leaves no gap. */
+    /** Requests the configs of listed topics, and of {@code unlisted} ones by name. An unlisted topic that does not exist leaves no gap. */
     Supplier<Observed<Map<String, ConfigSet>>> askTopics(List<String> listed, Set<String> unlisted) {
 
         List<String> names = new ArrayList<>(listed);
@@ -104,7 +107,7 @@ final class ConfigReader {
 
     record BrokerConfigs(ConfigSet effective, ConfigSet staticLogDefaults) {}
 
-    /** Asks online brokers only: a dead one answers with its time-out. */
+    /** Requests the configs of online brokers only, because a request to a dead broker would wait for its timeout. */
     Supplier<Observed<Map<Integer, BrokerConfigs>>> askBrokers(Collection<Integer> online) {
         Replies<Integer, BrokerConfigs> replies = calls.configs()
                 .describeBrokersWithSynonyms(
@@ -148,21 +151,25 @@ final class ConfigReader {
                 .later("cluster-wide defaults");
     }
 
+    /**
+     * Keeps the entries that are set explicitly or are among {@code keys}. Sensitive entries are dropped, except that known secrets of a
+     * broker are kept without their value. Pass {@code BROKER_KEYS} itself for broker configs: it is compared by identity.
+     */
     private static ConfigSet relevant(Config config, Set<String> keys) {
         Map<String, ConfigValue> values = new HashMap<>();
         for (ConfigEntry entry : config.entries()) {
             // What a topic inherits from its broker was not set on it.
-            boolean ofBroker = keys == BROKER_KEYS
+            boolean setOnBroker = keys == BROKER_KEYS
                     && (entry.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG
                             || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG);
-            boolean set = ofBroker
+            boolean set = setOnBroker
                     || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                     || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
-            boolean told = BROKER_SECRETS.contains(entry.name())
+            boolean isKnownSecret = BROKER_SECRETS.contains(entry.name())
                     || (entry.isSensitive()
                             && MORE_SECRETS.matcher(entry.name()).matches());
             String value = ConfigCalls.configuredValue(entry);
-            if (ofBroker && told) {
+            if (setOnBroker && isKnownSecret) {
                 values.put(entry.name(), ConfigValue.hidden(ConfigCalls.source(entry.source())));
             } else if (value != null && !entry.isSensitive() && (set || keys.contains(entry.name()))) {
                 values.put(entry.name(), new ConfigValue(value, ConfigCalls.source(entry.source())));

@@ -9,10 +9,10 @@ final class ConnectionFailure extends Exception {
     final String seen;
     final String remedy;
 
-    ConnectionFailure(ConnectionProblem problem, String seen, String remedy) {
+    ConnectionFailure(ConnectionProblem problem, String symptom, String remedy) {
         super(problem.name(), null, false, false);
         this.problem = problem;
-        this.seen = seen;
+        this.seen = symptom;
         this.remedy = remedy;
     }
 }

@@ -32,15 +32,18 @@ import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Tests all bootstrap servers, then all advertised addresses, and draws the conclusion. One instance serves one diagnosis. */
+/**
+ * Produces a {@link ConnectionDiagnosis}: tests all bootstrap servers and then all advertised addresses, each IP address with an
+ * {@link AddressProbe}. One instance serves one diagnosis.
+ */
 final class ConnectionProbe {
     private static final int THREADS = 64;
     private static final int GRACE_MILLIS = 500;
     /** The round trips to one address with TLS and SCRAM, each of which may take the timeout. */
     private static final int STEPS = 15;
 
-    /** These have the same remedy at an advertised address. Any other failure there means that the address is wrong. */
-    private static final Set<ConnectionProblem> OF_THE_BROKER = EnumSet.of(
+    /** Problems that keep their kind and remedy at an advertised address. Any other failure there is blamed on the address. */
+    private static final Set<ConnectionProblem> BROKER_PROBLEMS = EnumSet.of(
             ConnectionProblem.CERTIFICATE_EXPIRED,
             ConnectionProblem.CERTIFICATE_FOR_OTHER_HOST,
             ConnectionProblem.CERTIFICATE_UNTRUSTED,
@@ -49,15 +52,15 @@ final class ConnectionProbe {
             ConnectionProblem.LOGIN_FAILED);
 
     /** What a broker that is down, starting or overloaded can cause. */
-    private static final Set<ConnectionProblem> MAY_PASS = EnumSet.of(
+    private static final Set<ConnectionProblem> TRANSIENT_PROBLEMS = EnumSet.of(
             ConnectionProblem.UNKNOWN_HOST,
             ConnectionProblem.PORT_CLOSED,
             ConnectionProblem.PORT_SILENT,
             ConnectionProblem.ADVERTISED_ADDRESS,
             ConnectionProblem.UNDETERMINED);
 
-    /** A client waits for its token or ticket without a limit. */
-    private static final Duration LOGIN = Duration.ofMinutes(1);
+    /** The least time allowed for obtaining a token or ticket. It is generous because a real client waits without a limit. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
 
     private static final String OWN_ADDRESS =
             "Give each broker an address in advertised.listeners that leads only to it,"
@@ -87,31 +90,31 @@ final class ConnectionProbe {
             try (ChannelBuilder transport = settings.transport();
                     SharedLogin login = new SharedLogin()) {
                 if (settings.usesSasl()) {
-                    var unused = inParallel(List.of(settings), login::obtain, Collections.max(List.of(LOGIN, timeout)));
+                    var unused = inParallel(List.of(settings), login::obtain, Collections.max(List.of(LOGIN_TIMEOUT, timeout)));
                 }
-                return conclude(settings, bootstrap, address -> new AddressProbe(settings, address, timeout)
+                return diagnose(settings, bootstrap, address -> new AddressProbe(settings, address, timeout)
                         .run(transport, login));
             }
         } catch (ConnectionFailure e) {
             boolean definite = outcomes.values().stream()
                     .map(Outcome::failure)
-                    .allMatch(one -> one != null && !MAY_PASS.contains(one.problem));
+                    .allMatch(one -> one != null && !TRANSIENT_PROBLEMS.contains(one.problem));
             return new ConnectionDiagnosis(passed, warnings, e.problem, e.seen, e.remedy, definite);
         }
     }
 
-    private ConnectionDiagnosis conclude(
+    private ConnectionDiagnosis diagnose(
             ProbeSettings settings, List<Endpoint> given, Function<InetSocketAddress, Outcome> probe)
             throws ConnectionFailure {
         List<Endpoint> bootstrap = canonical(settings, given);
-        test(settings, bootstrap, probe);
+        testEndpoints(settings, bootstrap, probe);
         // A client needs only one bootstrap server. If none works, the one that got furthest says most.
         Endpoint best = bootstrap.stream()
                 .max(Comparator.comparing(this::outcome, furthest()))
                 .orElseThrow();
         MetadataResponseData metadata = outcome(best).metadata();
         for (Endpoint endpoint : bootstrap) {
-            report(name(endpoint), outcome(endpoint));
+            addPassedSteps(name(endpoint), outcome(endpoint));
             if (!endpoint.equals(best)) {
                 failure(endpoint, metadata).ifPresent(e -> warnings.add(name(endpoint) + ": " + e.seen));
             }
@@ -128,13 +131,14 @@ final class ConnectionProbe {
         return new ConnectionDiagnosis(passed, warnings, null, summary, "", false);
     }
 
+    /** Tests the address that each broker advertises. Throws the first failure, and adds the others to the warnings. */
     private void checkAdvertised(
             ProbeSettings settings, MetadataResponseData metadata, Function<InetSocketAddress, Outcome> probe)
             throws ConnectionFailure {
         var brokers = metadata.brokers().stream()
                 .sorted(Comparator.comparing(broker -> broker.nodeId()))
                 .toList();
-        test(
+        testEndpoints(
                 settings,
                 brokers.stream()
                         .map(one -> new Endpoint(one.host(), one.port()))
@@ -147,20 +151,21 @@ final class ConnectionProbe {
             Endpoint endpoint = new Endpoint(broker.host(), broker.port());
             String advertises = "Broker " + broker.nodeId() + " advertises " + name(endpoint);
             Integer owner = owners.putIfAbsent(endpoint, broker.nodeId());
-            BrokerIdentity there = outcome(endpoint).identity();
-            report("broker " + broker.nodeId() + " at " + name(endpoint), outcome(endpoint));
+            BrokerIdentity identity = outcome(endpoint).identity();
+            addPassedSteps("broker " + broker.nodeId() + " at " + name(endpoint), outcome(endpoint));
             ConnectionFailure e = failure(endpoint, metadata).orElse(null);
             int before = failures.size();
             if (e != null) {
-                boolean specific = OF_THE_BROKER.contains(e.problem);
+                boolean specific = BROKER_PROBLEMS.contains(e.problem);
                 failures.add(new ConnectionFailure(
                         specific ? e.problem : ConnectionProblem.ADVERTISED_ADDRESS,
                         advertises + ", which does not work, although the bootstrap server does. " + e.seen,
                         specific ? e.remedy : advertisedRemedy(e.problem, endpoint)));
-            } else if (there.id().orElse(broker.nodeId()) != broker.nodeId()) {
+            } else if (identity.id().orElse(broker.nodeId()) != broker.nodeId()) {
                 failures.add(misdirected(
-                        advertises + ", which leads to broker " + there.id().orElseThrow() + "."));
-            } else if (owner != null && there.denied()) {
+                        advertises + ", which leads to broker " + identity.id().orElseThrow() + "."));
+            } else if (owner != null && identity.denied()) {
+                // Two brokers share the address, and the principal may not ask which of them answers there.
                 failures.add(misdirected(advertises + ", as does broker " + owner + "."));
             } else if (owner != null) {
                 // Some services that speak Kafka's protocol serve every partition at one address.
@@ -226,8 +231,11 @@ final class ConnectionProbe {
         return names.isEmpty() ? given : names;
     }
 
-    /** Tests each IP address of the endpoints that are new. As for a client, one that works is enough. */
-    private void test(ProbeSettings settings, List<Endpoint> all, Function<InetSocketAddress, Outcome> probe) {
+    /**
+     * Tests each IP address of the endpoints that have no outcome yet, and stores the best outcome of each endpoint. As for a client, one
+     * working address is enough; the others then become warnings.
+     */
+    private void testEndpoints(ProbeSettings settings, List<Endpoint> all, Function<InetSocketAddress, Outcome> probe) {
         List<Endpoint> endpoints = all.stream()
                 .distinct()
                 .filter(one -> !outcomes.containsKey(one))
@@ -302,7 +310,7 @@ final class ConnectionProbe {
                 .thenComparing(outcome -> outcome.passed().size());
     }
 
-    private void report(String name, Outcome outcome) {
+    private void addPassedSteps(String name, Outcome outcome) {
         if (!outcome.passed().isEmpty()) {
             passed.add(name + ": " + String.join(", ", outcome.passed()));
         }
@@ -312,7 +320,10 @@ final class ConnectionProbe {
         return Utils.formatAddress(endpoint.host().replaceAll("[^\\w.:%-]", "?"), endpoint.port());
     }
 
-    /** Empty for what did not finish in time. Only a thread that ignores interrupts, as in a name lookup, can outlive this. */
+    /**
+     * Applies {@code work} to all inputs in parallel. A result is empty if it was not ready in time. Only a thread that ignores interrupts,
+     * as in a name lookup, can outlive this call.
+     */
     private <T, R> List<Optional<R>> inParallel(List<T> inputs, Function<T, R> work, Duration limit) {
         List<Thread> threads = new CopyOnWriteArrayList<>();
         ExecutorService pool = Executors.newFixedThreadPool(THREADS, task -> {

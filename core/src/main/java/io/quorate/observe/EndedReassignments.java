@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Topics are read before reassignments. A partition whose reassignment ends in between shows its old and new replicas together, with nothing
- * in flight, and a plan would keep that replication factor. Its new replica is out of sync then, so such partitions are read again.
+ * Corrects replica lists that became stale during an {@link Observation}, which reads topics before reassignments. If a reassignment ends
+ * in between, its partition shows the old and new replicas together with no reassignment, and a plan would keep that replication factor.
+ * The new replica is out of sync in that stale view, so topics with an out-of-sync replica on an online broker are read again.
  */
 final class EndedReassignments {
     private EndedReassignments() {}

@@ -81,21 +81,23 @@ public final class KafkaVersionProbe {
         Map<Integer, Supplier<Observed<Map<String, VersionRange>>>> features = new TreeMap<>();
         new TreeSet<>(brokers).forEach(node -> features.put(node, askFeatures(node)));
         Map<Integer, NodeSoftware> found = new TreeMap<>();
-        features.forEach((node, answer) -> found.put(node, broker(node, answer.get(), known)));
+        features.forEach((node, answer) -> found.put(node, identifyBroker(node, answer.get(), known)));
         for (int node : new TreeSet<>(controllers)) {
             if (!brokers.contains(node)) {
                 Gap byAdmin = new Gap("features of node " + node, Gap.Kind.NOT_ASKED, "not a broker");
                 found.put(
                         node,
-                        direct(
-                                new NodeSoftware(node, Observed.unavailable(byAdmin), none(node), notAsked(node)),
+                        addApiVersions(
+                                new NodeSoftware(node, Observed.unavailable(byAdmin), noProtocol(node), notAsked(node)),
                                 known));
             }
         }
         return found;
     }
 
-    /** Where nodes listen. A client that cannot ask one broker for its features goes where {@code Admin} would go. */
+    /**
+     * Returns the nodes' endpoints. If kafka-clients cannot ask one broker for its features, advertised addresses fill in for unset ones.
+     */
     private Map<Integer, Endpoint> endpoints() {
         Map<Integer, Endpoint> known = new HashMap<>();
         if (!ClientFeature.NODE_FEATURES.isAvailable()) {
@@ -110,14 +112,14 @@ public final class KafkaVersionProbe {
         return known;
     }
 
-    private NodeSoftware broker(int node, Observed<Map<String, VersionRange>> features, Map<Integer, Endpoint> known) {
+    private NodeSoftware identifyBroker(int node, Observed<Map<String, VersionRange>> features, Map<Integer, Endpoint> known) {
         if (features.orElse(Map.of()).containsKey(METADATA_VERSION)) {
-            return new NodeSoftware(node, features, none(node), notAsked(node));
+            return new NodeSoftware(node, features, noProtocol(node), notAsked(node));
         }
         Observed<InterBrokerProtocol> protocol = askProtocol(node);
         return protocol.value().flatMap(InterBrokerProtocol::softwareDefault).isPresent()
                 ? new NodeSoftware(node, features, protocol, notAsked(node))
-                : direct(new NodeSoftware(node, features, protocol, notAsked(node)), known);
+                : addApiVersions(new NodeSoftware(node, features, protocol, notAsked(node)), known);
     }
 
     /**
@@ -135,7 +137,7 @@ public final class KafkaVersionProbe {
                     .map(KafkaVersionProbe::finalized)
                     .observed(subject);
         }
-        return describeItself(broker, endpoints())
+        return askApiVersions(broker, endpoints())
                 .value()
                 .map(seen -> seen.finalized()
                         .map(Observed::present)
@@ -152,7 +154,7 @@ public final class KafkaVersionProbe {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Boolean> isMigratingFromZooKeeper(int controller) {
-        Observed<SelfDescription> asked = describeItself(controller, endpoints);
+        Observed<SelfDescription> asked = askApiVersions(controller, endpoints);
         return asked.value()
                 .map(seen -> Observed.present(seen.migrates()))
                 .orElseGet(() -> Observed.unavailable(asked.gaps().get(0)));
@@ -189,7 +191,7 @@ public final class KafkaVersionProbe {
                 .observed(PROTOCOL + " of node " + node);
         return asked.value()
                 .map(value -> value.<Observed<InterBrokerProtocol>>map(Observed::present)
-                        .orElseGet(() -> none(node)))
+                        .orElseGet(() -> noProtocol(node)))
                 .orElseGet(() -> Observed.unavailable(asked.gaps().get(0)));
     }
 
@@ -211,8 +213,8 @@ public final class KafkaVersionProbe {
         return Optional.of(new InterBrokerProtocol(entry.value(), source, software));
     }
 
-    private NodeSoftware direct(NodeSoftware byAdmin, Map<Integer, Endpoint> known) {
-        Observed<SelfDescription> asked = describeItself(byAdmin.nodeId(), known);
+    private NodeSoftware addApiVersions(NodeSoftware byAdmin, Map<Integer, Endpoint> known) {
+        Observed<SelfDescription> asked = askApiVersions(byAdmin.nodeId(), known);
         Observed<Map<String, VersionRange>> supported = asked.value()
                 .map(SelfDescription::supported)
                 .filter(features -> !features.isEmpty())
@@ -224,7 +226,7 @@ public final class KafkaVersionProbe {
         return new NodeSoftware(byAdmin.nodeId(), supported, byAdmin.protocol(), apis);
     }
 
-    private Observed<SelfDescription> describeItself(int node, Map<Integer, Endpoint> known) {
+    private Observed<SelfDescription> askApiVersions(int node, Map<Integer, Endpoint> known) {
         String subject = "ApiVersions of node " + node;
         Endpoint endpoint = known.get(node);
         if (endpoint == null) {
@@ -240,7 +242,7 @@ public final class KafkaVersionProbe {
         }
     }
 
-    private static <T> Observed<T> none(int node) {
+    private static <T> Observed<T> noProtocol(int node) {
         return Observed.unavailable(
                 new Gap(PROTOCOL + " of node " + node, Gap.Kind.UNSUPPORTED, "this node does not report it"));
     }

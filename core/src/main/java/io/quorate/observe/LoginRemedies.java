@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 
 /** What to change after a failed login, by its mechanism and by where its settings came from. */
 record LoginRemedies(ProbeSettings settings) {
-    /** The client has no token or ticket, so no broker has seen the login. */
+    /** Returns the remedy if the client could not prepare its login or obtain a token or ticket, so that no broker was involved. */
     String notObtained(Exception error) {
         if (ProbeSettings.mentions(error, "oauthbearer\\.allowed\\.")) {
             return "Add the value to that system property, with -D on the command line of this JVM.";
@@ -40,7 +40,7 @@ record LoginRemedies(ProbeSettings settings) {
         };
     }
 
-    /** The login with a broker failed. */
+    /** Returns the remedy if the login with a broker failed. */
     String rejected(Exception error, InetSocketAddress broker) {
         if (ProbeSettings.mentions(error, "Failed to (create|configure) SaslClient")) {
             return "Use a login module that fits sasl.mechanism=" + ProbeSettings.quote(mechanism()) + " in "

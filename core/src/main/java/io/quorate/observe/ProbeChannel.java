@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * limits the size of responses, and has no metrics and no thread. Not thread-safe.
  */
 final class ProbeChannel implements AutoCloseable {
-    /** TLS may hold decrypted bytes of which the selector knows nothing, so it never waits longer. */
+    /** The longest single wait on the selector, which does not know of decrypted bytes that TLS has buffered. */
     private static final int TICK_MILLIS = 20;
 
     private static final ChannelMetadataRegistry NO_METRICS = (ChannelMetadataRegistry) Proxy.newProxyInstance(

@@ -57,7 +57,7 @@ final class ProbeSettings {
         return values.getOrDefault(key, otherwise).toString().strip();
     }
 
-    /** For requests to a peer that has shown itself to be Kafka. */
+    /** Returns the client id, for requests to a peer that has shown itself to be Kafka. */
     String clientId() {
         return text("client.id", "quorate");
     }
@@ -272,7 +272,7 @@ final class ProbeSettings {
         return Text.withoutPeriod(reason) + ".";
     }
 
-    /** Text from a peer or a plugin: on one line. Only a flood is cut, never a reason. */
+    /** Puts text from a peer or a plugin on one line, without control characters. Only extremely long text is truncated. */
     static String quote(String foreign) {
         String text = foreign.replaceAll("[\\p{Cc}\\p{Cf}\\s]+", " ");
         return text.length() <= LONGEST_QUOTE ? text : text.substring(0, LONGEST_QUOTE) + "...";

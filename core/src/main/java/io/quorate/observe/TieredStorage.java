@@ -119,12 +119,12 @@ public final class TieredStorage {
                 .flatMap(topic -> cluster.topic(topic.getKey()).stream())
                 .toList();
         LeaderCalls leaders = calls.leaders(topics);
-        Map<TopicPartition, TieredPartition.Offsets> offsets = offsets(leaders, LeaderCalls.partitions(topics), gaps);
+        Map<TopicPartition, TieredPartition.Offsets> offsets = readOffsets(leaders, LeaderCalls.partitions(topics), gaps);
         if (offsets.isEmpty()) {
             return Observed.of(List.of(), gaps);
         }
-        Map<TopicPartition, LocalLog> logs = localLogs(cluster, offsets, gaps);
-        Map<TopicPartition, Long> retained = firstRetained(leaders, logs, cluster.observedAt(), gaps);
+        Map<TopicPartition, LocalLog> logs = readLocalLogs(cluster, offsets, gaps);
+        Map<TopicPartition, Long> retained = readFirstRetainedOffsets(leaders, logs, cluster.observedAt(), gaps);
         List<TieredPartition> found = new ArrayList<>();
         offsets.forEach((partition, its) -> found.add(new TieredPartition(
                 partition,
@@ -138,8 +138,8 @@ public final class TieredStorage {
         return configs.value(key).map(Boolean::parseBoolean).orElse(false);
     }
 
-    /** One after the other, so that writes, uploads and deletions in between never make the backlog look larger. */
-    private Map<TopicPartition, TieredPartition.Offsets> offsets(
+    /** Reads the four offsets of each partition in an order in which concurrent writes, uploads and deletions never enlarge the backlog. */
+    private Map<TopicPartition, TieredPartition.Offsets> readOffsets(
             LeaderCalls leaders, List<TopicPartition> partitions, List<Gap> gaps) {
         Map<TopicPartition, Long> ends = read(leaders, END, partitions, gaps);
         Map<TopicPartition, Long> local = read(leaders, LOCAL_START, ends.keySet(), gaps);
@@ -160,7 +160,7 @@ public final class TieredStorage {
     }
 
     /** Sizes are read again, after the offsets: older ones would count segments that have been deleted since. */
-    private Map<TopicPartition, LocalLog> localLogs(
+    private Map<TopicPartition, LocalLog> readLocalLogs(
             ClusterState cluster, Map<TopicPartition, TieredPartition.Offsets> offsets, List<Gap> gaps) {
         List<String> topics =
                 offsets.keySet().stream().map(TopicPartition::topic).distinct().toList();
@@ -188,8 +188,11 @@ public final class TieredStorage {
         return logs;
     }
 
-    /** A look-up by time may make the broker read from remote storage, so only partitions that are behind are asked. */
-    private Map<TopicPartition, Long> firstRetained(
+    /**
+     * Returns the first offset within the local retention time: {@code Long.MAX_VALUE} if every record is older, and 0 if that is unknown.
+     * A lookup by time may make the broker read from remote storage, so only partitions that are behind are asked.
+     */
+    private Map<TopicPartition, Long> readFirstRetainedOffsets(
             LeaderCalls leaders, Map<TopicPartition, LocalLog> logs, Instant now, List<Gap> gaps) {
         Map<TopicPartition, Long> limits = new TreeMap<>(ByPartition.ORDER);
         logs.forEach((partition, log) -> {

@@ -20,43 +20,48 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Reads topics, internal ones too. */
+/** Describes topics, including internal ones, for an {@link Observation}. */
 final class TopicReader {
 
     private final AdminCalls calls;
     private final Set<Integer> online;
 
-    /** {@code online} are the brokers that were listed as such just before. */
+    /**
+     * @param online the brokers that were listed as online just before
+     */
     TopicReader(AdminCalls calls, Set<Integer> online) {
         this.calls = calls;
         this.online = online;
     }
 
-    /** Asks for topics that were listed, and for others by name: of these, one that does not exist leaves no gap. */
+    /**
+     * Requests listed topics, and {@code unlisted} ones by name, and returns a supplier that waits for the responses. An unlisted topic
+     * that does not exist leaves no gap.
+     */
     Supplier<Observed<Map<String, Topic>>> askTopics(List<String> listed, Set<String> unlisted) {
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
-        Set<String> hidden = ConcurrentHashMap.newKeySet();
-        Replies<String, Topic> replies = describe(names, hidden);
+        Set<String> leaderInDoubt = ConcurrentHashMap.newKeySet();
+        Replies<String, Topic> replies = describe(names, leaderInDoubt);
         return () -> {
             Map<String, Topic> topics = new LinkedHashMap<>();
             // A topic that was listed and is not described was deleted, or is so new that this broker has not heard of
             // it: a gap, too.
             List<Gap> gaps = replies.collect(Gap::topicSubject, topics::put);
             gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED && isAbout(unlisted, gap));
-            if (!hidden.isEmpty()) {
-                // The next answer has a newer list of nodes. What it does not answer stays as it was seen.
-                describe(List.copyOf(hidden), ConcurrentHashMap.newKeySet()).collect(Gap::topicSubject, topics::put);
+            if (!leaderInDoubt.isEmpty()) {
+                // The next response has a newer list of nodes. If it fails for a topic, the first description stays.
+                describe(List.copyOf(leaderInDoubt), ConcurrentHashMap.newKeySet()).collect(Gap::topicSubject, topics::put);
             }
             return Observed.of(topics, gaps);
         };
     }
 
-    /** Adds topics to {@code hidden} where a leader may be hidden. */
-    private Replies<String, Topic> describe(List<String> names, Set<String> hidden) {
+    /** Describes topics, and adds those for which {@link #mayHideLeader} holds to {@code leaderInDoubt}. */
+    private Replies<String, Topic> describe(List<String> names, Set<String> leaderInDoubt) {
         return calls.topics().describe(names, description -> {
             if (description.partitions().stream().anyMatch(info -> mayHideLeader(info, online))) {
-                hidden.add(description.name());
+                leaderInDoubt.add(description.name());
             }
             return topic(description);
         });
@@ -96,7 +101,7 @@ final class TopicReader {
                 .build();
     }
 
-    /** Called some hundred thousand times at each look at a large cluster: no streams. */
+    /** Avoids streams, because each poll of a large cluster calls this method some hundred thousand times. */
     private static List<Integer> ids(@Nullable List<Node> nodes) {
         if (nodes == null || nodes.isEmpty()) {
             return List.of();

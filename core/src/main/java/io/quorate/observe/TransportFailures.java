@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.network.ChannelBuilder;
 
-/** Explains why an address did not answer the first request. To tell, it may try the other transport, without credentials. */
+/**
+ * Explains for {@link AddressProbe} why a connection or its first request failed. To find the cause, it may open further connections with
+ * or without TLS, which send no credentials.
+ */
 record TransportFailures(ProbeSettings settings, InetSocketAddress address, Duration timeout) {
     ConnectionFailure ofConnect(Exception error) {
         if (error instanceof SocketTimeoutException
@@ -71,7 +74,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
         }
         TlsGreeting greeting = TlsGreeting.of(address, timeout);
         if (greeting.chain().isEmpty()) {
-            return withoutTls(error);
+            return diagnoseInPlaintext(error);
         }
         if (has(error, CertificateException.class)) {
             return ofCertificate(error, greeting);
@@ -106,7 +109,8 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
                         + " If none is set, enable TLSv1.2 or later on the listener.");
     }
 
-    private ConnectionFailure withoutTls(Exception tlsError) {
+    /** For a listener that presented no certificate: connects in plaintext, to find out whether it is a Kafka listener without TLS. */
+    private ConnectionFailure diagnoseInPlaintext(Exception tlsError) {
         try (ChannelBuilder plaintext = settings.channels("PLAINTEXT");
                 ProbeChannel channel = new ProbeChannel(timeout)) {
             channel.connect(address);

@@ -48,7 +48,7 @@ final class VisibilityCheck {
         this.listed = listed;
     }
 
-    /** For a state whose log dirs were requested. On a sound cluster this sends no request. */
+    /** Checks a state whose log dirs were requested, and reads the ACLs only if those leave a doubt. Normally sends no request. */
     TopicVisibility withLogDirs(ClusterState state) {
         TopicVisibility found = byLogDirs(state, state.logDirs());
         return found.status() == TopicVisibility.Status.UNKNOWN
@@ -56,7 +56,7 @@ final class VisibilityCheck {
                 : found;
     }
 
-    /** Log dirs are expensive, so they are read only if the ACLs leave a doubt. */
+    /** Checks the ACLs now. The returned function reads the log dirs, which is expensive, only if the ACLs left a doubt. */
     Function<ClusterState, TopicVisibility> withoutLogDirs() {
         Optional<Gap> doubt = byAcls();
         return state -> doubt.map(gap -> resolve(gap, state)).orElse(TopicVisibility.complete());
@@ -69,7 +69,10 @@ final class VisibilityCheck {
         return found.status() == TopicVisibility.Status.UNKNOWN ? unknown(doubt, dirs) : found;
     }
 
-    /** Names the obstacle that the user can remove. */
+    /**
+     * Returns an unknown visibility with the gap that the user can fix: that of the log dirs if ACLs are unsupported, else that of the
+     * ACLs.
+     */
     private static TopicVisibility unknown(Gap ofAcls, Observed<?> dirs) {
         return TopicVisibility.unknown(
                 ofAcls.kind() == Gap.Kind.UNSUPPORTED && !dirs.isComplete()
@@ -93,6 +96,7 @@ final class VisibilityCheck {
         if (!hidden.isEmpty()) {
             return TopicVisibility.partial(hidden);
         }
+        // The listing is complete only if every log dir of every broker was read, and they cover all listed topics.
         boolean exhaustive = failures.isEmpty()
                 && state.brokers().isComplete()
                 && state.brokers().orElse(List.of()).stream().allMatch(broker -> dirs.containsKey(broker.nodeId()))

@@ -2,42 +2,46 @@
 package io.quorate.health.group;
 
 /**
- * How often a group commits while it has no members. Stream processors assign partitions to themselves and commit at checkpoints,
- * which may be many looks apart. Only looks with something to read count as waiting.
+ * Learns how often a group without members commits, so that {@link GroupWindow} does not report it as stopped or stalled between two
+ * commits. Stream processors assign partitions to themselves and commit at checkpoints, which may be many polls apart. All intervals are in
+ * polls, and count only the polls at which the group has lag.
  */
 final class Checkpoints {
-    /** After the first commit, when the interval is not known yet: five minutes with the monitor's default. */
-    private static final int FIRST_PATIENCE = 30;
+    /** The polls allowed after the first commit, when the interval is not known yet: five minutes with the monitor's default. */
+    private static final int FIRST_ALLOWED_POLLS = 30;
 
     /** An hour with the monitor's default. Commits further apart are runs of a batch job, or resets. */
     private static final int LONGEST_INTERVAL = 360;
 
-    private int patience;
-    private int longest;
-    private int waited;
+    private int allowedPolls;
+    private int longestInterval;
+    private int pollsWaited;
 
-    /** {@code looksWithoutMembers} includes this one. The first may still show the last commit of a member that has left. */
-    void add(int looksWithoutMembers, boolean advanced, boolean hasLag) {
-        if (looksWithoutMembers < 2) {
-            patience = 0;
-            longest = 0;
-            waited = 0;
+    /**
+     * Records one poll. {@code pollsWithoutMembers} includes this poll. The first poll without members is ignored, because it may still
+     * show the last commit of a member that has left.
+     */
+    void add(int pollsWithoutMembers, boolean advanced, boolean hasLag) {
+        if (pollsWithoutMembers < 2) {
+            allowedPolls = 0;
+            longestInterval = 0;
+            pollsWaited = 0;
         } else if (advanced) {
-            boolean isFirst = patience == 0 || waited > LONGEST_INTERVAL;
-            longest = isFirst ? 0 : Math.max(longest, waited + 1);
-            patience = isFirst ? FIRST_PATIENCE : Math.max(PartitionWindow.LOOKS, 2 * longest);
-            waited = 0;
-        } else if (hasLag && waited <= 2 * LONGEST_INTERVAL + 2) {
-            waited++;
+            boolean isFirst = allowedPolls == 0 || pollsWaited > LONGEST_INTERVAL;
+            longestInterval = isFirst ? 0 : Math.max(longestInterval, pollsWaited + 1);
+            allowedPolls = isFirst ? FIRST_ALLOWED_POLLS : Math.max(PartitionWindow.LOOKS, 2 * longestInterval);
+            pollsWaited = 0;
+        } else if (hasLag && pollsWaited <= 2 * LONGEST_INTERVAL + 2) {
+            pollsWaited++;
         }
     }
 
-    /** How many looks a commit may take; 0 if the group was not seen to commit without members. */
+    /** Returns how many polls may pass until the next commit; 0 if the group was not observed to commit without members. */
     int patience() {
-        return patience;
+        return allowedPolls;
     }
 
     boolean expectsACommit() {
-        return patience > 0 && waited <= patience;
+        return allowedPolls > 0 && pollsWaited <= allowedPolls;
     }
 }

@@ -4,19 +4,24 @@ package io.quorate.health.group;
 /** Recognizes a crash loop on a quiet topic, where a small lag would pass for transaction markers whenever a member is back. */
 final class CrashLoop {
     /** Members that stay this long no longer crash: five minutes with the monitor's default. */
-    private static final int POLLS = 30;
+    private static final int POLLS_UNTIL_STABLE = 30;
 
     private int stops;
     private int pollsSinceStopped;
 
-    /** Call once for each poll. {@code progressed}: the group has committed, or has nothing to read. */
+    /**
+     * Records one poll, and returns the verdict. An OK becomes STALLED if the group has stopped at least twice without progress.
+     *
+     * @param progressed whether the group has committed, or has nothing to read
+     */
     PartitionVerdict addTo(PartitionVerdict verdict, boolean progressed) {
         if (progressed) {
             stops = 0;
         } else if (verdict.status() == GroupStatus.STOPPED) {
+            // Consecutive polls with the status STOPPED count as one stop.
             stops += stops == 0 || pollsSinceStopped > 0 ? 1 : 0;
             pollsSinceStopped = 0;
-        } else if (verdict.status() != GroupStatus.UNKNOWN && ++pollsSinceStopped > POLLS) {
+        } else if (verdict.status() != GroupStatus.UNKNOWN && ++pollsSinceStopped > POLLS_UNTIL_STABLE) {
             stops = 0;
         }
         return stops > 1 && verdict.status() == GroupStatus.OK

@@ -5,21 +5,24 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Where a log ended when: a few points, so that offsets can be turned into times. When there is no room left, the point
- * goes whose neighbours tell the same without it, measured against its age; so a steady log is known for hours and a
- * quiet one takes two points.
+ * A few points (log end offset, time) of one partition, from which {@link PartitionWindow} interpolates the age of a record. When the
+ * history is full, it drops the point that is best predicted by its neighbours, relative to the point's age. A steadily growing log is thus
+ * covered for hours, and an idle log takes only two points.
  */
 final class EndHistory {
     static final int POINTS = 20;
 
-    /** How much the room around a point counts beside the error that its loss makes. */
-    private static final double WEIGHT_OF_ROOM = 1.0 / 16;
+    /** When a point is chosen for removal, the weight of the time between its neighbours, relative to the interpolation error. */
+    private static final double SPAN_WEIGHT = 1.0 / 16;
 
     private long[] offsets = new long[4];
     private long[] times = new long[4];
     private int size;
 
-    /** A log that is shorter than before has lost its end; a clock that went back makes all points useless. */
+    /**
+     * Adds a point. Drops the points beyond {@code end}, because the log was truncated, and all points if the clock did not advance. While
+     * the log is idle, only the first and the last point with its end offset are kept.
+     */
     void add(long end, long millis) {
         if (size > 0 && millis <= times[size - 1]) {
             size = 0;
@@ -32,7 +35,7 @@ final class EndHistory {
             return;
         }
         if (size == POINTS) {
-            removeLeastTelling(millis);
+            removeLeastInformativePoint(millis);
         } else if (size == offsets.length) {
             int length = Math.min(POINTS, size * 2);
             offsets = Arrays.copyOf(offsets, length);
@@ -58,7 +61,7 @@ final class EndHistory {
         while (offsets[before] > offset) {
             before--;
         }
-        double written = timeBetween(before, before + 1, offset);
+        double written = interpolateTime(before, before + 1, offset);
         return new LagTime(Duration.ofMillis(Math.max(0, nowMillis - Math.round(written))), true);
     }
 
@@ -66,13 +69,13 @@ final class EndHistory {
         return size;
     }
 
-    private void removeLeastTelling(long now) {
+    private void removeLeastInformativePoint(long now) {
         int least = 1;
         double leastLoss = Double.MAX_VALUE;
         for (int i = 1; i < size - 1; i++) {
-            double error = Math.abs(times[i] - timeBetween(i - 1, i + 1, offsets[i]));
-            double room = times[i + 1] - times[i - 1];
-            double loss = (error + room * WEIGHT_OF_ROOM) / (now - times[i]);
+            double error = Math.abs(times[i] - interpolateTime(i - 1, i + 1, offsets[i]));
+            double span = times[i + 1] - times[i - 1];
+            double loss = (error + span * SPAN_WEIGHT) / (now - times[i]);
             if (loss < leastLoss) {
                 leastLoss = loss;
                 least = i;
@@ -84,8 +87,8 @@ final class EndHistory {
         size--;
     }
 
-    /** Three points never have the same offset, so the two differ. */
-    private double timeBetween(int from, int to, long offset) {
+    /** Interpolates when an offset was written. The two points differ in offset, because no three points have the same one. */
+    private double interpolateTime(int from, int to, long offset) {
         double share = (double) (offset - offsets[from]) / (offsets[to] - offsets[from]);
         return times[from] + share * (times[to] - times[from]);
     }

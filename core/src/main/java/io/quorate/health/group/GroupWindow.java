@@ -20,82 +20,89 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The last looks at one group. */
+/**
+ * Derives the health of one consumer group from its recent polls. {@link GroupWindows} adds each poll.
+ *
+ * <p>The status is STOPPED if the group has lag and nobody consumes, and otherwise the worst verdict of its {@link PartitionWindow}s.
+ * {@link CrashLoop} and {@link RecentLoss} can then make it worse.
+ */
 final class GroupWindow {
-    /** A restart of all members at once is no stop. */
+    /** How many polls a group must be without members to count as stopped, so that a restart of all members at once does not count. */
     static final int LOOKS_UNTIL_STOPPED = 3;
 
     private static final PartitionVerdict NOTHING_TO_READ = new PartitionVerdict(GroupStatus.OK, "has no lag");
 
     private final Map<TopicPartition, PartitionWindow> partitions = new HashMap<>();
 
-    /** Topics with commits that the members did not read when they were last settled. */
+    /** Topics with commits that were not assigned to any member when the group was last stable. */
     private Set<String> abandoned = Set.of();
 
     private final Checkpoints checkpoints = new Checkpoints();
     private final RecentLoss loss = new RecentLoss();
     private final CrashLoop crashLoop = new CrashLoop();
     private boolean hasMembers;
-    private int looksBeyondEnd;
-    private int looksWithoutMembers;
-    private int looksSinceMembers;
-    private int missed;
+    private int pollsBeyondEnd;
+    /** Consecutive polls that counted no members. A poll that could not count the members resets it. */
+    private int pollsWithoutMembers;
+    /** Polls that counted no members since the last that counted some, up to 2. A poll that could not count them leaves it unchanged. */
+    private int pollsSinceMembers;
+    private int missedPolls;
 
-    /** The group was not among those that were read. */
+    /** Records a poll that did not return this group, and returns the number of such polls in a row. */
     int miss() {
-        return ++missed;
+        return ++missedPolls;
     }
 
     GroupHealth add(ConsumerGroup group, long millis) {
-        missed = 0;
-        looksWithoutMembers = group.members().orElse(-1) == 0 ? looksWithoutMembers + 1 : 0;
+        missedPolls = 0;
+        pollsWithoutMembers = group.members().orElse(-1) == 0 ? pollsWithoutMembers + 1 : 0;
         if (group.partitions().value().isEmpty()) {
             return GroupHealth.unknown(
                     group.groupId(), group.partitions().gaps().get(0).describe());
         }
         Map<TopicPartition, GroupPartition> read = group.partitions().value().get();
-        abandoned = abandoned(group, read.keySet());
+        abandoned = abandonedTopics(group, read.keySet());
         partitions.keySet().retainAll(read.keySet());
         if (!abandoned.isEmpty()) {
             partitions.keySet().removeIf(partition -> abandoned.contains(partition.topic()));
         }
 
-        Look look = new Look(millis);
+        Look poll = new Look(millis);
         read.forEach((partition, one) -> {
             if (!abandoned.contains(partition.topic())) {
-                look.at(partition, one);
+                poll.addPartition(partition, one);
             }
         });
-        // A look that could not count the members says nothing about them.
+        // A poll that could not count the members says nothing about them.
         if (group.members().isPresent()) {
             hasMembers = group.members().getAsInt() > 0;
-            looksSinceMembers = hasMembers ? 0 : Math.min(2, looksSinceMembers + 1);
+            pollsSinceMembers = hasMembers ? 0 : Math.min(2, pollsSinceMembers + 1);
         }
-        if (hasMembers && look.lostIn != null) {
-            loss.seenIn(look.lostIn);
+        if (hasMembers && poll.lostIn != null) {
+            loss.seenIn(poll.lostIn);
         }
-        checkpoints.add(looksSinceMembers, look.advanced, look.maxLag.orElse(0) > 0);
-        looksBeyondEnd = look.beyondEnd == null ? 0 : looksBeyondEnd + 1;
+        checkpoints.add(pollsSinceMembers, poll.advanced, poll.maxLag.orElse(0) > 0);
+        pollsBeyondEnd = poll.beyondEnd == null ? 0 : pollsBeyondEnd + 1;
         PartitionVerdict verdict =
-                stopped(look).orElseGet(() -> look.verdict(group.partitions().gaps()));
-        boolean caughtUp = look.unread == null && look.maxLag.orElse(0) <= 1; // a final marker may remain
-        verdict = loss.addTo(crashLoop.addTo(verdict, look.advanced || caughtUp), caughtUp);
-        boolean lagMayBeHidden = look.unread != null && look.maxLag.orElse(0) == 0;
+                verdictIfStopped(poll).orElseGet(() -> poll.verdict(group.partitions().gaps()));
+        boolean caughtUp = poll.unread == null && poll.maxLag.orElse(0) <= 1; // a final marker may remain
+        verdict = loss.addTo(crashLoop.addTo(verdict, poll.advanced || caughtUp), caughtUp);
+        boolean lagMayBeHidden = poll.unread != null && poll.maxLag.orElse(0) == 0;
         return new GroupHealth(
                 group.groupId(),
                 verdict.status(),
                 verdict.reason(),
-                Optional.of(LagSum.of(look.counted)),
-                lagMayBeHidden ? OptionalLong.empty() : look.maxLag,
-                lagMayBeHidden ? Optional.empty() : look.behind(),
+                Optional.of(LagSum.of(poll.counted)),
+                lagMayBeHidden ? OptionalLong.empty() : poll.maxLag,
+                lagMayBeHidden ? Optional.empty() : poll.behind(),
                 group.members());
     }
 
     /**
-     * A topic that the members of a settled group do not read any more. While they are being assigned nothing can be told,
-     * and after they have left what they read last counts.
+     * Returns the topics that have commits but that no member of a stable group reads. While the group rebalances or has no assignment, the
+     * previous result stays.
      */
-    private Set<String> abandoned(ConsumerGroup group, Collection<TopicPartition> read) {
+    private Set<String> abandonedTopics(ConsumerGroup group, Collection<TopicPartition> read) {
         Set<String> assigned = group.assignedTopics().orElse(Set.of());
         if (group.phase() != GroupPhase.STABLE || assigned.isEmpty()) {
             return abandoned;
@@ -106,22 +113,25 @@ final class GroupWindow {
         return left.isEmpty() ? Set.of() : left;
     }
 
-    /** Clients that assign partitions to themselves are no members, and commit all the same. */
-    private Optional<PartitionVerdict> stopped(Look look) {
+    /**
+     * Returns STOPPED if the group has lag, has had no members for several polls, has not committed in them, and is not waiting for a
+     * checkpoint. Commits matter because clients that assign partitions to themselves commit without being members.
+     */
+    private Optional<PartitionVerdict> verdictIfStopped(Look poll) {
         boolean advances = partitions.values().stream().anyMatch(one -> one.advancedIn(LOOKS_UNTIL_STOPPED));
-        if (looksWithoutMembers < LOOKS_UNTIL_STOPPED
+        if (pollsWithoutMembers < LOOKS_UNTIL_STOPPED
                 || advances
                 || checkpoints.expectsACommit()
-                || look.maxLag.orElse(0) == 0) {
+                || poll.maxLag.orElse(0) == 0) {
             return Optional.empty();
         }
         return Optional.of(new PartitionVerdict(
                 GroupStatus.STOPPED,
-                "has had no members for " + looksWithoutMembers + " polls, and has a lag of " + look.maxLag.getAsLong()
-                        + " in " + look.worstLagAt));
+                "has had no members for " + pollsWithoutMembers + " polls, and has a lag of " + poll.maxLag.getAsLong()
+                        + " in " + poll.worstLagAt));
     }
 
-    /** What one look adds up to. */
+    /** Adds the partitions of one poll to their windows, and sums them up. */
     private final class Look {
         private final long millis;
         private final List<GroupPartition> counted = new ArrayList<>();
@@ -139,7 +149,7 @@ final class GroupWindow {
             this.millis = millis;
         }
 
-        void at(TopicPartition partition, GroupPartition one) {
+        void addPartition(TopicPartition partition, GroupPartition one) {
             counted.add(one);
             if (one.lag() instanceof PartitionLag.EndUnknown unknown) {
                 unread = unknown.gap();
@@ -153,11 +163,11 @@ final class GroupWindow {
                 partitions.remove(partition);
                 withoutCommit++;
             } else {
-                known(partition, one, one.commit().get().offset());
+                addCommittedPartition(partition, one, one.commit().get().offset());
             }
         }
 
-        private void known(TopicPartition partition, GroupPartition one, long commit) {
+        private void addCommittedPartition(TopicPartition partition, GroupPartition one, long commit) {
             long lost = one.lag() instanceof PartitionLag.BelowLogStart below ? below.lost() : 0;
             long lag = one.lag() instanceof PartitionLag.BelowLogStart below
                     ? below.remaining()
@@ -184,8 +194,12 @@ final class GroupWindow {
             return Optional.ofNullable(behind).map(time -> unread == null ? time : new LagTime(time.atLeast(), false));
         }
 
+        /**
+         * Returns the group's verdict. A commit that stays beyond the log end comes first, then the worst verdict of a partition. If
+         * something could not be read, an OK becomes UNKNOWN, but any other verdict stands.
+         */
         PartitionVerdict verdict(List<Gap> gaps) {
-            if (beyondEnd != null && looksBeyondEnd > 1) { // a new leader may tell of an earlier end for a moment
+            if (beyondEnd != null && pollsBeyondEnd > 1) { // a new leader may briefly report an earlier end
                 return beyondEnd;
             }
             @Nullable Gap missing = unread != null ? unread : gaps.isEmpty() ? null : gaps.get(0);

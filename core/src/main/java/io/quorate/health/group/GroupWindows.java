@@ -39,20 +39,20 @@ public final class GroupWindows {
         Map<String, GroupHealth> health = new TreeMap<>();
         groups.forEach((id, group) -> health.put(
                 id, windows.computeIfAbsent(id, any -> new GroupWindow()).add(group, at.toEpochMilli())));
-        // The gap of one group does not hide another.
-        Set<Gap> hiding = new LinkedHashSet<>(seen.gaps());
-        groups.values().forEach(group -> group.partitions().gaps().forEach(hiding::remove));
-        if (hiding.isEmpty()) {
+        // A gap in a returned group's partitions does not explain why another group is missing.
+        Set<Gap> listingGaps = new LinkedHashSet<>(seen.gaps());
+        groups.values().forEach(group -> group.partitions().gaps().forEach(listingGaps::remove));
+        if (listingGaps.isEmpty()) {
             windows.keySet().retainAll(groups.keySet());
         } else {
-            forgetLongMissing(groups, hiding.iterator().next().describe(), health);
+            evictOrReportMissingGroups(groups, listingGaps.iterator().next().describe(), health);
         }
         return seen.value().isPresent()
                 ? Observed.of(Collections.unmodifiableMap(health), seen.gaps())
                 : Observed.unavailable(seen.gaps().get(0));
     }
 
-    private void forgetLongMissing(Map<String, ConsumerGroup> groups, String why, Map<String, GroupHealth> health) {
+    private void evictOrReportMissingGroups(Map<String, ConsumerGroup> groups, String why, Map<String, GroupHealth> health) {
         windows.entrySet()
                 .removeIf(one ->
                         !groups.containsKey(one.getKey()) && one.getValue().miss() > PartitionWindow.LOOKS);

@@ -3,9 +3,9 @@ package io.quorate.health.group;
 
 import org.apache.kafka.common.TopicPartition;
 
-/** How a group gets on in one partition. */
+/** The status of a consumer group in one partition, or in all of them, and the reason for it. */
 record PartitionVerdict(GroupStatus status, String reason) {
-    /** What is worse hides the rest; what is not known hides what is well. */
+    /** Ranks the statuses; a group gets the highest of its partitions. UNKNOWN outranks only OK, so it never hides a known problem. */
     int badness() {
         return switch (status) {
             case OK -> 0;

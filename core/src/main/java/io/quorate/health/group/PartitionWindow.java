@@ -2,70 +2,84 @@
 package io.quorate.health.group;
 
 /**
- * The last looks at a group in one partition. The rules are those of Burrow, with two differences. A log in which nothing
- * was written is no stall, and one that has just been written to is none yet: a group that had read everything, or all but
- * the markers of transactions, has had no time to commit. And a stall lasts until the group continues, also when the log
- * rests again.
+ * Derives a group's status in one partition from the last ten polls, which {@link GroupWindow} adds. The rules are those of Burrow, with
+ * two differences:
+ *
+ * <ul>
+ *   <li>A group that had read everything, or all but transaction markers, is not stalled while the log is idle. Nor is it stalled just
+ *       after a write, because it has had no time to commit.
+ *   <li>A stall lasts until the group commits again, even if the log becomes idle again.
+ * </ul>
  */
 final class PartitionWindow {
     static final int LOOKS = 10;
 
-    /** Markers of transactions that no consumer gets; a group that has read everything may stay that far behind. */
+    /** The largest lag that may consist only of transaction markers. Consumers never receive those, so such a lag can stay. */
     static final long MARKERS = 100;
 
     private final long[] commits = new long[LOOKS];
     private final long[] lags = new long[LOOKS];
     private final EndHistory ends = new EndHistory();
-    private int looks;
+    private int polls;
     private boolean rewound;
     private long lastEnd;
 
-    /** At the last commit: how far behind it was, and where the log ended. */
+    /** The lag and the log end offset at the poll that first observed the current commit. */
     private long lagAtCommit;
 
     private long endAtCommit;
 
-    /** How many looks since then found the log longer. */
-    private int looksSinceWritten;
+    /** The polls since the commit last changed at which the log end was beyond {@code endAtCommit}. */
+    private int pollsSinceWritten;
 
-    /** How many looks since then found something to read. */
-    private int looksWaiting;
+    /** The consecutive polls at which the group had lag and the commit had not changed. */
+    private int pollsWaiting;
 
     /** The log start at the last poll if it was after the commit, or else 0. */
     private long startAfterCommit;
 
     private boolean lostRecords;
 
+    /**
+     * Records one poll.
+     *
+     * @param lag the offsets that the group can still read
+     * @param lost the offsets between the commit and the log start, which were deleted; 0 if the commit is within the log
+     */
     void add(long commit, long lag, long lost, long millis) {
         long end = commit + lost + lag;
-        looksWaiting = looks == 0 || commit != commits[looks - 1] || lag == 0 ? 0 : looksWaiting + 1;
-        if (looks > 0) {
-            compare(commit, end);
+        pollsWaiting = polls == 0 || commit != commits[polls - 1] || lag == 0 ? 0 : pollsWaiting + 1;
+        if (polls > 0) {
+            resetIfCommitWentBack(commit, end);
         }
-        if (looks == 0 || commit != commits[looks - 1]) {
+        if (polls == 0 || commit != commits[polls - 1]) {
             lagAtCommit = lag;
             endAtCommit = end;
-            looksSinceWritten = 0;
+            pollsSinceWritten = 0;
         } else if (end > endAtCommit) {
-            looksSinceWritten++;
+            pollsSinceWritten++;
         }
         push(commit, lag);
-        if (lag == 0 || (rewound && looks == LOOKS)) {
+        if (lag == 0 || (rewound && polls == LOOKS)) {
             rewound = false;
         }
         lastEnd = end;
         ends.add(end, millis);
-        // A commit can stay below the start of an empty log for ever, so only a start that moves is news.
-        lostRecords = looks == 1
+        // A commit can stay below the start of an empty log forever. After the first poll, a loss therefore counts only
+        // if the log start (commit + lost) has moved.
+        lostRecords = polls == 1
                 ? lost > MARKERS && lag > 0
                 : commit + lost > startAfterCommit && moreThanMarkers(lost, commit + lost);
         startAfterCommit = lost > 0 ? commit + lost : 0;
     }
 
-    /** A few deleted offsets count as records only if the group had a backlog, or was stalled. */
+    /**
+     * Whether the deleted offsets were probably records rather than transaction markers. A single offset never counts, and a few count only
+     * if the group had a backlog or was stalled.
+     */
     private boolean moreThanMarkers(long lost, long start) {
         boolean backlog = lagAtCommit > MARKERS || (advancedIn(LOOKS) && endAtCommit > start);
-        return lost > MARKERS || (lost > 1 && (backlog || looksSinceWritten >= LOOKS - 1));
+        return lost > MARKERS || (lost > 1 && (backlog || pollsSinceWritten >= LOOKS - 1));
     }
 
     /** Whether the last poll found newly deleted records that the group had not committed. */
@@ -73,24 +87,25 @@ final class PartitionWindow {
         return lostRecords;
     }
 
-    private void compare(long commit, long end) {
-        if (commit >= commits[looks - 1]) {
+    /** If the commit went backwards, empties the window and records whether the group was rewound. */
+    private void resetIfCommitWentBack(long commit, long end) {
+        if (commit >= commits[polls - 1]) {
             return;
         }
-        // Only a topic that was made again goes back on both sides.
+        // If the log end went back too, the topic was recreated, which is not a rewind.
         rewound = end >= lastEnd;
-        looks = 0;
+        polls = 0;
     }
 
     private void push(long commit, long lag) {
-        if (looks == LOOKS) {
+        if (polls == LOOKS) {
             System.arraycopy(commits, 1, commits, 0, LOOKS - 1);
             System.arraycopy(lags, 1, lags, 0, LOOKS - 1);
-            looks--;
+            polls--;
         }
-        commits[looks] = commit;
-        lags[looks] = lag;
-        looks++;
+        commits[polls] = commit;
+        lags[polls] = lag;
+        polls++;
     }
 
     LagTime behind(long nowMillis) {
@@ -98,47 +113,52 @@ final class PartitionWindow {
     }
 
     long lag() {
-        return lags[looks - 1];
+        return lags[polls - 1];
     }
 
-    /** Whether it went on in the last so many looks. */
-    boolean advancedIn(int lastLooks) {
-        int from = Math.max(0, looks - 1 - lastLooks);
-        return commits[looks - 1] > commits[from];
+    /** Whether the commit has advanced within this many polls. */
+    boolean advancedIn(int lastPolls) {
+        int from = Math.max(0, polls - 1 - lastPolls);
+        return commits[polls - 1] > commits[from];
     }
 
-    /** {@code patience}: for how many looks a commit that stays is no stall, because the group commits at checkpoints. */
-    PartitionVerdict verdict(int patience) {
+    /**
+     * Returns the status in this partition.
+     *
+     * @param allowedPolls for how many polls an unchanged commit is not a stall, because the group commits at checkpoints; 0 if it does not
+     */
+    PartitionVerdict verdict(int allowedPolls) {
         PartitionVerdict verdict = verdict();
-        return verdict.status() == GroupStatus.STALLED && patience > 0 && looksWaiting <= patience
+        return verdict.status() == GroupStatus.STALLED && allowedPolls > 0 && pollsWaiting <= allowedPolls
                 ? new PartitionVerdict(GroupStatus.OK, "commits at intervals, and has a lag of " + lag())
                 : verdict;
     }
 
     private PartitionVerdict verdict() {
-        long commit = commits[looks - 1];
+        long commit = commits[polls - 1];
         if (rewound) {
             return new PartitionVerdict(
                     GroupStatus.REWOUND, "was rewound to offset " + commit + " and has a lag of " + lag());
         }
-        if (hasCaughtUpOrComesNearer()) {
+        if (hasCaughtUpOrReducedLag()) {
             return new PartitionVerdict(GroupStatus.OK, "is keeping up");
         }
-        if (looksSinceWritten >= LOOKS - 1) {
+        if (pollsSinceWritten >= LOOKS - 1) {
             return new PartitionVerdict(
                     GroupStatus.STALLED,
-                    "has been stuck at offset " + commit + " for " + looksSinceWritten
+                    "has been stuck at offset " + commit + " for " + pollsSinceWritten
                             + " polls since new records arrived, with a lag of " + lag());
         }
-        if (looks < LOOKS) {
+        if (polls < LOOKS) {
             return new PartitionVerdict(
-                    GroupStatus.UNKNOWN, "has been observed for only " + looks + " of " + LOOKS + " polls");
+                    GroupStatus.UNKNOWN, "has been observed for only " + polls + " of " + LOOKS + " polls");
         }
         if (commit > commits[0]) {
             return new PartitionVerdict(
                     GroupStatus.LAGGING,
                     "is consuming, but its lag of " + lag() + " has not shrunk in " + LOOKS + " polls");
         }
+        // The commit has not changed in the whole window, and nothing was written for at least part of it.
         return lagAtCommit > MARKERS
                 ? new PartitionVerdict(
                         GroupStatus.STALLED,
@@ -147,8 +167,8 @@ final class PartitionWindow {
                 : new PartitionVerdict(GroupStatus.OK, "has a lag of only " + lag() + ", and traffic is low");
     }
 
-    private boolean hasCaughtUpOrComesNearer() {
-        for (int i = 0; i < looks; i++) {
+    private boolean hasCaughtUpOrReducedLag() {
+        for (int i = 0; i < polls; i++) {
             boolean nearer = i > 0 && lags[i] < lags[i - 1] && commits[i] > commits[i - 1];
             if (lags[i] == 0 || nearer) {
                 return true;

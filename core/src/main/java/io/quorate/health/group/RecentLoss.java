@@ -10,19 +10,21 @@ final class RecentLoss {
     static final String REASON = "lost unread records to retention or a purge in ";
 
     /** Six minutes with the monitor's default, which bridges the five between two retention checks of a broker. */
-    private static final int POLLS = 36;
+    private static final int POLLS_TO_REMEMBER = 36;
 
     private @Nullable TopicPartition partition;
-    private int polls;
+    private int pollsSinceLoss;
 
     void seenIn(TopicPartition lostIn) {
         partition = lostIn;
-        polls = 0;
+        pollsSinceLoss = 0;
     }
 
-    /** Call once for each poll. */
+    /**
+     * Records one poll. While a loss is recent, returns a verdict that names the loss and is LAGGING or worse; otherwise {@code verdict}.
+     */
     PartitionVerdict addTo(PartitionVerdict verdict, boolean caughtUp) {
-        if (partition == null || ++polls > (caughtUp ? PartitionWindow.LOOKS : POLLS)) {
+        if (partition == null || ++pollsSinceLoss > (caughtUp ? PartitionWindow.LOOKS : POLLS_TO_REMEMBER)) {
             partition = null;
             return verdict;
         }

@@ -42,7 +42,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
     private final Tags common;
     private final Limits limits;
-    private final Sight sight;
+    private final Sight freshness;
     private final Source source;
     private final GroupSamples groups = new GroupSamples();
     private final HealthListener listener = new Listener();
@@ -56,7 +56,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         this.source = builder.source;
         this.common = builder.common;
         this.limits = new Limits(builder.maxTopics, builder.maxGroups, builder.maxPartitions);
-        this.sight = new Sight(builder.time, builder.blindAfter);
+        this.freshness = new Sight(builder.time, builder.blindAfter);
     }
 
     /**
@@ -66,23 +66,23 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
      * @return the builder
      */
     public static Builder builder(HealthMonitor monitor) {
-        Duration threeLooks = monitor.pollInterval().multipliedBy(3);
+        Duration threePolls = monitor.pollInterval().multipliedBy(3);
         return new Builder(
                 new Source(monitor::addListener, monitor::removeListener, monitor::latest),
-                threeLooks.compareTo(BLIND_AFTER) > 0 ? threeLooks : BLIND_AFTER);
+                threePolls.compareTo(BLIND_AFTER) > 0 ? threePolls : BLIND_AFTER);
     }
 
-    /** Returns a builder of metrics of somebody else than a monitor. */
+    /** Returns a builder for any source of snapshots, so that tests need no monitor. */
     static Builder builder(Source source) {
         return new Builder(source, BLIND_AFTER);
     }
 
     /**
-     * Whom the metrics listen to.
+     * The source of snapshots and events, normally a {@link HealthMonitor}.
      *
-     * @param add begins to tell a listener
-     * @param remove stops telling it
-     * @param latest the last snapshot
+     * @param add registers a listener
+     * @param remove unregisters a listener
+     * @param latest returns the last snapshot
      */
     record Source(
             Consumer<HealthListener> add, Consumer<HealthListener> remove, Supplier<Optional<HealthSnapshot>> latest) {}
@@ -104,7 +104,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
                 throw new IllegalStateException(
                         "The meters are already registered in " + registry + ". Bind each registry only once.");
             }
-            bound.add(new RegistryMeters(registry, common, limits, sight.copy(), last));
+            bound.add(new RegistryMeters(registry, common, limits, freshness.copy(), last));
         }
     }
 
@@ -119,18 +119,18 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    private void show(HealthSnapshot snapshot) {
+    private void publish(HealthSnapshot snapshot) {
         Samples samples = SnapshotSamples.of(snapshot, limits, groups);
         synchronized (lock) {
-            sight.see(snapshot);
+            freshness.see(snapshot);
             last = samples;
             bound.forEach(meters -> meters.show(snapshot, samples, events));
             events.clear();
         }
     }
 
-    /** Events come before the snapshot that they belong to, and are shown with it. */
-    private void keep(HealthEvent event) {
+    /** Buffers an event. Events arrive before the snapshot that they belong to, and are published with it. */
+    private void bufferEvent(HealthEvent event) {
         synchronized (lock) {
             events.add(event);
         }
@@ -139,12 +139,12 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private final class Listener implements HealthListener {
         @Override
         public void onEvent(HealthEvent event) {
-            keep(event);
+            bufferEvent(event);
         }
 
         @Override
         public void onSnapshot(HealthSnapshot snapshot) {
-            show(snapshot);
+            publish(snapshot);
         }
     }
 
@@ -246,7 +246,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         public ClusterMetrics build() {
             ClusterMetrics metrics = new ClusterMetrics(this);
             source.add().accept(metrics.listener);
-            source.latest().get().ifPresent(metrics::show);
+            source.latest().get().ifPresent(metrics::publish);
             return metrics;
         }
 

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What is shown of brokers, log dirs and partitions. Nothing is made for a partition that is well. */
+/**
+ * Adds the values about brokers, log dirs and partitions to the {@link Samples} of one snapshot. Only topics that have a problem or a
+ * reassignment get their own series.
+ */
 final class ClusterSamples {
     /** The host and port of a broker that is not registered. */
     private static final String NOWHERE = "unknown";
@@ -23,9 +26,8 @@ final class ClusterSamples {
     private final Samples samples;
 
     /**
-     * Creates them.
-     *
-     * @param stale whether no quorum vouches for what brokers tell: then what is wrong is shown, and what is well is not known
+     * @param stale whether the brokers' metadata may be out of date, because the quorum is unreadable or has no leader. Problems are then
+     *     still reported, but values that look healthy are unknown
      */
     ClusterSamples(ClusterState state, boolean stale, Samples samples) {
         this.state = state;
@@ -36,15 +38,15 @@ final class ClusterSamples {
     void brokers(Set<Integer> missing) {
         state.brokers().value().ifPresent(all -> {
             int online = (int) all.stream().filter(Broker::isOnline).count();
-            samples.put(Family.BROKERS, vouched(online));
-            samples.put(Family.BROKERS_FENCED, vouched(all.size() - online));
-            samples.put(Family.BROKERS_EXPECTED, vouched(online + missing.size()));
+            samples.put(Family.BROKERS, unknownIfStale(online));
+            samples.put(Family.BROKERS_FENCED, unknownIfStale(all.size() - online));
+            samples.put(Family.BROKERS_EXPECTED, unknownIfStale(online + missing.size()));
             Set<Integer> unregistered = new TreeSet<>(missing);
             for (Broker broker : all) {
                 unregistered.remove(broker.nodeId());
                 samples.put(
                         Family.BROKER_ONLINE,
-                        broker.isOnline() ? vouched(1) : 0,
+                        broker.isOnline() ? unknownIfStale(1) : 0,
                         String.valueOf(broker.nodeId()),
                         broker.endpoint().host(),
                         String.valueOf(broker.endpoint().port()));
@@ -54,15 +56,15 @@ final class ClusterSamples {
         });
     }
 
-    private double vouched(double value) {
+    private double unknownIfStale(double value) {
         return stale ? Samples.UNKNOWN : value;
     }
 
     void logDirs() {
-        state.logDirs().orElse(Map.of()).forEach((nodeId, dirs) -> dirs.forEach(dir -> logDir(nodeId, dir)));
+        state.logDirs().orElse(Map.of()).forEach((nodeId, dirs) -> dirs.forEach(dir -> putLogDir(nodeId, dir)));
     }
 
-    private void logDir(int nodeId, LogDir dir) {
+    private void putLogDir(int nodeId, LogDir dir) {
         String broker = String.valueOf(nodeId);
         samples.put(Family.LOG_DIR_ONLINE, dir.problem().isPresent() ? 0 : 1, broker, dir.path());
         dir.space()
@@ -76,8 +78,8 @@ final class ClusterSamples {
             Tally tally = new Tally();
             topics.values().forEach(tally::add);
             boolean all = !stale && state.topics().isComplete() && !lacksTopicsInScope(health);
-            samples.put(Family.TOPICS, vouched(topics.size()));
-            samples.put(Family.PARTITIONS, vouched(tally.partitions));
+            samples.put(Family.TOPICS, unknownIfStale(topics.size()));
+            samples.put(Family.PARTITIONS, unknownIfStale(tally.partitions));
             samples.putByTopic(Family.OFFLINE, tally.offline, all, maxTopics);
             samples.putByTopic(
                     Family.UNDER_REPLICATED, tally.underReplicated, all && !tally.replicasUnknown, maxTopics);

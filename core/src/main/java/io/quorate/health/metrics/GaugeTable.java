@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one registry shows of the cluster, kept equal to the last samples: what is new is registered, what is gone is removed.
+ * Keeps the cluster's gauges in one registry equal to the latest {@link Samples}: registers new series, updates the values, and removes
+ * series that are gone.
  *
- * <p>Used within {@link WholeGauges#change}; read by any thread.
+ * <p>Changed only within {@link WholeGauges#change}; read by any thread.
  */
 final class GaugeTable {
     private final WholeGauges gauges;
@@ -62,7 +63,7 @@ final class GaugeTable {
         return tags;
     }
 
-    /** One value, which is not shown while nobody knows whether it still holds. */
+    /** The value of one series. Its gauge reports NaN while the last snapshot is too old. */
     private final class Cell {
         private final Meter.Id id;
         private volatile double value;

@@ -34,7 +34,7 @@ final class GroupSamples {
         List<GroupHealth> shown = groups.size() <= maxGroups
                 ? List.copyOf(groups)
                 : groups.stream().sorted(priority(now)).limit(maxGroups).toList();
-        shown.forEach(group -> group(group, samples));
+        shown.forEach(group -> putGroup(group, samples));
         samples.leftOut(Family.GROUP_LAG, groups.size() - shown.size());
     }
 
@@ -59,8 +59,8 @@ final class GroupSamples {
                 .thenComparing(GroupHealth::groupId);
     }
 
-    /** What is not known has no series: a lag of 0 says that there is none. */
-    private static void group(GroupHealth group, Samples samples) {
+    /** Adds the series of one group. An unknown value gets no series, because 0 would claim that the group has no lag. */
+    private static void putGroup(GroupHealth group, Samples samples) {
         String id = group.groupId();
         boolean zeroIsKnown = group.lag()
                 .filter(sum -> sum.unknown() == 0 && sum.beyondEnd() == 0)

@@ -29,7 +29,7 @@ final class IsrCounters {
         this.common = common;
         this.limit = limit;
         for (String meter : Set.of(SHRANK, EXPANDED)) {
-            totals.put(meter, counter(meter, Family.TOTAL, Family.TOTAL));
+            totals.put(meter, registerCounter(meter, Family.TOTAL, Family.TOTAL));
             perPartition.put(meter, new HashMap<>());
         }
     }
@@ -39,7 +39,7 @@ final class IsrCounters {
         Map<TopicPartition, Counter> known = counters(perPartition, meter);
         Counter own = known.get(partition);
         if (own == null && known.size() < limit) {
-            own = counter(meter, partition.topic(), String.valueOf(partition.partition()));
+            own = registerCounter(meter, partition.topic(), String.valueOf(partition.partition()));
             known.put(partition, own);
         }
         if (own != null) {
@@ -65,7 +65,7 @@ final class IsrCounters {
         totals.values().forEach(registry::remove);
     }
 
-    private Counter counter(String meter, String topic, String partition) {
+    private Counter registerCounter(String meter, String topic, String partition) {
         return Counter.builder(meter)
                 .description(meter.equals(SHRANK) ? "ISR shrinks between polls" : "ISR expansions between polls")
                 .tags(common.and("topic", topic, "partition", partition))

@@ -2,10 +2,10 @@
 package io.quorate.health.metrics;
 
 /**
- * How many series there may be.
+ * The cardinality limits of {@link ClusterMetrics}.
  *
- * @param topics of each meter by topic
- * @param groups of each meter by group
- * @param partitions of each counter by partition
+ * @param topics how many topics may have their own series in a meter
+ * @param groups how many groups may have their own series
+ * @param partitions how many partitions may have their own series in an ISR counter
  */
 record Limits(int topics, int groups, int partitions) {}

@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What is known even if nothing is known of the cluster: the verdict, how old it is, and how the looks went. */
+/**
+ * The meters about the monitoring itself, which have values even if the cluster is unreachable: the health status, the age of the last
+ * snapshot, and the count of polls by outcome.
+ */
 final class OwnMeters {
     static final String STATUS = "kafka.health.status";
     static final String AGE = "kafka.health.snapshot.age.seconds";
     static final String COLLECTIONS = "kafka.health.collections";
 
-    /** How a look ended. */
+    /** How a poll ended: with everything read, with gaps, without a response, or without querying the cluster. */
     enum Outcome {
         COMPLETE,
         PARTIAL,
@@ -31,7 +34,7 @@ final class OwnMeters {
     private final List<Meter.Id> shown = new ArrayList<>();
     private final Map<Outcome, Counter> collections = new EnumMap<>(Outcome.class);
 
-    OwnMeters(MeterRegistry registry, WholeGauges gauges, Tags common, Sight sight) {
+    OwnMeters(MeterRegistry registry, WholeGauges gauges, Tags common, Sight freshness) {
         this.registry = registry;
         this.gauges = gauges;
         for (HealthStatus each : HealthStatus.values()) {
@@ -39,9 +42,9 @@ final class OwnMeters {
                     STATUS,
                     "1 for the current health status; unknown if the last snapshot is too old",
                     common.and("status", name(each)),
-                    blind -> (blind ? HealthStatus.UNKNOWN : sight.status()) == each ? 1 : 0));
+                    blind -> (blind ? HealthStatus.UNKNOWN : freshness.status()) == each ? 1 : 0));
         }
-        shown.add(gauges.register(AGE, "Time since the last snapshot was taken", common, blind -> sight.ageSeconds()));
+        shown.add(gauges.register(AGE, "Time since the last snapshot was taken", common, blind -> freshness.ageSeconds()));
         for (Outcome outcome : Outcome.values()) {
             Counter counter = Counter.builder(COLLECTIONS)
                     .description("Polls of the cluster by outcome")

@@ -11,24 +11,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells when Prometheus begins to scrape a registry. {@code PrometheusRegistry.scrape} of client 1.x asks each {@link Collector}
- * before it looks which {@code MultiCollector}s there are, and the meters of Micrometer are such.
+ * Notifies {@link WholeGauges} when Prometheus begins to scrape a registry, by registering a {@link Collector} that returns no metrics.
+ * {@code PrometheusRegistry.scrape} of client 1.x calls each {@code Collector} before it lists the {@code MultiCollector}s, and
+ * Micrometer's meters are {@code MultiCollector}s.
  */
 final class PrometheusScrapes {
     private final Set<PrometheusRegistry> registries;
-    private final Collector first;
+    private final Collector scrapeDetector;
 
     private PrometheusScrapes(Set<PrometheusRegistry> registries, Collector first) {
         this.registries = registries;
-        this.first = first;
+        this.scrapeDetector = first;
     }
 
     /**
-     * Begins to tell of scrapes, if there is Prometheus on the class path and in the registry.
+     * Runs the callback at the start of each scrape. Does nothing unless the registry is or contains a Prometheus registry.
      *
-     * @return what ends it
+     * @return an action that removes the callback
      */
-    static Runnable tell(MeterRegistry registry, Runnable begins) {
+    static Runnable tell(MeterRegistry registry, Runnable callback) {
         try {
             Class.forName(
                     "io.micrometer.prometheusmetrics.PrometheusMeterRegistry",
@@ -38,21 +39,21 @@ final class PrometheusScrapes {
             return () -> {};
         }
         PrometheusScrapes scrapes = new PrometheusScrapes(
-                in(registry).map(PrometheusMeterRegistry::getPrometheusRegistry).collect(Collectors.toSet()), () -> {
-                    begins.run();
+                prometheusRegistriesIn(registry).map(PrometheusMeterRegistry::getPrometheusRegistry).collect(Collectors.toSet()), () -> {
+                    callback.run();
                     return null;
                 });
-        scrapes.registries.forEach(each -> each.register(scrapes.first));
-        return scrapes::end;
+        scrapes.registries.forEach(each -> each.register(scrapes.scrapeDetector));
+        return scrapes::unregister;
     }
 
-    private void end() {
-        registries.forEach(each -> each.unregister(first));
+    private void unregister() {
+        registries.forEach(each -> each.unregister(scrapeDetector));
     }
 
-    private static Stream<PrometheusMeterRegistry> in(MeterRegistry registry) {
+    private static Stream<PrometheusMeterRegistry> prometheusRegistriesIn(MeterRegistry registry) {
         if (registry instanceof CompositeMeterRegistry composite) {
-            return composite.getRegistries().stream().flatMap(PrometheusScrapes::in);
+            return composite.getRegistries().stream().flatMap(PrometheusScrapes::prometheusRegistriesIn);
         }
         return registry instanceof PrometheusMeterRegistry prometheus ? Stream.of(prometheus) : Stream.empty();
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 
-/** What is shown of the controllers and of the nodes that follow them. */
+/** Adds the values about the metadata quorum, its voters and its observers to the {@link Samples} of one snapshot. */
 final class QuorumSamples {
     static final String CAUGHT_UP = "caught_up";
     static final String LAGGING = "lagging";
@@ -27,9 +27,9 @@ final class QuorumSamples {
     }
 
     /**
-     * Puts what is known.
+     * Adds the values, or nothing if the quorum could not be read.
      *
-     * @param behind the voters that the verdict counts as behind
+     * @param behind the voters that the health check counts as lagging
      */
     static void put(ClusterState state, Set<Integer> behind, Samples samples) {
         state.quorum().value().ifPresent(quorum -> {
@@ -57,13 +57,13 @@ final class QuorumSamples {
         Instant now = quorum.replica(quorum.leadership().leaderId())
                 .flatMap(leader -> leader.progress().lastFetchedAt())
                 .orElse(observedAt);
-        quorum.voters().forEach(voter -> replica(voter, "voter", now));
+        quorum.voters().forEach(voter -> putReplica(voter, "voter", now));
         // A node that had other disks is listed with each of them for a while.
         quorum.observers().stream()
                 .filter(observer -> quorum.replica(observer.nodeId())
                         .filter(observer::equals)
                         .isPresent())
-                .forEach(observer -> replica(observer, "observer", now));
+                .forEach(observer -> putReplica(observer, "observer", now));
     }
 
     private String stateOf(QuorumReplica voter) {
@@ -73,7 +73,7 @@ final class QuorumSamples {
         return hasLeader(quorum) && quorum.behindLeader(voter).isPresent() ? LAGGING : NOT_KNOWN;
     }
 
-    private void replica(QuorumReplica replica, String role, Instant now) {
+    private void putReplica(QuorumReplica replica, String role, Instant now) {
         String nodeId = String.valueOf(replica.nodeId());
         quorum.replica(quorum.leadership().leaderId())
                 .ifPresent(leader -> samples.put(

@@ -7,10 +7,13 @@ import io.quorate.health.monitor.HealthEvent;
 import io.quorate.health.monitor.HealthSnapshot;
 import java.util.List;
 
-/** Everything that one registry shows: one look at a time, with the events that came with it. Used by one thread at a time. */
+/**
+ * All meters of a {@link ClusterMetrics} in one registry. They are updated with one snapshot and its events at a time, between scrapes.
+ * Used by one thread at a time.
+ */
 final class RegistryMeters {
     private final MeterRegistry registry;
-    private final Sight sight;
+    private final Sight freshness;
     private final WholeGauges gauges;
     private final GaugeTable table;
     private final IsrCounters isr;
@@ -19,16 +22,16 @@ final class RegistryMeters {
     /**
      * Registers the meters.
      *
-     * @param sight what was seen until now; from now on it changes with these meters
-     * @param last what is shown of it
+     * @param freshness this registry's own copy, which is updated together with its meters
+     * @param last the values to report until the next snapshot
      */
-    RegistryMeters(MeterRegistry registry, Tags common, Limits limits, Sight sight, Samples last) {
+    RegistryMeters(MeterRegistry registry, Tags common, Limits limits, Sight freshness, Samples last) {
         this.registry = registry;
-        this.sight = sight;
-        this.gauges = new WholeGauges(registry, sight.time(), sight::isBlind);
+        this.freshness = freshness;
+        this.gauges = new WholeGauges(registry, freshness.time(), freshness::isBlind);
         this.table = new GaugeTable(gauges, common);
         this.isr = new IsrCounters(registry, common, limits.partitions());
-        this.own = new OwnMeters(registry, gauges, common, sight);
+        this.own = new OwnMeters(registry, gauges, common, freshness);
         gauges.change(() -> table.show(last));
     }
 
@@ -38,7 +41,7 @@ final class RegistryMeters {
 
     void show(HealthSnapshot snapshot, Samples samples, List<HealthEvent> events) {
         gauges.change(() -> {
-            sight.see(snapshot);
+            freshness.see(snapshot);
             table.show(samples);
             own.count(outcome(snapshot));
             events.forEach(this::count);

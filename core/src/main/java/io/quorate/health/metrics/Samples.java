@@ -21,7 +21,10 @@ final class Samples {
         values.computeIfAbsent(family, any -> new LinkedHashMap<>()).put(List.of(tagValues), value);
     }
 
-    /** Puts the total and the largest topics, and says how many stayed out. A total of 0 is unknown unless all was read. */
+    /**
+     * Adds the total, a series for each of the {@code limit} largest topics, and the number of topics left out. A total of 0 is reported as
+     * unknown unless the data is complete.
+     */
     void putByTopic(Family family, Map<String, ? extends Number> byTopic, boolean complete, int limit) {
         double sum = byTopic.values().stream().mapToDouble(Number::doubleValue).sum();
         put(family, sum == 0 && !complete ? UNKNOWN : sum, Family.TOTAL);

@@ -8,7 +8,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old what we know is, and what it is worth: a monitor that hangs must not leave the last good news standing.
+ * Tracks the status and the age of the last snapshot. Once the snapshot is too old, the meters are blind and report unknown values, so that
+ * a hung monitor does not keep showing a healthy cluster.
  *
  * <p>Thread-safe.
  */
@@ -20,10 +21,10 @@ final class Sight {
     private volatile Seen latest;
 
     /**
-     * A snapshot.
+     * The last snapshot, and the time from which its age counts.
      *
-     * @param snapshot what was seen, or {@code null} if nothing was yet
-     * @param begun when the look began, or the wait for the first one, by the clock that never goes back
+     * @param snapshot the snapshot, or {@code null} before the first one
+     * @param begun when its poll began, or the wait for the first poll, by the monotonic clock
      */
     private record Seen(@Nullable HealthSnapshot snapshot, long begun) {}
 
@@ -39,7 +40,7 @@ final class Sight {
         this.latest = other.latest;
     }
 
-    /** Another one, which has seen the same and sees by itself from now on. */
+    /** Returns a copy that is updated independently from now on. */
     Sight copy() {
         return new Sight(this);
     }
@@ -52,7 +53,7 @@ final class Sight {
         latest = new Seen(snapshot, time.nanos() - snapshot.collectedIn().toNanos());
     }
 
-    /** Without a snapshot, since we have been waiting for one. */
+    /** Returns the time since the poll of the last snapshot began or, without a snapshot, how long one has been awaited. */
     Duration age() {
         return Duration.ofNanos(Math.max(0, time.nanos() - latest.begun()));
     }
@@ -65,7 +66,7 @@ final class Sight {
         return age().compareTo(blindAfter) > 0;
     }
 
-    /** Of the last snapshot, however old. */
+    /** Returns the status of the last snapshot, however old it is. */
     HealthStatus status() {
         HealthSnapshot seen = latest.snapshot();
         return seen == null ? HealthStatus.UNKNOWN : seen.health().status();

@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Turns a snapshot into what is shown of it. */
+/** Converts each snapshot of the health monitor into the gauge values that {@link ClusterMetrics} publishes. */
 final class SnapshotSamples {
     private static final double MILLIS = 1000.0;
 
@@ -36,7 +36,7 @@ final class SnapshotSamples {
 
     private SnapshotSamples() {}
 
-    /** What is shown before anything is known. */
+    /** Returns the series that always exist, with unknown values. */
     static Samples nothing() {
         Samples samples = new Samples();
         WITHOUT_TAGS.forEach(family -> samples.put(family, Samples.UNKNOWN));
@@ -55,18 +55,18 @@ final class SnapshotSamples {
         }
         snapshot.state()
                 .ifPresentOrElse(
-                        state -> cluster(state, snapshot.health(), limits, samples),
+                        state -> putCluster(state, snapshot.health(), limits, samples),
                         () -> samples.put(Family.QUORUM_AVAILABLE, 0));
         snapshot.groups().value().ifPresent(all -> groups.put(all, snapshot.takenAt(), limits.groups(), samples));
         snapshot.transactions()
                 .value()
                 .ifPresent(open -> samples.putByTopic(
                         Family.HANGING_TRANSACTIONS,
-                        hanging(open),
+                        hangingPartitionsByTopic(open),
                         snapshot.transactions().isComplete()
                                 && !snapshot.health().isStale(),
                         limits.topics()));
-        tiered(snapshot, limits, samples);
+        putTieredStorage(snapshot, limits, samples);
         for (HealthSection section : HealthSection.values()) {
             snapshot.age(section)
                     .ifPresent(age -> samples.put(
@@ -77,7 +77,7 @@ final class SnapshotSamples {
         return samples;
     }
 
-    private static Map<String, Long> hanging(List<OpenTransaction> open) {
+    private static Map<String, Long> hangingPartitionsByTopic(List<OpenTransaction> open) {
         return open.stream()
                 .filter(one -> one.standing() == OpenTransaction.Standing.HANGING)
                 .map(OpenTransaction::partition)
@@ -85,7 +85,7 @@ final class SnapshotSamples {
                 .collect(Collectors.groupingBy(TopicPartition::topic, Collectors.counting()));
     }
 
-    private static void tiered(HealthSnapshot snapshot, Limits limits, Samples samples) {
+    private static void putTieredStorage(HealthSnapshot snapshot, Limits limits, Samples samples) {
         boolean complete =
                 snapshot.tieredStorage().isComplete() && !snapshot.health().isStale();
         snapshot.tieredStorage()
@@ -100,7 +100,7 @@ final class SnapshotSamples {
                         limits.topics())));
     }
 
-    private static void cluster(ClusterState state, ClusterHealth health, Limits limits, Samples samples) {
+    private static void putCluster(ClusterState state, ClusterHealth health, Limits limits, Samples samples) {
         Set<Integer> missing = new TreeSet<>();
         health.finding(BrokerFinding.BrokersMissing.class)
                 .ifPresent(finding -> finding.brokers().forEach(broker -> missing.add(broker.nodeId())));

@@ -17,20 +17,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * The gauges in one registry, which change only between two scrapes, so that each scrape sees one look whole. Registries read
- * meter by meter. Prometheus tells when a scrape begins; of others the reads of each thread are followed. A scrape is over
- * once it has read every gauge, or reads one again.
+ * The gauges in one registry. Their updates wait for running scrapes, so that a scrape sees the values of a single poll.
  *
- * <p>Nobody waits forever: who reads one gauge alone holds a change up for a second at most.
+ * <p>A registry reads its meters one by one, so this class infers scrapes from the reads of each thread. A scrape begins when Prometheus
+ * announces it or, with other registries, at a thread's first read. It is over once it has read every gauge, or reads one again.
+ *
+ * <p>Every wait is limited: a thread that reads only a single gauge delays an update by about a second at most.
  *
  * <p>Thread-safe.
  */
 final class WholeGauges {
-    /** Longer than a scrape rests between two gauges, even where the processor is busy. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    /** The longest wait. It exceeds the pause between two reads of a scrape, even on a busy processor. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-    /** Longer than a scrape lasts after the last gauge. */
-    private static final Duration REST = Duration.ofMillis(10);
+    /** An extra wait, which exceeds the time that a scrape needs after it has read the last gauge. */
+    private static final Duration SCRAPE_TAIL = Duration.ofMillis(10);
 
     private final MeterRegistry registry;
     private final Time time;
@@ -40,22 +41,20 @@ final class WholeGauges {
     private final Condition changed = lock.newCondition();
     private final Set<Meter.Id> known = new HashSet<>();
     private final Map<Thread, Scrape> running = new HashMap<>();
-    private final Runnable deaf;
+    private final Runnable removeScrapeCallback;
     private boolean changing;
 
     /**
-     * Creates them.
-     *
-     * @param blind whether the last look is too old; asked once for each scrape
+     * @param blind whether the last snapshot is too old; evaluated once for each scrape
      */
     WholeGauges(MeterRegistry registry, Time time, BooleanSupplier blind) {
         this.registry = registry;
         this.time = time;
         this.blind = blind;
-        this.deaf = PrometheusScrapes.tell(registry, this::begin);
+        this.removeScrapeCallback = PrometheusScrapes.tell(registry, this::onScrapeStart);
     }
 
-    /** The value of a gauge, told whether the last look is too old to be shown. */
+    /** Computes the value of a gauge, given whether the last snapshot is too old to be reported. */
     @FunctionalInterface
     interface Value {
         double when(boolean blind);
@@ -80,7 +79,7 @@ final class WholeGauges {
                 .tags(tags)
                 .strongReference(true)
                 .register(registry);
-        // A filter of the application may refuse it; then nobody reads it.
+        // A MeterFilter of the application may deny the gauge. No scrape will read it then.
         if (!(gauge instanceof NoopGauge)) {
             known.add(gauge.getId());
         }
@@ -93,7 +92,7 @@ final class WholeGauges {
         known.remove(gauge);
     }
 
-    /** Changes gauges and their values while nobody is in the middle of a scrape. */
+    /** Waits a limited time for running scrapes to end, and then runs a change of gauges or values while no gauge can be read. */
     void change(Runnable change) {
         lock.lock();
         try {
@@ -109,18 +108,18 @@ final class WholeGauges {
         }
     }
 
-    /** No longer asks Prometheus to tell of scrapes. */
+    /** Stops listening for the scrapes of Prometheus. */
     void close() {
-        deaf.run();
+        removeScrapeCallback.run();
     }
 
     private void awaitScrapes() {
         try {
-            long left = PATIENCE.toNanos();
-            while (left > 0 && running.values().stream().anyMatch(this::goesOn)) {
+            long left = MAX_WAIT.toNanos();
+            while (left > 0 && running.values().stream().anyMatch(this::isInProgress)) {
                 left = ended.awaitNanos(left);
             }
-            long rest = REST.toNanos();
+            long rest = SCRAPE_TAIL.toNanos();
             while (rest > 0 && !running.isEmpty()) {
                 rest = ended.awaitNanos(rest);
             }
@@ -129,21 +128,23 @@ final class WholeGauges {
         }
     }
 
-    private boolean goesOn(Scrape scrape) {
-        return !scrape.complete && time.nanos() - scrape.lastRead < PATIENCE.toNanos();
+    private boolean isInProgress(Scrape scrape) {
+        return !scrape.complete && time.nanos() - scrape.lastRead < MAX_WAIT.toNanos();
     }
 
-    /** A scrape begins on this thread, so the one before is over. */
-    private void begin() {
+    /**
+     * Called when Prometheus begins a scrape. Ends this thread's previous scrape, lets a pending change go first, and tracks the new one.
+     */
+    private void onScrapeStart() {
         lock.lock();
         try {
             running.remove(Thread.currentThread());
             ended.signalAll();
-            long left = PATIENCE.toNanos();
+            long left = MAX_WAIT.toNanos();
             while (left > 0 && changing) {
                 left = changed.awaitNanos(left);
             }
-            follow();
+            trackNewScrape();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -151,7 +152,7 @@ final class WholeGauges {
         }
     }
 
-    private Scrape follow() {
+    private Scrape trackNewScrape() {
         Scrape scrape = new Scrape(blind.getAsBoolean(), time.nanos());
         running.put(Thread.currentThread(), scrape);
         return scrape;
@@ -162,7 +163,7 @@ final class WholeGauges {
         try {
             Scrape scrape = running.get(Thread.currentThread());
             if (scrape == null || scrape.read.contains(value)) {
-                scrape = follow();
+                scrape = trackNewScrape();
             }
             scrape.read.add(value);
             scrape.lastRead = time.nanos();

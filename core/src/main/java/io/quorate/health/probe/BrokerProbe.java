@@ -48,7 +48,8 @@ public final class BrokerProbe implements AutoCloseable {
     private final Duration timeout;
     private final Time time;
     private final PollingAdmin admin;
-    private int awaited;
+    /** The partition count to wait for at the next run, because the topic was just created or grown; otherwise 0. */
+    private int awaitedPartitions;
     private @Nullable ProbeClients clients;
 
     private BrokerProbe(Builder builder) {
@@ -79,9 +80,9 @@ public final class BrokerProbe implements AutoCloseable {
      */
     public synchronized String prepareTopic() {
         ProbeTopic prepared = new ProbeTopic(topic, timeout);
-        String told = prepared.prepare(admin.get());
-        awaited = Math.max(awaited, prepared.made());
-        return told;
+        String summary = prepared.prepare(admin.get());
+        awaitedPartitions = Math.max(awaitedPartitions, prepared.made());
+        return summary;
     }
 
     /**
@@ -94,7 +95,7 @@ public final class BrokerProbe implements AutoCloseable {
     public synchronized ProbeReport run() {
         Instant at = time.now();
         try {
-            return run(at, admin.poll(this::look));
+            return run(at, admin.poll(this::observeTopic));
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -130,7 +131,8 @@ public final class BrokerProbe implements AutoCloseable {
         boolean isFirst = clients == null;
         Map<Integer, BrokerAnswer> measured = clients().run(led);
         if (measured.values().stream().noneMatch(BrokerAnswer.Answered.class::isInstance) && !isFirst) {
-            // They may hold on to addresses that are gone. New ones get a second run, because connecting takes time.
+            // No broker answered, so the clients may hold addresses that are gone: replace them at the next run. New
+            // clients get a second run first, because connecting takes time.
             closeClients();
         }
         for (Broker broker : state.brokers().orElse(List.of())) {
@@ -139,11 +141,14 @@ public final class BrokerProbe implements AutoCloseable {
                 answers.add(answer == null ? leadsNothing(broker.nodeId(), seen.get()) : answer);
             }
         }
-        return new ProbeReport(at, explained(answers), Optional.empty());
+        return new ProbeReport(at, withDiagnosis(answers), Optional.empty());
     }
 
-    /** The report of a hung broker must not wait long for the diagnosis, which goes on and serves the next run. */
-    private List<BrokerAnswer> explained(List<BrokerAnswer> answers) {
+    /**
+     * Adds a diagnosis of the connection to the failed answers. Waits only half the timeout for it, so that the report of a hung broker is
+     * not delayed long; a slower diagnosis continues and serves the next run.
+     */
+    private List<BrokerAnswer> withDiagnosis(List<BrokerAnswer> answers) {
         if (answers.stream().noneMatch(BrokerAnswer.Failed.class::isInstance)) {
             return answers;
         }
@@ -174,7 +179,8 @@ public final class BrokerProbe implements AutoCloseable {
                         nodeId, "topic " + topic + " has no partition for it; call prepareTopic()"));
     }
 
-    private ClusterState look(Admin client) {
+    /** Reads the brokers and the probe topic. Once after the topic was created or grown, first waits until its partitions have leaders. */
+    private ClusterState observeTopic(Admin client) {
         ClusterObserver observer = ClusterObserver.builder(client)
                 .callTimeout(timeout)
                 .withoutVisibilityCheck()
@@ -182,12 +188,12 @@ public final class BrokerProbe implements AutoCloseable {
                 .topics(topic::equals)
                 .time(time)
                 .build();
-        int partitions = awaited;
-        awaited = 0;
+        int partitions = awaitedPartitions;
+        awaitedPartitions = 0;
         if (partitions > 0) {
             // Brokers hear of a new topic one after the other.
             try {
-                return ClusterWatch.using(observer).await(state -> missing(state, partitions), timeout);
+                return ClusterWatch.using(observer).await(state -> unmetTopicConditions(state, partitions), timeout);
             } catch (ConditionNotMetException e) {
                 return observer.observe();
             }
@@ -195,7 +201,7 @@ public final class BrokerProbe implements AutoCloseable {
         return observer.observe();
     }
 
-    private List<String> missing(ClusterState state, int partitions) {
+    private List<String> unmetTopicConditions(ClusterState state, int partitions) {
         boolean ready = state.topic(topic)
                 .filter(seen -> seen.partitionCount() >= partitions
                         && seen.partitions().stream().noneMatch(Partition::isOffline))

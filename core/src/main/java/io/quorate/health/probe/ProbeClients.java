@@ -28,12 +28,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records and reads them back. Used by one thread at a time. */
+/** The producer and consumer with which {@link BrokerProbe} writes its records and reads them back. Used by one thread at a time. */
 final class ProbeClients implements AutoCloseable {
     private static final String RECOVERY = "metadata.recovery.strategy";
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(20);
     private static final Duration FETCH_WAIT = Duration.ofMillis(500);
-    private static final Duration UNTIL_THE_FIRST = Duration.ofMillis(2);
+    private static final Duration PAUSE_BEFORE_FIRST_ACK = Duration.ofMillis(2);
 
     private final Producer<byte[], byte[]> producer;
     private final Consumer<byte[], byte[]> consumer;
@@ -64,7 +64,7 @@ final class ProbeClients implements AutoCloseable {
         }
     }
 
-    /** A record that was acknowledged, or was not. */
+    /** The result of one send: the record's metadata, or the failure. */
     private record Sent(
             int nodeId,
             long begun,
@@ -75,7 +75,7 @@ final class ProbeClients implements AutoCloseable {
     /** A record that was written and is not read yet. */
     private record Written(int nodeId, long begun, long offset, Duration took) {}
 
-    /** Sends a record to one partition of each broker. */
+    /** Sends a record to one partition of each broker, reads the records back, and returns the result by node id. */
     Map<Integer, BrokerAnswer> run(Map<Integer, Integer> partitionByBroker) {
         ConcurrentLinkedQueue<Sent> acknowledged = new ConcurrentLinkedQueue<>();
         long begun = time.nanos();
@@ -110,7 +110,7 @@ final class ProbeClients implements AutoCloseable {
         Map<TopicPartition, Written> written = new HashMap<>();
         long deadline = begun + timeout.toNanos();
         while (answers.size() < brokers.size() && time.nanos() < deadline) {
-            take(acknowledged, written, answers);
+            drainFinishedSends(acknowledged, written, answers);
             for (ConsumerRecord<byte[], byte[]> record : poll(written.keySet())) {
                 TopicPartition partition = new TopicPartition(record.topic(), record.partition());
                 Written own = written.get(partition);
@@ -135,13 +135,14 @@ final class ProbeClients implements AutoCloseable {
     /** A consumer without partitions refuses to poll. */
     private Iterable<ConsumerRecord<byte[], byte[]>> poll(Set<TopicPartition> written) {
         if (!written.isEmpty()) {
-            return consumer.poll(LOOK);
+            return consumer.poll(POLL_TIMEOUT);
         }
-        Poller.pause(time, UNTIL_THE_FIRST, "the records of the probe");
+        Poller.pause(time, PAUSE_BEFORE_FIRST_ACK, "the records of the probe");
         return Set.of();
     }
 
-    private void take(
+    /** Drains the finished sends. A failed send becomes an answer; for a successful one, the consumer is positioned at the record. */
+    private void drainFinishedSends(
             ConcurrentLinkedQueue<Sent> acknowledged,
             Map<TopicPartition, Written> written,
             Map<Integer, BrokerAnswer> answers) {

@@ -28,22 +28,22 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** The topic of a probe: a partition for each broker, led by it when all is well. */
+/** Creates or grows the topic of a {@link BrokerProbe}, so that each online broker is the preferred leader of one partition. */
 final class ProbeTopic {
     private static final int REPLICAS = 3;
 
     private final String name;
     private final Duration timeout;
-    private int made;
+    private int requestedPartitions;
 
     ProbeTopic(String name, Duration timeout) {
         this.name = name;
         this.timeout = timeout;
     }
 
-    /** How many partitions the topic has since it was made or grown just now; 0 if it was not. */
+    /** Returns the partition count that {@link #prepare} requested; 0 if it did not try to create or grow the topic. */
     int made() {
-        return made;
+        return requestedPartitions;
     }
 
     String prepare(Admin admin) {
@@ -66,12 +66,12 @@ final class ProbeTopic {
         }
         try {
             if (seen.isEmpty()) {
-                made = missing.size();
+                requestedPartitions = missing.size();
                 create(admin, missing, replicas);
                 return "Created topic " + name + " with a partition for each of the brokers " + brokers + ".";
             }
-            made = seen.get().partitionCount() + missing.size();
-            grow(admin, made, missing);
+            requestedPartitions = seen.get().partitionCount() + missing.size();
+            grow(admin, requestedPartitions, missing);
             return "Added " + Text.count(missing.size(), "partition") + " to topic " + name + ".";
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE) {
@@ -81,7 +81,7 @@ final class ProbeTopic {
         }
     }
 
-    /** The replicas of the partitions that brokers lack, each its own preferred leader. */
+    /** Returns a replica list for each broker that is not yet the preferred leader of a partition, with that broker first. */
     static List<List<Integer>> missing(List<Integer> brokers, Optional<Topic> seen, int replicas) {
         Set<Integer> served = new HashSet<>();
         seen.ifPresent(topic ->
@@ -126,7 +126,7 @@ final class ProbeTopic {
         AdminCalls.writeAndRecheck(
                 () -> AdminErrors.throwFirst(change.apply(new AdminCalls(admin, timeout).topics())),
                 () -> Recheck.appliedIf(
-                        observe(admin).topic(name).map(Topic::partitionCount).orElse(0) >= made));
+                        observe(admin).topic(name).map(Topic::partitionCount).orElse(0) >= requestedPartitions));
     }
 
     private ClusterState observe(Admin admin) {
