@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The risks of broker configs that topics do not inherit. */
+/** Judges the risk of changing a broker config that topics do not inherit. {@link ConfigRisk#ofBroker} is the public entry. */
 final class BrokerRules {
     /** A wrong value of these keeps clients or other brokers from connecting. */
     private static final Pattern CONNECTIONS = Pattern.compile(
@@ -21,7 +21,7 @@ final class BrokerRules {
     private static final Map<String, Long> AMPLE_LIMITS =
             Map.of("max.connections", 10_000L, "max.connections.per.ip", 1_000L, "max.connection.creation.rate", 100L);
 
-    /** Only dynamic, so not among a broker's properties. */
+    /** Throttle rates. They can only be set dynamically, so they are not among the known properties of a broker. */
     private static final Pattern THROTTLES = Pattern.compile(
             "(leader|follower)\\.replication\\.throttled\\.rate|replica\\.alter\\.log\\.dirs\\.io\\.max\\.bytes\\.per\\.second");
 
@@ -46,6 +46,8 @@ final class BrokerRules {
         boolean rises = old.isPresent() && wanted.isPresent() && wanted.get() >= old.get();
         String base = key.replaceFirst("^listener\\.name\\.[^.]+\\.", "");
         boolean admitsMore = (rises && key.contains("max.connection")) || (OFFERS.contains(base) && onlyAdds(from, to));
+        // A connection setting is a risk, unless the change only raises a limit or offers more ciphers or protocols. A
+        // connection limit that stays ample is only a warning.
         if (CONNECTIONS.matcher(key).matches() && !admitsMore) {
             return wanted.orElse(0L) >= AMPLE_LIMITS.getOrDefault(base, Long.MAX_VALUE)
                     ? ConfigRules.warning(

@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidTopicException;
 
-/** Turns drifts into steps, as far as the mode and the consents go. */
+/**
+ * Turns the drifts of a report into the steps that the mode and the consents allow, for {@link TopicReport#plan}. A violation that is not
+ * fixed is listed as left out, with the reason. An instance builds one plan.
+ */
 final class ChangePlanning {
     private final TopicReport report;
     private final Mode mode;
@@ -29,12 +32,12 @@ final class ChangePlanning {
     private final List<TopicStep> steps = new ArrayList<>();
     private final List<TopicChanges.LeftOut> leftOut = new ArrayList<>();
     private final DriftRisks risks;
-    private final List<TopicDrift> configs = new ArrayList<>();
+    private final List<TopicDrift> configDrifts = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
     private final Set<String> uncompacted = new TreeSet<>();
     private final Map<String, String> elrRisks = new TreeMap<>();
     private final Map<String, GrowthWarning> warnings = new TreeMap<>();
-    private final Set<String> terms = new TreeSet<>();
+    private final Set<String> approvalTerms = new TreeSet<>();
     private final Contradictions contradictions;
     private final Set<String> recreated;
     private final Set<String> colliding;
@@ -60,11 +63,15 @@ final class ChangePlanning {
 
     static TopicChanges plan(TopicReport report, Mode mode, Set<TopicConsent> consents) {
         ChangePlanning planning = new ChangePlanning(report, mode, consents);
-        TopicChanges changes = planning.changes();
+        TopicChanges changes = planning.buildChanges();
         return new TopicChanges(
                 changes.clusterId(), PlannedSteps.withApproval(changes.steps(), planning::approval), changes.leftOut());
     }
 
+    /**
+     * Plans a second time with every consent given for the topics that have a drift left out. The ticket then also covers a later plan that
+     * has those consents.
+     */
     private Approval approval() {
         Set<TopicConsent> all = new HashSet<>(consents);
         leftOut.forEach(left -> Stream.of(Risk.values())
@@ -72,7 +79,7 @@ final class ChangePlanning {
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
         ChangePlanning allowed = new ChangePlanning(report, mode, all);
         Approval approval =
-                new Approval().terms(terms).onceAllowed(allowed.changes().facts(), allowed.terms);
+                new Approval().terms(approvalTerms).onceAllowed(allowed.buildChanges().facts(), allowed.approvalTerms);
         for (TopicStep step : allowed.steps) {
             if (step instanceof TopicStep.AlterConfigs alter) {
                 alter.set().forEach((key, value) -> {
@@ -86,43 +93,44 @@ final class ChangePlanning {
         return approval;
     }
 
-    private void accept(List<Risk> found, String key, String topic) {
+    private void addRiskTerms(List<Risk> found, String key, String topic) {
         found.stream()
                 .filter(risk -> risk != Risk.SAFE)
-                .forEach(risk -> terms.add("risk " + risk.name() + " of " + key + " of topic " + topic));
+                .forEach(risk -> approvalTerms.add("risk " + risk.name() + " of " + key + " of topic " + topic));
     }
 
-    private TopicChanges changes() {
-        reassign();
+    private TopicChanges buildChanges() {
+        planReplicationFactorChanges();
         for (TopicDrift drift : report.drifts()) {
-            Optional<String> reason = refusal(drift);
+            Optional<String> reason = reasonToLeaveOut(drift);
             if (reason.isEmpty()) {
-                add(drift);
+                addFix(drift);
             } else if (drift.severity() == TopicDrift.Severity.VIOLATION) {
-                leftOut.add(new TopicChanges.LeftOut(drift, rejection(drift).orElse(reason.get())));
+                leftOut.add(new TopicChanges.LeftOut(drift, segmentConfigRejection(drift).orElse(reason.get())));
             }
         }
-        risks.editsByTopic(configs).forEach(this::addConfigs);
+        risks.editsByTopic(configDrifts).forEach(this::addAlterConfigsStep);
         steps.addAll(reassigned.values());
         dropRepairedRules();
         return new TopicChanges(
                 report.state().clusterId(), PlannedSteps.of(steps, uncompacted, elrRisks, warnings), leftOut);
     }
 
-    /** Comes first, because other changes of the same topics may have to wait for it. */
-    private void reassign() {
+    /** Runs before the other steps are chosen, because other changes of the same topics may have to wait for the reassignment. */
+    private void planReplicationFactorChanges() {
         for (TopicDrift drift : report.drifts()) {
             if (drift instanceof TopicDrift.ReplicationFactor replicas
-                    && refusal(replicas).isEmpty()) {
+                    && reasonToLeaveOut(replicas).isEmpty()) {
                 reassigned.put(
                         drift.topic(),
                         new TopicStep.ChangeReplicationFactor(
-                                drift.topic(), seen(drift.topic()).id(), replicas.partitions(), replicas.declared()));
+                                drift.topic(), observedTopic(drift.topic()).id(), replicas.partitions(), replicas.declared()));
             }
         }
     }
 
-    private Optional<String> refusal(TopicDrift drift) {
+    /** Returns why the drift is not fixed in this plan; empty if it may be fixed. */
+    private Optional<String> reasonToLeaveOut(TopicDrift drift) {
         boolean changesReplicas = mode == Mode.REASSIGN && drift instanceof TopicDrift.ReplicationFactor;
         if (!drift.isFixableOnline() && !changesReplicas) {
             return Optional.of(Reasons.from(drift.remedy(), drift.describe()));
@@ -149,11 +157,14 @@ final class ChangePlanning {
         if (drift instanceof TopicDrift.Missing && breakingRules.contains(drift.topic())) {
             return Optional.of("it would not be co-partitioned as declared");
         }
-        return missingConsent(drift, risks.of(drift));
+        return missingModeOrConsent(drift, risks.of(drift));
     }
 
-    /** A segment size below Kafka's minimum is also a risk, but consent to it would not help. */
-    private Optional<String> rejection(TopicDrift drift) {
+    /**
+     * Returns why brokers would reject a declared {@code segment.*} value, in the modes that set configs. This reason replaces any other: a
+     * segment size below Kafka's minimum is also a risk, but consent to that risk would not help.
+     */
+    private Optional<String> segmentConfigRejection(TopicDrift drift) {
         if (mode.compareTo(Mode.RECONCILE_SAFE) < 0
                 || !(drift instanceof TopicDrift.Config config)
                 || !config.key().startsWith("segment.")) {
@@ -164,7 +175,7 @@ final class ChangePlanning {
                 .map(Rejections::reason);
     }
 
-    private Optional<String> missingConsent(TopicDrift drift, List<Risk> all) {
+    private Optional<String> missingModeOrConsent(TopicDrift drift, List<Risk> all) {
         Mode needed = neededMode(drift, all);
         if (mode.compareTo(needed) < 0) {
             return Optional.of(DriftText.needsMode(needed.word(), mode.word()));
@@ -192,7 +203,11 @@ final class ChangePlanning {
         return risks.contains(Risk.SAFE) ? Mode.RECONCILE_SAFE : Mode.RECONCILE;
     }
 
-    private void add(TopicDrift drift) {
+    /**
+     * Adds the step that creates a topic or adds partitions. A config drift is only collected, because all of a topic's config edits become
+     * one step.
+     */
+    private void addFix(TopicDrift drift) {
         if (drift instanceof TopicDrift.Missing missing) {
             TopicPolicy policy = missing.policy();
             steps.add(new TopicStep.Create(
@@ -205,25 +220,25 @@ final class ChangePlanning {
                                             : TopicStep.Create.CHOSEN),
                     policy.configs()));
         } else if (drift instanceof TopicDrift.TooFewPartitions few) {
-            Topic topic = seen(drift.topic());
+            Topic topic = observedTopic(drift.topic());
             steps.add(new TopicStep.GrowPartitions(
                     topic.name(), topic.id(), few.seen(), few.declared().minimum()));
             GrowthWarning warning = risks.growthWarning(drift);
             warnings.put(topic.name(), warning);
-            accept(risks.of(drift), "partitions", topic.name());
+            addRiskTerms(risks.of(drift), "partitions", topic.name());
             if (!warning.streams().isEmpty()) {
-                terms.add("risk to Kafka Streams of partitions of topic " + topic.name());
+                approvalTerms.add("risk to Kafka Streams of partitions of topic " + topic.name());
             }
             if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
                 uncompacted.add(topic.name());
             }
         } else {
-            configs.add(drift);
+            configDrifts.add(drift);
         }
     }
 
     /** Judges the accepted edits of a topic once more, as the one write that they become. */
-    private void addConfigs(String topic, List<ConfigEdit> edits) {
+    private void addAlterConfigsStep(String topic, List<ConfigEdit> edits) {
         ConfigEffects effects = risks.effects(topic);
         Map<TopicDrift, List<ConfigRisk>> judged = effects.judge(edits, risk -> isAccepted(topic, risk));
         List<ConfigEdit> made = new ArrayList<>();
@@ -231,10 +246,10 @@ final class ChangePlanning {
             List<Risk> found = judged.getOrDefault(edit.drift(), List.of()).stream()
                     .map(ConfigRisk::risk)
                     .toList();
-            missingConsent(edit.drift(), DriftRisks.inOrder(found))
+            missingModeOrConsent(edit.drift(), DriftRisks.inOrder(found))
                     .ifPresentOrElse(reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)), () -> {
                         made.add(edit);
-                        accept(found, edit.key(), topic);
+                        addRiskTerms(found, edit.key(), topic);
                     });
         }
         Map<String, String> set = new TreeMap<>();
@@ -244,7 +259,7 @@ final class ChangePlanning {
         made.forEach(edit -> ConfigEffects.eligibleLeaders(report.state(), topic, edit.key())
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk().name())));
         if (!made.isEmpty()) {
-            steps.add(new TopicStep.AlterConfigs(topic, seen(topic).id(), set, removed, effects.premises(made)));
+            steps.add(new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));
         }
     }
 
@@ -256,7 +271,7 @@ final class ChangePlanning {
                 && RuleCheck.isRepairedBy(rule, byTopic.get(rule.topic()), report.state()));
     }
 
-    private Topic seen(String topic) {
+    private Topic observedTopic(String topic) {
         return report.state().topic(topic).orElseThrow();
     }
 }

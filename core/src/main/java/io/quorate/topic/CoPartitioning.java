@@ -16,7 +16,7 @@ import java.util.TreeSet;
 final class CoPartitioning {
     private CoPartitioning() {}
 
-    /** Declared partition counts that can never be equal. */
+    /** Returns a problem for each co-partitioned topic whose declared partition range does not overlap with this policy's. */
     static List<String> declared(TopicPolicy policy, List<TopicPolicy> all) {
         if (policy.coPartitionedWith().isEmpty() || policy.partitions().isEmpty()) {
             return List.of();
@@ -64,7 +64,10 @@ final class CoPartitioning {
                         .max();
     }
 
-    /** A partner with a policy of its own is reported by that if it is missing or unreadable. */
+    /**
+     * Compares an existing topic with its co-partitioned topics. A partner that is missing is reported here only if it has no policy of its
+     * own, and one that is unreadable is not reported here.
+     */
     static List<TopicDrift> check(TopicPolicy policy, Topic topic, TopicPolicies policies, ClusterState state) {
         List<TopicDrift> drifts = new ArrayList<>();
         for (String name : policy.coPartitionedWith()) {

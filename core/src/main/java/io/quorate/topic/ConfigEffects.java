@@ -20,9 +20,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Works out the effective configs of one topic before and after some edits, on each broker, and has the difference judged. */
+/**
+ * Finds the risks of config edits of one topic. It computes the topic's effective configs before and after the edits, for each distinct set
+ * of broker defaults, and lets {@link ConfigRisk#between} judge the difference. {@link DriftRisks} uses it for reports, and
+ * {@link ChangePlanning} for plans.
+ */
 final class ConfigEffects {
-    /** The sizes stand alone, so that a change of one makes only those plans stale that depend on it. */
+    /**
+     * Groups of other configs on which the risk of an edit may depend. A group becomes a premise of the step if the risks differ without
+     * it. Each size is a group of its own, so that a change of one size makes only those plans stale that depend on it.
+     */
     private static final List<Set<String>> CONTEXTS = List.of(
             ConfigRisk.contextKeys().stream()
                     .filter(key -> !key.equals(EffectiveConfigs.SEGMENT_BYTES))
@@ -31,14 +38,14 @@ final class ConfigEffects {
             Set.of(EffectiveConfigs.MAX_MESSAGE_BYTES));
 
     private final Topic topic;
-    private final Map<String, ConfigValue> seen;
+    private final Map<String, ConfigValue> observedConfigs;
     private final InheritedConfigs inherited;
     private final ClusterState state;
 
     ConfigEffects(Topic topic, ClusterState state, InheritedConfigs inherited) {
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic.name());
         this.topic = topic;
-        this.seen = configs == null ? Map.of() : configs.values();
+        this.observedConfigs = configs == null ? Map.of() : configs.values();
         this.inherited = inherited;
         this.state = state;
     }
@@ -75,7 +82,7 @@ final class ConfigEffects {
             }
             for (Set<String> context : CONTEXTS) {
                 if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, context))) {
-                    context.stream().filter(seen::containsKey).forEach(key -> addPremise(key, values));
+                    context.stream().filter(observedConfigs::containsKey).forEach(key -> addPremise(key, values));
                 }
             }
         }
@@ -96,7 +103,7 @@ final class ConfigEffects {
     }
 
     private boolean isOverride(String key) {
-        ConfigValue value = seen.get(key);
+        ConfigValue value = observedConfigs.get(key);
         return value != null && value.source() == ConfigValue.Source.DYNAMIC_TOPIC;
     }
 
@@ -132,18 +139,21 @@ final class ConfigEffects {
     }
 
     private String value(String key) {
-        ConfigValue value = seen.get(key);
+        ConfigValue value = observedConfigs.get(key);
         return value == null ? "" : value.value();
     }
 
-    /** Other configs than the edited one count as unknown if they are {@code ignored}. */
-    private List<ConfigRisk> risks(ConfigEdit edit, List<ConfigEdit> all, Set<String> ignored) {
+    /**
+     * Returns the risks of one edit when it is written together with {@code allEdits}, under any of the brokers' defaults. The configs in
+     * {@code unknownKeys}, except the edited one, are treated as unknown.
+     */
+    private List<ConfigRisk> risks(ConfigEdit edit, List<ConfigEdit> allEdits, Set<String> unknownKeys) {
         Map<Risk, ConfigRisk> risks = new LinkedHashMap<>();
-        boolean changes = false;
+        boolean changesUsedValue = false;
         for (Map<String, String> defaults : inherited.alternatives(topic)) {
             // The topic was described by one broker; another may give it other defaults.
             for (Map<String, String> before : List.of(effective(Map.of()), effective(defaults))) {
-                before.keySet().removeIf(key -> ignored.contains(key) && !key.equals(edit.key()));
+                before.keySet().removeIf(key -> unknownKeys.contains(key) && !key.equals(edit.key()));
                 if (defaults.isEmpty() && inherited.missesPartitionOf(topic)) {
                     // No running replica shows what such a partition retains or accepts today.
                     before.keySet()
@@ -152,16 +162,17 @@ final class ConfigEffects {
                                             .isEmpty());
                 }
                 Map<String, String> after = new HashMap<>(before);
-                all.forEach(other -> apply(other, defaults, after));
+                allEdits.forEach(other -> apply(other, defaults, after));
                 apply(edit, defaults, after); // two patterns may declare different values
                 ConfigRisk.between(topic, edit.key(), before, after)
                         .forEach(risk -> risks.putIfAbsent(risk.risk(), risk));
                 EffectiveConfigs result = new EffectiveConfigs(after);
                 boolean unused = new EffectiveConfigs(before).ignores(edit.key()) && result.ignores(edit.key());
-                changes |= !unused && !result.is(edit.key(), value(edit.key()));
+                changesUsedValue |= !unused && !result.is(edit.key(), value(edit.key()));
             }
         }
-        if (changes && edit.value().isEmpty()) {
+        // Removing an override needs consent to UNKNOWN_OWNER only if it may change a value that the topic uses.
+        if (changesUsedValue && edit.value().isEmpty()) {
             risks.put(Risk.UNKNOWN_OWNER, new ConfigRisk(Risk.UNKNOWN_OWNER, "it may have been set on purpose"));
         }
         eligibleLeaders(state, topic.name(), edit.key())
@@ -177,7 +188,7 @@ final class ConfigEffects {
 
     private Map<String, String> effective(Map<String, String> defaults) {
         Map<String, String> values = new HashMap<>();
-        seen.forEach((key, value) -> values.put(
+        observedConfigs.forEach((key, value) -> values.put(
                 key,
                 value.source() == ConfigValue.Source.DYNAMIC_TOPIC
                         ? value.value()

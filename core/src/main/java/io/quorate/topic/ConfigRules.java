@@ -49,7 +49,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             "leader.replication.throttled.replicas",
             "follower.replication.throttled.replicas");
 
-    /** More of these keeps or accepts more than an application declared, and does it no {@link Harm}. */
+    /** Configs whose declared value is a minimum for {@link Harm}: a higher actual value does not harm the application that declared it. */
     static final Set<String> MINIMUMS = Set.of(
             "retention.ms",
             "retention.bytes",
@@ -141,12 +141,14 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 : safe("it has no effect unless cleanup.policy includes compact");
     }
 
+    /** Judges a limit on the size or the timestamp of the records that brokers accept. */
     private List<ConfigRisk> acceptance(String key) {
-        long kept = after.mayExpire() ? after.limit("retention.ms").orElse(0) : EffectiveConfigs.UNLIMITED;
-        boolean age = key.endsWith("before.max.ms") || key.endsWith("difference.max.ms");
-        if (age
-                && before.limit(key).orElse(Long.MAX_VALUE) <= kept
-                && after.limit(key).orElse(0) > kept) {
+        long retentionMillis = after.mayExpire() ? after.limit("retention.ms").orElse(0) : EffectiveConfigs.UNLIMITED;
+        boolean limitsRecordAge = key.endsWith("before.max.ms") || key.endsWith("difference.max.ms");
+        // The limit on the age of records was within the retention, and now exceeds it.
+        if (limitsRecordAge
+                && before.limit(key).orElse(Long.MAX_VALUE) <= retentionMillis
+                && after.limit(key).orElse(0) > retentionMillis) {
             return warning("records older than retention.ms are no longer rejected, and may expire at once");
         }
         return mayBeLower(key)
@@ -262,7 +264,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 : safe("closed segments are copied to the remote tier");
     }
 
-    /** The controller looks for partitions without a leader every five minutes, so the write itself loses what they had. */
+    /**
+     * Enabling unclean election is also a DATA_LOSS risk if a partition has no leader now. The controller checks for such partitions every
+     * five minutes, so the config change alone causes the election that loses their records.
+     */
     private List<ConfigRisk> uncleanElection(String key) {
         if (before.is(key, "true") || after.is(key, "false")) {
             return safe("only in-sync replicas become leader");
@@ -289,10 +294,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             ConfigRisk more = new ConfigRisk(Risk.AVAILABILITY, "a higher value may stop writes");
             return before.is(key, "1") ? List.of(more) : List.of(fewer, more);
         }
-        return mayBeLower(key) ? List.of(fewer) : moreInSync(after.limit(key).getAsLong());
+        return mayBeLower(key) ? List.of(fewer) : risksOfHigherMinIsr(after.limit(key).getAsLong());
     }
 
-    private List<ConfigRisk> moreInSync(long wanted) {
+    private List<ConfigRisk> risksOfHigherMinIsr(long wanted) {
         if (topic.replicaGap().isPresent()) {
             return risk(Risk.AVAILABILITY, "the cluster does not report replica lists, so writes may stop");
         }

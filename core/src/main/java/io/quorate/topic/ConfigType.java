@@ -74,11 +74,11 @@ enum ConfigType {
             of(key).normalised(value);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            return Optional.of(key + " must be " + article(of(key)) + ", not '" + value + "'");
+            return Optional.of(key + " must be " + describeExpectedValue(of(key)) + ", not '" + value + "'");
         }
     }
 
-    private static String article(ConfigType type) {
+    private static String describeExpectedValue(ConfigType type) {
         return switch (type) {
             case INTEGER -> "an integer";
             case DECIMAL -> "a number";

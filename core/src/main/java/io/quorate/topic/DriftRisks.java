@@ -18,24 +18,27 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** All risks of each drift of a report. {@link TopicDrift#risk()} has room for only one, and does not see the other drifts. */
+/**
+ * Finds and describes all risks of each drift of a report, for validation, plans and their texts. {@link TopicDrift#risk()} holds only one
+ * risk, and does not take the topic's other drifts into account.
+ */
 final class DriftRisks {
     private final ClusterState state;
     private final InheritedConfigs inherited;
-    private final Map<String, GrowthWarning> readers;
-    private final Map<TopicDrift, List<ConfigRisk>> ofConfigs = new HashMap<>();
+    private final Map<String, GrowthWarning> growthWarnings;
+    private final Map<TopicDrift, List<ConfigRisk>> configRisks = new HashMap<>();
 
     DriftRisks(ClusterState state, List<TopicDrift> drifts) {
         this.state = state;
         this.inherited = new InheritedConfigs(state);
-        this.readers = PlannedSteps.basis(drifts, PlannedSteps.Readers.class)
+        this.growthWarnings = PlannedSteps.basis(drifts, PlannedSteps.Readers.class)
                 .map(PlannedSteps.Readers::byTopic)
                 .orElse(Map.of());
         editsByTopic(drifts)
-                .forEach((topic, edits) -> ofConfigs.putAll(effects(topic).judge(edits, risk -> false)));
+                .forEach((topic, edits) -> configRisks.putAll(effects(topic).judge(edits, risk -> false)));
     }
 
-    /** Only for topics that exist. */
+    /** Groups the config edits that would fix the drifts by topic. Skips topics that do not exist. */
     Map<String, List<ConfigEdit>> editsByTopic(List<TopicDrift> drifts) {
         return drifts.stream()
                 .flatMap(drift -> ConfigEdit.of(drift).stream())
@@ -50,7 +53,7 @@ final class DriftRisks {
     /** Gravest first. {@link Risk#SAFE} is never among others. */
     List<Risk> of(TopicDrift drift) {
         List<Risk> risks = new ArrayList<>();
-        ofConfigs.getOrDefault(drift, List.of()).forEach(risk -> risks.add(risk.risk()));
+        configRisks.getOrDefault(drift, List.of()).forEach(risk -> risks.add(risk.risk()));
         if (risks.isEmpty() || drift instanceof TopicDrift.Config) {
             risks.add(drift.risk());
         }
@@ -68,15 +71,15 @@ final class DriftRisks {
             return Risk.ORDERING.cost() + ", which separates the new records of a key from its old ones";
         }
         if (risks.contains(Risk.DATA_LOSS)
-                && ofConfigs.getOrDefault(drift, List.of()).stream().anyMatch(ConfigRisk::isAssumed)) {
+                && configRisks.getOrDefault(drift, List.of()).stream().anyMatch(ConfigRisk::isAssumed)) {
             return "changes a config whose effect Quorate does not know";
         }
         return risks.stream().map(Risk::cost).collect(Collectors.joining(" and "));
     }
 
-    /** Empty text, or a clause that begins with a semicolon. */
+    /** Returns the warnings about a config drift, each preceded by a semicolon; empty text if there are none. */
     String warnings(TopicDrift drift) {
-        return ofConfigs.getOrDefault(drift, List.of()).stream()
+        return configRisks.getOrDefault(drift, List.of()).stream()
                 .filter(risk -> risk.warning().isPresent())
                 .map(risk -> "; " + risk.reason())
                 .collect(Collectors.joining());
@@ -101,9 +104,9 @@ final class DriftRisks {
         return real.isEmpty() ? List.of(Risk.SAFE) : real;
     }
 
-    /** The drift of a config with its gravest risk in the context of the others. */
+    /** Returns a config drift with the gravest risk that it has in the context of the other drifts. Returns other drifts unchanged. */
     TopicDrift judged(TopicDrift drift) {
-        List<ConfigRisk> found = ofConfigs.get(drift);
+        List<ConfigRisk> found = configRisks.get(drift);
         if (found == null || !(drift instanceof TopicDrift.Config config)) {
             return drift;
         }
@@ -123,13 +126,13 @@ final class DriftRisks {
                 + growthWarning(drift).text()
                 + elr.map(risk -> "; " + risk.reason()).orElse("")
                 + ConfigEdit.of(drift)
-                        .filter(edit -> ofConfigs.containsKey(drift))
+                        .filter(edit -> configRisks.containsKey(drift))
                         .map(edit -> effects(drift.topic()).describeDefaults(edit))
                         .orElse("");
     }
 
     GrowthWarning growthWarning(TopicDrift drift) {
-        GrowthWarning groups = readers.getOrDefault(drift.topic(), GrowthWarning.NONE);
+        GrowthWarning groups = growthWarnings.getOrDefault(drift.topic(), GrowthWarning.NONE);
         return drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline()
                 ? new GrowthWarning("; " + DriftText.SKIPPED + groups.text(), groups.streams())
                 : GrowthWarning.NONE;
@@ -144,7 +147,7 @@ final class DriftRisks {
         if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
             return "; its cleanup.policy could not be read, so it may be compacted";
         }
-        if (!(drift instanceof TopicDrift.UndeclaredOverride override) || !ofConfigs.containsKey(drift)) {
+        if (!(drift instanceof TopicDrift.UndeclaredOverride override) || !configRisks.containsKey(drift)) {
             return "";
         }
         return inherited

@@ -38,8 +38,8 @@ import java.util.function.UnaryOperator;
  * @param leftOut a message for each topic or setting that could not be read or cannot be expressed in a policy
  */
 public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
-    /** Set by whoever moves replicas, and gone when that is done. */
-    private static final Set<String> PASSING =
+    /** Reassignments set these throttles and remove them when they are done, so they are not exported. */
+    private static final Set<String> THROTTLE_CONFIGS =
             Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
     private static final String MIN_ISR = "min.insync.replicas";
@@ -102,7 +102,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                                 + " or a tool; if it is yours, declare it by name");
                     } else {
                         try {
-                            TopicPolicy policy = policy(state, topic, owners, leftOut);
+                            TopicPolicy policy = exportTopic(state, topic, owners, leftOut);
                             String twin = folded.putIfAbsent(TopicNames.folded(topic.name()), topic.name());
                             if (twin == null) {
                                 all.add(policy);
@@ -119,22 +119,22 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         return new ExistingTopics(policies(all, TopicRules.none()), leftOut);
     }
 
-    private static TopicPolicy policy(
+    private static TopicPolicy exportTopic(
             ClusterState state, Topic topic, Map<String, String> owners, List<String> leftOut) {
         TopicPolicy.Builder policy = TopicPolicy.named(topic.name()).partitions(topic.partitionCount());
         int replicas = topic.targetReplicationFactor(0);
-        boolean even = true;
+        boolean hasUniformReplicas = true;
         for (int index = 1; index < topic.partitionCount(); index++) {
-            even &= topic.targetReplicationFactor(index) == replicas;
+            hasUniformReplicas &= topic.targetReplicationFactor(index) == replicas;
         }
-        Optional<String> doubt = doubt(state, topic);
+        Optional<String> doubt = whyReplicationFactorIsUncertain(state, topic);
         if (topic.replicaGap().isPresent()) {
             leftOut.add(
                     topic.name() + ": replication factor skipped, because the cluster does not report replica lists");
         } else if (doubt.isPresent()) {
             leftOut.add(topic.name() + ": replication factor skipped, because " + doubt.get()
                     + "; declare it yourself, or export again when all replicas are in sync");
-        } else if (even) {
+        } else if (hasUniformReplicas) {
             policy.replicationFactor(replicas);
         } else {
             leftOut.add(topic.name() + ": replication factor skipped, because it differs between partitions");
@@ -143,8 +143,8 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                 .map(configs -> new TreeMap<>(configs.values()))
                 .orElseGet(TreeMap::new)
                 .forEach((key, value) -> {
-                    if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC && !PASSING.contains(key)) {
-                        config(policy, key, value.value(), replicas)
+                    if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC && !THROTTLE_CONFIGS.contains(key)) {
+                        tryAddConfig(policy, key, value.value(), replicas)
                                 .ifPresent(why -> leftOut.add(topic.name() + ": " + key + "=" + value.value() + why));
                     }
                 });
@@ -157,7 +157,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     }
 
     /** Why the topic's replica lists may be longer than its replication factor. */
-    private static Optional<String> doubt(ClusterState state, Topic topic) {
+    private static Optional<String> whyReplicationFactorIsUncertain(ClusterState state, Topic topic) {
         return ReplicaLists.unconfirmed(state, topic).stream()
                 .findFirst()
                 .map(index -> ReplicaLists.doubt(topic, index, state.reassignments()))
@@ -167,8 +167,8 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
                         .map(gap -> "the backup could not confirm it"));
     }
 
-    /** Declares a config, or returns why that cannot be. */
-    private static Optional<String> config(TopicPolicy.Builder policy, String key, String value, int replicas) {
+    /** Adds the config to the policy. If it cannot be declared, returns the reason instead, as a clause that follows "key=value". */
+    private static Optional<String> tryAddConfig(TopicPolicy.Builder policy, String key, String value, int replicas) {
         if (key.equals(MIN_ISR) && !value.strip().matches("\\+?0*[1-9]\\d{0,8}")) {
             return Optional.of(", which is not a valid replica count");
         }
@@ -184,6 +184,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         }
     }
 
+    /** Returns the policies with those high-availability rules that the cluster already satisfies. */
     private static TopicPolicies withRules(ClusterState state, List<TopicPolicy> all) {
         // Rules apply to hidden topics too, which may violate them.
         if (all.isEmpty() || hiddenTopics(state).isPresent()) {
@@ -194,23 +195,23 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         rules.add(TopicRules.Builder::noUncleanLeaderElection);
         // A list of old and new replicas could meet these rules although the target does not.
         if (state.topics().orElse(Map.of()).values().stream()
-                .allMatch(topic -> doubt(state, topic).isEmpty())) {
+                .allMatch(topic -> whyReplicationFactorIsUncertain(state, topic).isEmpty())) {
             rules.add(rule -> rule.minReplicationFactor(3).minInSyncReplicas(2));
             rules.add(TopicRules.Builder::racksSpanned);
         }
         for (UnaryOperator<TopicRules.Builder> rule : rules) {
-            if (isKept(state, all, rule.apply(TopicRules.builder()).build())) {
+            if (satisfiesRules(state, all, rule.apply(TopicRules.builder()).build())) {
                 kept = rule.apply(kept);
             }
         }
         return policies(all, kept.build());
     }
 
-    private static boolean isKept(ClusterState state, List<TopicPolicy> all, TopicRules rules) {
+    private static boolean satisfiesRules(ClusterState state, List<TopicPolicy> all, TopicRules rules) {
         try {
             return policies(all, rules).validate(state).isAsDeclared();
         } catch (IllegalArgumentException e) {
-            return false; // a topic is declared otherwise than the rule asks for
+            return false; // a topic's declaration contradicts the rule
         }
     }
 

@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Makes one declaration of several; each stays about what it was about. */
+/** Implements {@link TopicPolicies#merge}. The patterns and rules of each declaration keep their own {@link PolicyScope}. */
 final class JoinedPolicies {
     private JoinedPolicies() {}
 
     static TopicPolicies of(List<TopicPolicies> declarations) {
-        check(declarations);
+        requireMergeable(declarations);
         TopicPolicies.Builder all = TopicPolicies.builder();
         Set<String> owned = new TreeSet<>();
         for (TopicPolicies one : declarations) {
@@ -36,7 +36,7 @@ final class JoinedPolicies {
                         .toList());
     }
 
-    private static void check(List<TopicPolicies> declarations) {
+    private static void requireMergeable(List<TopicPolicies> declarations) {
         List<String> problems = new ArrayList<>();
         Set<String> clusters = declarations.stream()
                 .flatMap(one -> one.clusterId().stream())

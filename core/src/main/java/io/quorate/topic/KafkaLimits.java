@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** What Apache Kafka rejects in a step, after its {@code LogConfig}. A rule of newer releases applies only if the cluster is known to be as new. */
+/**
+ * Predicts, without asking a broker, whether Apache Kafka would reject a step. The config checks follow Kafka's {@code LogConfig}. A rule
+ * of newer releases applies only if the cluster is known to be that new.
+ */
 final class KafkaLimits {
     /** The first {@code metadata.version} of Kafka 4.1. */
     private static final int KAFKA_4_1 = 26;
@@ -25,17 +28,17 @@ final class KafkaLimits {
 
     private static final Set<String> GONE_BY_4_1 =
             Set.of("message.downconversion.enable", "message.format.version", "message.timestamp.difference.max.ms");
-    private static final Map<String, List<String>> WORDS = Map.of(
+    private static final Map<String, List<String>> ALLOWED_VALUES = Map.of(
             "cleanup.policy", List.of("delete", "compact"),
             "compression.type", List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
             "message.timestamp.type", List.of("CreateTime", "LogAppendTime"));
 
     private final ClusterState state;
-    private final boolean isRecent;
+    private final boolean isAtLeastKafka41;
 
     KafkaLimits(ClusterState state) {
         this.state = state;
-        this.isRecent = state.features()
+        this.isAtLeastKafka41 = state.features()
                         .value()
                         .map(features -> features.level("metadata.version").orElse(0))
                         .orElse(0)
@@ -45,8 +48,8 @@ final class KafkaLimits {
     Optional<String> rejection(TopicStep step) {
         List<String> problems = new ArrayList<>();
         if (step instanceof TopicStep.Create creation) {
-            replicas(creation.replicationFactor()).ifPresent(problems::add);
-            problems.addAll(configs(creation.configs(), creation.configs()));
+            tooFewBrokersProblem(creation.replicationFactor()).ifPresent(problems::add);
+            problems.addAll(configProblems(creation.configs(), creation.configs()));
         } else if (step instanceof TopicStep.GrowPartitions growth) {
             int added = growth.to() - growth.from();
             if (added > MAX_RECORDS_PER_OPERATION) {
@@ -55,14 +58,14 @@ final class KafkaLimits {
             }
             state.topic(step.topic())
                     .map(KafkaLimits::replicationFactor)
-                    .flatMap(this::replicas)
+                    .flatMap(this::tooFewBrokersProblem)
                     .ifPresent(problems::add);
         } else if (step instanceof TopicStep.AlterConfigs alteration) {
             Map<String, String> overrides = overrides(step.topic());
             boolean wasTiered = new EffectiveConfigs(overrides).is(EffectiveConfigs.REMOTE_STORAGE, "true");
             overrides.keySet().removeAll(alteration.removed());
             overrides.putAll(alteration.set());
-            problems.addAll(configs(alteration.set(), overrides));
+            problems.addAll(configProblems(alteration.set(), overrides));
             EffectiveConfigs after = new EffectiveConfigs(overrides);
             if (wasTiered
                     && !after.is(EffectiveConfigs.REMOTE_STORAGE, "true")
@@ -78,7 +81,7 @@ final class KafkaLimits {
     }
 
     /** The controller also places replicas on stopped brokers, which clients cannot list before Kafka 4.0. */
-    private Optional<String> replicas(int factor) {
+    private Optional<String> tooFewBrokersProblem(int factor) {
         int brokers = state.brokers().orElse(List.of()).size();
         return state.brokers().isComplete() && factor > brokers
                 ? Optional.of(Reasons.typed(
@@ -101,34 +104,34 @@ final class KafkaLimits {
         return values;
     }
 
-    private List<String> configs(Map<String, String> written, Map<String, String> overrides) {
+    private List<String> configProblems(Map<String, String> written, Map<String, String> overrides) {
         List<String> problems = new ArrayList<>();
-        new TreeMap<>(written).forEach((key, value) -> name(key)
+        new TreeMap<>(written).forEach((key, value) -> keyProblem(key)
                 .or(() -> ConfigType.problem(key, value))
-                .or(() -> word(key, value.trim()))
+                .or(() -> allowedValueProblem(key, value.trim()))
                 .or(() -> range(key, value.trim()))
                 .ifPresent(problems::add));
         EffectiveConfigs all = new EffectiveConfigs(overrides);
-        atMost(all, "min.compaction.lag.ms", "max.compaction.lag.ms").ifPresent(problems::add);
+        exceedsBoundProblem(all, "min.compaction.lag.ms", "max.compaction.lag.ms").ifPresent(problems::add);
         if (all.is(EffectiveConfigs.REMOTE_STORAGE, "true")) {
             if (all.compacts()) {
                 problems.add("a topic with tiered storage cannot be compacted");
             }
-            atMost(all, "local.retention.ms", "retention.ms").ifPresent(problems::add);
-            atMost(all, "local.retention.bytes", "retention.bytes").ifPresent(problems::add);
+            exceedsBoundProblem(all, "local.retention.ms", "retention.ms").ifPresent(problems::add);
+            exceedsBoundProblem(all, "local.retention.bytes", "retention.bytes").ifPresent(problems::add);
         }
         return problems;
     }
 
-    private static Optional<String> atMost(EffectiveConfigs configs, String key, String bound) {
+    private static Optional<String> exceedsBoundProblem(EffectiveConfigs configs, String key, String bound) {
         return configs.limit(key).orElse(0) > configs.limit(bound).orElse(EffectiveConfigs.UNLIMITED)
                 ? Optional.of(key + " must not exceed " + bound)
                 : Optional.empty();
     }
 
     /** A name that is far from all known ones may belong to a vendor or a later release. */
-    private Optional<String> name(String key) {
-        if (isRecent && GONE_BY_4_1.contains(key)) {
+    private Optional<String> keyProblem(String key) {
+        if (isAtLeastKafka41 && GONE_BY_4_1.contains(key)) {
             return Optional.of(key + " was removed in Kafka 4");
         }
         return ConfigType.knownKeys().contains(key)
@@ -136,8 +139,8 @@ final class KafkaLimits {
                 : TopicKeys.nearest(key).map(near -> "unknown config " + key + "; did you mean " + near + "?");
     }
 
-    private static Optional<String> word(String key, String value) {
-        List<String> words = WORDS.get(key);
+    private static Optional<String> allowedValueProblem(String key, String value) {
+        List<String> words = ALLOWED_VALUES.get(key);
         Stream<String> given = ConfigType.of(key) == ConfigType.SET
                 ? Stream.of(value.split(",")).map(String::trim).filter(word -> !word.isEmpty())
                 : Stream.of(value);
@@ -173,9 +176,9 @@ final class KafkaLimits {
             case "local.retention.ms", "local.retention.bytes" -> -2;
             case "retention.ms", "compression.gzip.level", "remote.copy.lag.ms", "remote.copy.lag.bytes" -> -1;
             case "segment.ms", "max.compaction.lag.ms", "min.insync.replicas", "compression.lz4.level" -> 1;
-            case "flush.messages" -> isRecent ? 1 : 0;
-            case "segment.index.bytes" -> isRecent ? 4 : 0;
-            case "segment.bytes" -> isRecent ? 1024 * 1024 : 14;
+            case "flush.messages" -> isAtLeastKafka41 ? 1 : 0;
+            case "segment.index.bytes" -> isAtLeastKafka41 ? 4 : 0;
+            case "segment.bytes" -> isAtLeastKafka41 ? 1024 * 1024 : 14;
             default -> 0;
         };
     }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 
 /** Completes the policy of a missing topic, so that creating it does not break a rule or a co-partitioning. */
 final class NewTopicPolicy {
-    /** What a new topic gets anyway, if the cluster is large enough. */
+    /** With {@link #USUAL_MIN_ISR}, what a new topic gets if its policy declares neither value and the cluster is large enough. */
     static final int USUAL_REPLICAS = 3;
 
     static final int USUAL_MIN_ISR = 2;

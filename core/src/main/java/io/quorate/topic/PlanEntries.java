@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Says for each difference of topics which step removes it, or why none does. */
+/** Builds the entries of {@link TopicChanges#explain}: for each drift that a plan fixes or leaves out, the step or the reason. */
 final class PlanEntries {
     private PlanEntries() {}
 
-    /** A step that {@code outcomes} does not have is still to be made. */
+    /** A step that has no entry in {@code outcomes} is reported as planned. */
     static List<Entry> of(TopicReport report, TopicChanges changes, Map<TopicStep, Decision> outcomes) {
         Map<String, List<TopicStep>> steps = new HashMap<>();
         changes.steps().forEach(step -> steps.computeIfAbsent(step.topic(), name -> new ArrayList<>())
@@ -40,7 +40,7 @@ final class PlanEntries {
         for (TopicDrift drift : report.drifts()) {
             if (!leftOut.contains(drift)) {
                 for (TopicStep step : steps.getOrDefault(drift.topic(), List.of())) {
-                    removal(step, drift).ifPresent(text -> {
+                    describeFix(step, drift).ifPresent(text -> {
                         Decision outcome = outcomes.getOrDefault(step, new Decision(Status.PLANNED, ""));
                         String detail = outcome.text().isEmpty() ? "" : " (" + outcome.text() + ")";
                         entries.add(entry(risks, drift, outcome.status(), text + detail));
@@ -60,8 +60,8 @@ final class PlanEntries {
                 new Decision(status, text));
     }
 
-    /** What a step does about a difference; nothing if it is about another one. */
-    private static Optional<String> removal(TopicStep step, TopicDrift drift) {
+    /** Describes how the step fixes the drift; empty if the step is not about this drift. */
+    private static Optional<String> describeFix(TopicStep step, TopicDrift drift) {
         boolean isWhole = (step instanceof TopicStep.Create && drift instanceof TopicDrift.Missing)
                 || (step instanceof TopicStep.GrowPartitions && drift instanceof TopicDrift.TooFewPartitions)
                 || (step instanceof TopicStep.ChangeReplicationFactor && drift instanceof TopicDrift.ReplicationFactor);

@@ -4,8 +4,10 @@ package io.quorate.topic;
 import java.util.List;
 
 /**
- * Patterns and rules that were declared together, and the topics that they are about: what somebody owns, if they own names. Else rules are
- * about the whole cluster, and patterns about what nobody else owns.
+ * The patterns and rules of one declaration, and the topics to which they apply. Merged {@link TopicPolicies} can have several scopes.
+ *
+ * <p>If the declaration owns names ({@code owned}), its patterns and rules apply only to those. Otherwise its rules apply to the whole
+ * cluster, and its patterns to the names that no other declaration owns ({@code foreign} holds the names that others own).
  */
 record PolicyScope(List<TopicPolicy> patterns, TopicRules rules, Ownership owned, Ownership foreign) {
     PolicyScope {

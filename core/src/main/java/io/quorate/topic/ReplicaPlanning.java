@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Decides whether partitions may get another number of replicas, and what else has to wait for that. */
+/** Decides for {@link ChangePlanning} whether a topic's replication factor may be changed, and which config changes must wait for that. */
 final class ReplicaPlanning {
     private static final String MIN_ISR = "min.insync.replicas";
 
     private ReplicaPlanning() {}
 
-    /** Why the replicas of a topic stay as they are; nothing if they may be changed. */
+    /** Returns why the replication factor may not be changed; empty if it may. */
     static Optional<String> refusal(
             TopicDrift.ReplicationFactor drift, TopicReport report, Set<TopicConsent> consents) {
         Optional<String> tooFew = report.tooFewBrokers(drift);
@@ -38,22 +38,26 @@ final class ReplicaPlanning {
         if (minIsr.isEmpty()) {
             return Optional.of(MIN_ISR + " of the topic is unknown");
         }
-        return minIsr.getAsInt() > most(drift.declared())
+        return minIsr.getAsInt() > highestSafeMinIsr(drift.declared())
                 ? Optional.of(
                         tooHigh(minIsr.getAsInt(), drift.declared()) + ", or the loss of one broker would stop writes")
                 : Optional.empty();
     }
 
     private static String tooHigh(int minIsr, int replicas) {
-        return MIN_ISR + " is " + minIsr + ": set it to " + most(replicas) + " first";
+        return MIN_ISR + " is " + minIsr + ": set it to " + highestSafeMinIsr(replicas) + " first";
     }
 
-    /** One replica is the whole ISR; with more, one is to spare. */
-    private static int most(int replicas) {
+    /** The highest min ISR that leaves one replica spare; 1 for a single replica. */
+    private static int highestSafeMinIsr(int replicas) {
         return Math.max(1, replicas - 1);
     }
 
-    /** Why a change waits until replicas are there that are planned, too; nothing if it need not. */
+    /**
+     * Returns why a change of {@code min.insync.replicas} must wait for a planned change of the topic's replication factor; empty if it
+     * need not. It waits if replicas are removed and the new min ISR may leave none spare, or if replicas are added and the new min ISR is
+     * an availability risk with the present ones.
+     */
     static Optional<String> waitsForReplicas(TopicDrift drift, Map<String, TopicStep.ChangeReplicationFactor> planned) {
         TopicStep.ChangeReplicationFactor change = planned.get(drift.topic());
         if (change != null && change.from().lastKey() > change.to() && mayLeaveNoSpare(drift, change.to())) {
@@ -72,7 +76,7 @@ final class ReplicaPlanning {
         return ConfigEdit.of(drift)
                 .filter(edit -> edit.key().equals(MIN_ISR))
                 .filter(edit -> edit.value()
-                        .map(value -> Long.parseLong(value.trim()) > most(replicas))
+                        .map(value -> Long.parseLong(value.trim()) > highestSafeMinIsr(replicas))
                         .orElse(true))
                 .isPresent();
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/** The topics of a backup as if they were seen now, with every replica in sync. */
+/** Presents the topics of a backup as a {@link ClusterState} with every replica in sync, so that {@link ExistingTopics} can export them. */
 final class SavedTopics {
     private SavedTopics() {}
 

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** The configs of topics that the kafka-clients on the class path name. */
+/**
+ * Suggests the topic config that a misspelled key probably means. The candidates come from {@link TopicConfig} of the kafka-clients on the
+ * class path.
+ */
 final class TopicKeys {
-    private static final int NEAR = 3;
+    private static final int MAX_EDIT_DISTANCE = 3;
 
     private static final List<String> ALL = Arrays.stream(TopicConfig.class.getFields())
             .filter(field -> field.getName().endsWith("_CONFIG"))
@@ -25,7 +28,7 @@ final class TopicKeys {
     /** Finds the config that was probably meant, as text for a message. */
     static Optional<String> nearest(String key) {
         return ALL.stream()
-                .filter(known -> !known.equals(key) && NearestName.distance(key, known) <= NEAR)
+                .filter(known -> !known.equals(key) && NearestName.distance(key, known) <= MAX_EDIT_DISTANCE)
                 .min(Comparator.comparingInt(known -> NearestName.distance(key, known)))
                 .map(known -> KeySuggestion.of(key, known));
     }

@@ -43,7 +43,7 @@ final class TopicNames {
         }
     }
 
-    /** Kafka's own rules of names, and that its internal topics cannot be declared. */
+    /** Checks Kafka's rules for topic names, and that the name is not that of an internal topic, which cannot be declared. */
     private static List<String> problems(String name) {
         List<String> problems = new ArrayList<>();
         if (name.length() > LONGEST) {
@@ -58,7 +58,7 @@ final class TopicNames {
         return problems;
     }
 
-    /** The name as metrics have it: brokers refuse two topics that share one. */
+    /** Returns the name as it appears in metrics. Brokers refuse two topics whose names are equal in this form. */
     static String folded(String topic) {
         return topic.replace('.', '_');
     }

@@ -294,7 +294,7 @@ public final class TopicPolicies {
         return coPartitioned;
     }
 
-    /** Patterns do not apply to Kafka's internal topics. */
+    /** Returns whether the topic is owned, declared by name, or matched by a pattern. Patterns do not apply to Kafka's internal topics. */
     boolean isOwn(String topic) {
         return owned.owns(topic)
                 || byName.containsKey(topic)

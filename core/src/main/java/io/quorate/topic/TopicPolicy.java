@@ -58,7 +58,7 @@ public final class TopicPolicy {
         this.coPartitionedWith = Collections.unmodifiableSet(new TreeSet<>(builder.coPartitionedWith));
     }
 
-    /** What else a policy can say about a topic. */
+    /** The flags of a policy; each is set by a method of the builder. */
     enum Trait {
         KEYED,
         EXACT,

@@ -88,7 +88,7 @@ public final class TopicRules {
         return racksSpanned;
     }
 
-    /** Tells whether every topic keeps them. */
+    /** Returns whether no rule is set. */
     boolean wantNothing() {
         return minReplicationFactor == 0
                 && !needConfigs()

@@ -24,17 +24,20 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
-/** Compares {@link TopicPolicies} with one {@link ClusterState}. */
+/**
+ * Compares {@link TopicPolicies} with one {@link ClusterState} and collects the drifts, for {@link TopicPolicies#validate}. An instance
+ * builds one report.
+ */
 final class TopicValidation {
-    /** Reassignments set and remove these; they belong to nobody who declares topics. */
-    private static final Set<String> NEVER_OURS =
+    /** Reassignments set and remove these configs, so they are never reported as undeclared overrides. */
+    private static final Set<String> THROTTLE_CONFIGS =
             Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
     static final String REASSIGNMENTS = "ongoing reassignments";
 
     private final TopicPolicies policies;
     private final ClusterState state;
-    private final Map<String, Topic> seen;
+    private final Map<String, Topic> observedTopics;
     private final Map<String, Gap> topicGaps = new HashMap<>();
     private final Map<String, Gap> configGaps = new HashMap<>();
     private final List<TopicDrift> drifts = new ArrayList<>();
@@ -43,7 +46,7 @@ final class TopicValidation {
     TopicValidation(TopicPolicies policies, ClusterState state) {
         this.policies = policies;
         this.state = state;
-        this.seen = state.topics().orElse(Map.of());
+        this.observedTopics = state.topics().orElse(Map.of());
         state.topics().gaps().forEach(gap -> topicGaps.put(gap.subject(), gap));
         state.topicConfigs().gaps().forEach(gap -> configGaps.put(gap.subject(), gap));
     }
@@ -60,18 +63,18 @@ final class TopicValidation {
         }
         Map<String, TopicPolicy> byName = policies.byName();
         Map<String, List<String>> byFoldedName =
-                seen.keySet().stream().collect(Collectors.groupingBy(TopicNames::folded));
+                observedTopics.keySet().stream().collect(Collectors.groupingBy(TopicNames::folded));
         byName.forEach(
-                (name, policy) -> absent(policy, name, byFoldedName.getOrDefault(TopicNames.folded(name), List.of())));
+                (name, policy) -> addDriftsIfNotObserved(policy, name, byFoldedName.getOrDefault(TopicNames.folded(name), List.of())));
         Map<PolicyScope, RuleCheck> rules = new LinkedHashMap<>();
         policies.scopes().forEach(scope -> rules.put(scope, new RuleCheck(scope.rules(), state)));
-        for (Topic topic : seen.values()) {
+        for (Topic topic : observedTopics.values()) {
             compared++;
             TopicPolicy own = byName.get(topic.name());
             if (own != null) {
                 compare(own, topic);
             } else if (!topic.isInternal() && !InternalTopics.contains(topic.name())) {
-                patterns(topic);
+                compareWithPatterns(topic);
             }
             rules.forEach((scope, check) -> {
                 if (policies.hasRulesFor(scope, topic.name())) {
@@ -84,29 +87,29 @@ final class TopicValidation {
                 }
             });
         }
-        unreadable();
+        addRemainingTopicGaps();
         List<TopicDrift> distinct = List.copyOf(new LinkedHashSet<>(drifts));
         DriftRisks risks = new DriftRisks(state, distinct);
         return new TopicReport(state, distinct.stream().map(risks::judged).toList(), compared);
     }
 
-    private void patterns(Topic topic) {
+    private void compareWithPatterns(Topic topic) {
         List<TopicPolicy> applying = policies.applyingTo(topic.name());
         applying.forEach(policy -> compare(policy, topic));
         drifts.addAll(Contradictions.find(topic.name(), applying));
         if (applying.isEmpty()
                 && policies.owned().owns(topic.name())
                 && !InternalTopics.isHiddenByConvention(topic.name())) {
-            // An application of Kafka Streams makes and deletes its topics itself.
+            // A Kafka Streams application creates and deletes its internal topics itself, so they are only remarks.
             drifts.add(new TopicDrift.Undeclared(
                     topic.name(),
                     StreamsApplications.isInternal(topic.name()) ? TopicDrift.Severity.REMARK : policies.undeclared()));
         }
     }
 
-    /** A topic that is not among those seen: absent, denied and unreachable are three different answers. */
-    private void absent(TopicPolicy policy, String name, List<String> sameInMetrics) {
-        if (seen.containsKey(name)) {
+    /** Adds the drifts of a declared topic that was not observed. It is missing only if it is not known to be denied or unreadable. */
+    private void addDriftsIfNotObserved(TopicPolicy policy, String name, List<String> sameInMetrics) {
+        if (observedTopics.containsKey(name)) {
             return;
         }
         Gap gap = topicGaps.remove(Gap.topicSubject(name));
@@ -127,8 +130,8 @@ final class TopicValidation {
         sameInMetrics.forEach(existing -> drifts.add(new TopicDrift.NameCollision(name, existing)));
     }
 
-    /** What could not be read of topics that no policy names: a rule or a pattern may hold for them. */
-    private void unreadable() {
+    /** Reports the gaps that remain after those of declared topics were taken out. A rule or a pattern may apply to their topics. */
+    private void addRemainingTopicGaps() {
         topicGaps.values().forEach(gap -> drifts.add(new TopicDrift.NotReadable(gap.subject(), gap)));
     }
 
@@ -136,21 +139,21 @@ final class TopicValidation {
         policy.id()
                 .filter(id -> !id.equals(topic.id()))
                 .ifPresent(id -> drifts.add(new TopicDrift.Recreated(topic.name(), id, topic.id())));
-        policy.partitions().ifPresent(range -> partitions(policy, range, topic));
+        policy.partitions().ifPresent(range -> comparePartitions(policy, range, topic));
         drifts.addAll(CoPartitioning.check(policy, topic, policies, state));
-        policy.replicationFactor().ifPresent(declared -> replicationFactor(declared, topic));
+        policy.replicationFactor().ifPresent(declared -> compareReplicationFactor(declared, topic));
         Optional<ConfigSet> configs = configs(topic);
         if (configs.isPresent()) {
             policy.configs()
                     .forEach((key, declared) ->
-                            config(policy, topic, key, configs.get().values().get(key)));
-            undeclared(policy, topic, configs.get());
+                            compareConfig(policy, topic, key, configs.get().values().get(key)));
+            addUndeclaredOverrides(policy, topic, configs.get());
         } else if (!policy.configs().isEmpty() || policy.isExact()) {
             drifts.add(new TopicDrift.NotReadable(topic.name(), configGap(topic.name())));
         }
     }
 
-    private void partitions(TopicPolicy policy, PartitionRange range, Topic topic) {
+    private void comparePartitions(TopicPolicy policy, PartitionRange range, Topic topic) {
         int count = topic.partitionCount();
         if (count < range.minimum()) {
             drifts.add(new TopicDrift.TooFewPartitions(topic.name(), range, count, growthRisk(policy, topic)));
@@ -171,7 +174,7 @@ final class TopicValidation {
         return policy.isKeyed() || compacted || joined ? Risk.DATA_LOSS : Risk.ORDERING;
     }
 
-    private void replicationFactor(int declared, Topic topic) {
+    private void compareReplicationFactor(int declared, Topic topic) {
         Optional<Gap> unreported = topic.replicaGap();
         if (unreported.isPresent()) {
             drifts.add(new TopicDrift.NotReadable(topic.name(), unreported.get()));
@@ -186,6 +189,7 @@ final class TopicValidation {
         for (int index = 0; index < topic.partitionCount(); index++) {
             int factor = topic.targetReplicationFactor(index);
             counts.merge(factor, 1, Integer::sum);
+            // A reassignment can explain only extra replicas, and only while the partition is not fully in sync.
             mayBeMoving &= factor == declared || (factor > declared && topic.inSyncCount(index) < factor);
         }
         if (counts.size() == 1 && counts.containsKey(declared)) {
@@ -204,7 +208,7 @@ final class TopicValidation {
                         : new TopicDrift.ReplicationFactor(topic.name(), declared, counts));
     }
 
-    private void config(TopicPolicy policy, Topic topic, String key, @Nullable ConfigValue value) {
+    private void compareConfig(TopicPolicy policy, Topic topic, String key, @Nullable ConfigValue value) {
         String declared = policy.configs().get(key);
         if (declared == null) {
             return;
@@ -223,6 +227,8 @@ final class TopicValidation {
         }
         boolean differs = !ConfigType.same(key, declared, value.value());
         boolean inherited = value.source() != ConfigValue.Source.DYNAMIC_TOPIC;
+        // Pinning an inherited value is also a write, so it can be a risk to the eligible leader replicas (ELR)
+        // although the value stays the same.
         Optional<ConfigRisk> elr = differs || (inherited && policy.pinsDefaults())
                 ? ConfigEffects.eligibleLeaders(state, topic.name(), key)
                 : Optional.empty();
@@ -234,14 +240,14 @@ final class TopicValidation {
         }
     }
 
-    private void undeclared(TopicPolicy policy, Topic topic, ConfigSet configs) {
+    private void addUndeclaredOverrides(TopicPolicy policy, Topic topic, ConfigSet configs) {
         // What another pattern declares for the topic is declared, too.
         Set<String> declared = new HashSet<>(policy.configs().keySet());
         policies.applyingTo(topic.name())
                 .forEach(other -> declared.addAll(other.configs().keySet()));
         configs.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
-                .filter(entry -> !declared.contains(entry.getKey()) && !NEVER_OURS.contains(entry.getKey()))
+                .filter(entry -> !declared.contains(entry.getKey()) && !THROTTLE_CONFIGS.contains(entry.getKey()))
                 .filter(entry -> !isChosenAtCreation(topic, entry.getKey(), entry.getValue()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(entry -> drifts.add(new TopicDrift.UndeclaredOverride(
@@ -263,7 +269,9 @@ final class TopicValidation {
         return state.topicConfigs().value().map(all -> all.get(topic.name()));
     }
 
-    /** A topic without configs and without a gap is known to one broker and not to another, which passes by itself. */
+    /**
+     * Returns why a topic's configs are absent. If no gap explains it, one broker knows the topic and another does not, which is transient.
+     */
     private Gap configGap(String topic) {
         Gap gap = configGaps.get(Gap.topicConfigsSubject(topic));
         if (gap != null) {

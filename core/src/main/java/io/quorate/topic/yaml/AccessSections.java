@@ -25,7 +25,10 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** Reads who may do what, and how much of it: the sections {@code access}, {@code quotas}, {@code users} and {@code owns}. */
+/**
+ * Reads the sections {@code access}, {@code quotas}, {@code users} and {@code owns} of a policy file into an {@link AccessPolicy}, for
+ * {@link PolicyReader}.
+ */
 final class AccessSections {
     static final Set<String> KEYS = Set.of("access", "quotas", "users", "owns");
 
@@ -51,18 +54,18 @@ final class AccessSections {
     /** The default of all users, client ids or addresses. */
     static final String DEFAULT = Slips.DEFAULT_NAME;
 
-    private static final Set<AccessRole> OF_TOPICS =
+    private static final Set<AccessRole> TOPIC_ROLES =
             Set.of(AccessRole.READ_TOPICS, AccessRole.WRITE_TOPICS, AccessRole.MANAGE_TOPICS);
 
     private final DeclarationReader values;
-    private final Claims claims;
+    private final Claims inventory;
     private final AccessPolicy.Builder policy = AccessPolicy.builder();
-    /** Of all documents of a file. */
+    /** The owned names from all documents of the file. */
     private final Set<String> owned = new TreeSet<>();
 
-    AccessSections(DeclarationReader values, Claims claims) {
+    AccessSections(DeclarationReader values, Claims inventory) {
         this.values = values;
-        this.claims = claims;
+        this.inventory = inventory;
     }
 
     AccessPolicy build() {
@@ -75,26 +78,26 @@ final class AccessSections {
 
     void read(String section, Declared value) {
         switch (section) {
-            case "access" -> each(value, section, this::grant);
-            case "quotas" -> each(value, section, this::quota);
-            case "users" -> users(value);
-            default -> owns(value);
+            case "access" -> forEachEntry(value, section, this::readGrant);
+            case "quotas" -> forEachEntry(value, section, this::readQuota);
+            case "users" -> readUsers(value);
+            default -> readOwnedNames(value);
         }
     }
 
-    private void owns(Declared value) {
+    private void readOwnedNames(Declared value) {
         for (Declared name : list(value, "owns")) {
             values.text(name, "owns", text -> Slips.name(ResourceType.ANY, text)
                             .filter(any -> !text.isEmpty() && !text.contains("=")))
                     .ifPresent(text -> values.checked(name, text, t -> {
-                        claims.owns(t, name);
+                        inventory.owns(t, name);
                         owned.add(t);
                     }));
         }
     }
 
-    /** A list of mappings, or a mapping by the name of the user. */
-    private void each(Declared value, String section, BiConsumer<Declared, Map<String, Declared>> read) {
+    /** Calls {@code read} for each entry of a section, which is either a list of mappings or a mapping by user name. */
+    private void forEachEntry(Declared value, String section, BiConsumer<Declared, Map<String, Declared>> read) {
         Optional<List<Declared>> items = value.items();
         if (items.isPresent()) {
             items.get().forEach(item -> read.accept(item, values.mapping(item, "an entry of " + section, Set.of())));
@@ -113,8 +116,8 @@ final class AccessSections {
         }
     }
 
-    private void grant(Declared at, Map<String, Declared> entries) {
-        known(entries, GRANT_KEYS, "an entry of access");
+    private void readGrant(Declared at, Map<String, Declared> entries) {
+        reportUnknownKeys(entries, GRANT_KEYS, "an entry of access");
         Optional<String> user = text(entries, "user", Slips::aclUser).map(name -> "User:" + name);
         Optional<String> principal = text(entries, "principal", Slips::principal);
         if (user.isPresent() == principal.isPresent()) {
@@ -126,7 +129,7 @@ final class AccessSections {
             Set<String> hosts = hosts(entries.get("hosts"));
             hosts.forEach(grant::host);
             for (AccessRole role : AccessRole.values()) {
-                role(grant, role, entries.get(role.word()), who);
+                addRole(grant, role, entries.get(role.word()), who);
             }
             Declared raw = entries.get("acls");
             if (raw != null) {
@@ -134,7 +137,7 @@ final class AccessSections {
                     acls(item, who, hosts)
                             .forEach(acl -> values.checked(item, acl, a -> {
                                 grant.acl(a.pattern(), a.entry());
-                                claims.says("an ACL of " + who, item, owned -> owned.owns(a.pattern()));
+                                inventory.says("an ACL of " + who, item, owned -> owned.owns(a.pattern()));
                             }));
                 }
             }
@@ -146,7 +149,7 @@ final class AccessSections {
         return new HashSet<>(new AclWords(values).read(item, principal, hosts.isEmpty() ? Set.of("*") : hosts));
     }
 
-    private void role(AccessGrant.Builder grant, AccessRole role, @Nullable Declared value, String who) {
+    private void addRole(AccessGrant.Builder grant, AccessRole role, @Nullable Declared value, String who) {
         if (value == null) {
             return;
         }
@@ -156,12 +159,12 @@ final class AccessSections {
             }
             return;
         }
-        ResourceType type = OF_TOPICS.contains(role) ? ResourceType.TOPIC : ResourceType.ANY;
+        ResourceType type = TOPIC_ROLES.contains(role) ? ResourceType.TOPIC : ResourceType.ANY;
         for (Declared item : list(value, role.word())) {
             values.text(item, role.word(), name -> Slips.name(type, name))
                     .ifPresent(name -> values.checked(item, name, n -> {
                         grant.role(role, n);
-                        claims.says(
+                        inventory.says(
                                 "'" + role.word() + " " + n + "' of " + who,
                                 item,
                                 owned -> role.acls(who, "*", n).stream().anyMatch(acl -> owned.owns(acl.pattern())));
@@ -169,8 +172,8 @@ final class AccessSections {
         }
     }
 
-    private void quota(Declared at, Map<String, Declared> entries) {
-        known(entries, QUOTA_KEYS, "an entry of quotas");
+    private void readQuota(Declared at, Map<String, Declared> entries) {
+        reportUnknownKeys(entries, QUOTA_KEYS, "an entry of quotas");
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
         new TreeMap<>(ENTITIES)
@@ -190,17 +193,17 @@ final class AccessSections {
             return;
         }
         if (limits.isEmpty()) {
-            // Each of them has been refused.
+            // Every limit was invalid, and has been reported as a problem.
             return;
         }
         QuotaBackup quota = new QuotaBackup(entity, limits);
         values.checked(at, quota, policy::quota);
-        claims.saysOnce("the " + quota.subject(), at, owned -> entity.values().stream()
+        inventory.saysOnce("the " + quota.subject(), at, owned -> entity.values().stream()
                 .allMatch(name -> name.filter(owned::owns).isPresent()));
     }
 
     private Optional<Double> number(Declared value, String word) {
-        // YAML's word for it, which is what an export has for an infinite limit.
+        // .inf is YAML's infinity, which an export writes for an infinite limit.
         Optional<String> text = values.text(value, word).map(t -> t.equals(".inf") ? "Infinity" : t);
         try {
             return text.map(t -> Double.valueOf(
@@ -216,28 +219,28 @@ final class AccessSections {
         }
     }
 
-    private void users(Declared value) {
+    private void readUsers(Declared value) {
         if (value.members().isPresent()) {
             for (Declared.Member member : value.members().get()) {
                 boolean isAny = member.value().text().filter(String::isBlank).isPresent();
-                user(member.key(), isAny ? List.of() : list(member.value(), "the mechanism of a user"));
+                readUser(member.key(), isAny ? List.of() : list(member.value(), "the mechanism of a user"));
             }
         } else {
-            list(value, "users").forEach(name -> user(name, List.of()));
+            list(value, "users").forEach(name -> readUser(name, List.of()));
         }
     }
 
-    private void user(Declared at, List<Declared> mechanisms) {
+    private void readUser(Declared at, List<Declared> mechanisms) {
         String[] wanted = mechanisms.stream()
                 .flatMap(mechanism -> values.text(mechanism, "a mechanism").stream())
                 .toArray(String[]::new);
         values.text(at, "user", Slips::user).ifPresent(name -> {
             values.checked(at, name, n -> policy.user(n, wanted));
-            claims.says("user " + name, at, owned -> owned.owns(name));
+            inventory.says("user " + name, at, owned -> owned.owns(name));
         });
     }
 
-    private void known(Map<String, Declared> entries, Set<String> known, String what) {
+    private void reportUnknownKeys(Map<String, Declared> entries, Set<String> known, String what) {
         entries.forEach((key, value) -> {
             if (!known.contains(key) && !key.startsWith("x-")) {
                 values.problem(value, what + " has unknown key '" + key + "'; expected one of " + known);
@@ -245,8 +248,8 @@ final class AccessSections {
         });
     }
 
-    private Optional<String> text(Map<String, Declared> entries, String key, Function<String, Optional<String>> slip) {
-        return Optional.ofNullable(entries.get(key)).flatMap(value -> values.text(value, key, slip));
+    private Optional<String> text(Map<String, Declared> entries, String key, Function<String, Optional<String>> findMistake) {
+        return Optional.ofNullable(entries.get(key)).flatMap(value -> values.text(value, key, findMistake));
     }
 
     private Set<String> hosts(@Nullable Declared value) {
@@ -263,7 +266,7 @@ final class AccessSections {
         return hosts;
     }
 
-    /** One value stands for a list of it. */
+    /** Returns the items of a list. A single value counts as a list with one item. */
     private List<Declared> list(Declared value, String what) {
         if (value.text().isEmpty() && value.items().isEmpty() && value.members().isEmpty()) {
             values.problem(value, what + " must be a list");

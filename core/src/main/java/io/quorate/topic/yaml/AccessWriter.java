@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Writes access in the words that {@link AccessSections} reads. */
+/** Converts an {@link AccessPolicy} to the sections that {@link AccessSections} reads. */
 final class AccessWriter {
     private static final String USER = "User:";
 
     private AccessWriter() {}
 
-    /** Adds the sections that say something. */
+    /** Adds the sections that are not empty to {@code root}. */
     static void write(AccessPolicy policy, Map<String, Object> root) {
         put(root, "owns", List.copyOf(policy.owned().names()));
         put(root, "access", policy.grants().stream().map(AccessWriter::grant).toList());

@@ -21,12 +21,15 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** ACLs one by one, for which there is no role: {@code {deny: [WRITE], topic: audit.*}}. */
+/**
+ * Reads and writes the entries of a grant's {@code acls} list, the individual ACLs that no role covers:
+ * {@code {deny: [WRITE], topic: audit.*}}.
+ */
 final class AclWords {
     private static final Map<String, ResourceType> RESOURCES = resources();
     static final Set<String> KEYS = keys();
 
-    private static final Set<String> NO = Set.of("false", "no", "n", "off", "0", "none", "null", "~", "");
+    private static final Set<String> NEGATIVE_VALUES = Set.of("false", "no", "n", "off", "0", "none", "null", "~", "");
 
     private final DeclarationReader values;
 
@@ -51,7 +54,7 @@ final class AclWords {
         return keys;
     }
 
-    /** The ACLs that an entry means; a problem where it means none. */
+    /** Returns the ACLs that one entry declares, one for each operation and host. Records a problem for an invalid entry. */
     List<AclBinding> read(Declared item, String principal, Set<String> hosts) {
         Map<String, Declared> entries = values.mapping(item, "an ACL", KEYS);
         List<String> types =
@@ -64,13 +67,13 @@ final class AclWords {
         }
         String type = types.get(0);
         Declared named = entries.getOrDefault(type, item);
-        Set<String> from = Optional.ofNullable(entries.get("host"))
+        Set<String> effectiveHosts = Optional.ofNullable(entries.get("host"))
                 .flatMap(host -> values.text(host, "host", AclHosts::slip))
                 .map(Set::of)
                 .orElse(hosts);
         String kind = text(entries, "pattern").orElse("");
         List<ResourcePattern> patterns = new ArrayList<>();
-        values.text(named, type, name -> slip(type, name, kind))
+        values.text(named, type, name -> likelyMistake(type, name, kind))
                 .ifPresent(name -> values.checked(named, name, n -> patterns.add(pattern(type, n, kind))));
         Declared operations = allowed != null ? allowed : denied;
         AclPermissionType permission = allowed != null ? AclPermissionType.ALLOW : AclPermissionType.DENY;
@@ -90,16 +93,16 @@ final class AclWords {
                                 + word.text().orElse("") + "'; write several as [READ, WRITE]");
             } else {
                 if (denied != null) {
-                    doubtDenial(word, operation, type);
+                    flagIneffectiveDenial(word, operation, type);
                 }
-                patterns.forEach(pattern -> from.forEach(host -> acls.add(
+                patterns.forEach(pattern -> effectiveHosts.forEach(host -> acls.add(
                         new AclBinding(pattern, new AccessControlEntry(principal, host, operation, permission)))));
             }
         }
         return acls;
     }
 
-    private void doubtDenial(Declared at, AclOperation operation, String type) {
+    private void flagIneffectiveDenial(Declared at, AclOperation operation, String type) {
         List<String> checked = Slips.checkedOperations(RESOURCES.getOrDefault(type, ResourceType.UNKNOWN));
         if (operation != AclOperation.ALL && !checked.contains(operation.name())) {
             values.verbatim()
@@ -112,7 +115,7 @@ final class AclWords {
         }
     }
 
-    private static Optional<String> slip(String word, String name, String kind) {
+    private static Optional<String> likelyMistake(String word, String name, String kind) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER || (type == ResourceType.USER && !name.isBlank())) {
             return Slips.anyName(name);
@@ -127,7 +130,7 @@ final class AclWords {
     private static ResourcePattern pattern(String word, String name, String kind) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER) {
-            if (NO.contains(name.toLowerCase(Locale.ROOT))) {
+            if (NEGATIVE_VALUES.contains(name.toLowerCase(Locale.ROOT))) {
                 throw new IllegalArgumentException("'cluster: " + name
                         + "' names no resource; write 'cluster: true', name a topic or group, or remove the ACL");
             }

@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Rewrites the remarks, variables and conditions of a Windows batch file as a shell has them. Its {@link Mentions} stay in order. */
+/**
+ * Rewrites the comments, variables and conditions of a Windows batch file in shell syntax, so that {@link ScriptTopics} can read it. The
+ * order of its {@link Mentions} is preserved.
+ */
 final class BatchText {
     private static final Pattern CONTINUED = Pattern.compile("(?im)^(?![ \\t@]*+rem\\b)(.*)\\^\\n");
     private static final Pattern NOT_RUN =
@@ -28,12 +31,14 @@ final class BatchText {
         StringBuilder code = new StringBuilder();
         String remark = "";
         Matcher part = NOT_RUN.matcher(written);
+        // Move a REM or :: comment to the end of the line, and replace the special characters in echoed text.
         while (part.find()) {
             String printed = part.group("printed");
             remark = part.group("remark") == null ? "" : " #" + part.group();
             String kept = printed == null ? part.group() : "echo " + printed.replaceAll("[^\\w -]", "_");
             part.appendReplacement(code, remark.isEmpty() ? Matcher.quoteReplacement(kept) : "");
         }
+        // Rewrite %VAR% and !VAR! as $VAR, make exit and goto commands of their own, and drop a leading @.
         String line = part.appendTail(code)
                 .toString()
                 .replace('\\', '/')
@@ -47,6 +52,7 @@ final class BatchText {
         line = line.replaceAll("^\\)\\s*+|\\($", "");
         Matcher condition = CONDITION.matcher(line);
         if (condition.matches()) {
+            // IF, ELSE and FOR become "test && { ... }". For ERRORLEVEL, the test is of the last exit status.
             String test = line.matches("(?i)if\\s++(not\\s++)?\\W*+errorlevel.*") ? "test $?" : "test";
             return closed + test + " && { " + condition.group(2).replaceAll("[()]", ";") + (opens ? "" : "; }")
                     + remark;

@@ -8,33 +8,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** What one file owns and what it is about, each with its place: no two files may answer for the same thing. */
+/**
+ * Records which names one policy file owns and what it declares, each with its place, so that {@link SeveralFiles} can find conflicts
+ * between files. Two files conflict if their owned names overlap, if one declares something that the other owns, or if both declare the
+ * same topic or quota.
+ */
 final class Claims {
-    /** Something that a file owns. */
+    /** A name or prefix from the section {@code owns}. */
     private record Owned(Ownership names, String place) {}
 
-    /** Something that a file says. */
+    /** A declared topic, user, quota, role or ACL. The predicate tests whether it falls under the owned names of another file. */
     private record Said(String what, String place, Predicate<Ownership> isOwnedBy) {}
 
     private final List<Owned> owned = new ArrayList<>();
-    private final List<Said> said = new ArrayList<>();
-    /** What may be said once. */
-    private final Map<String, String> single = new HashMap<>();
+    private final List<Said> declarations = new ArrayList<>();
+    /** The place of each topic and quota, by its description. Only one file may declare each of them. */
+    private final Map<String, String> uniqueDeclarationPlaces = new HashMap<>();
 
     void owns(String name, Declared at) {
         owned.add(new Owned(Ownership.of(name), at.place()));
     }
 
     void says(String what, Declared at, Predicate<Ownership> isOwnedBy) {
-        said.add(new Said(what, at.place(), isOwnedBy));
+        declarations.add(new Said(what, at.place(), isOwnedBy));
     }
 
     void saysOnce(String what, Declared at, Predicate<Ownership> isOwnedBy) {
-        single.putIfAbsent(what, at.place());
+        uniqueDeclarationPlaces.putIfAbsent(what, at.place());
         says(what, at, isOwnedBy);
     }
 
-    /** What this file has in common with another one, with both places. */
+    /** Returns a message, with both places, for each conflict between this file and another one. */
     List<String> conflicts(Claims other) {
         List<String> problems = new ArrayList<>();
         for (Owned ours : owned) {
@@ -44,10 +48,10 @@ final class Claims {
                             problems.add(ours.place() + ": owns " + ours.names().names() + ", and " + theirs.place()
                                     + " owns " + theirs.names().names() + "; a name can have only one owner"));
         }
-        foreign(other, problems);
-        other.foreign(this, problems);
-        single.forEach((what, place) -> {
-            String twin = other.single.get(what);
+        addDeclarationsOwnedBy(other, problems);
+        other.addDeclarationsOwnedBy(this, problems);
+        uniqueDeclarationPlaces.forEach((what, place) -> {
+            String twin = other.uniqueDeclarationPlaces.get(what);
             if (twin != null) {
                 problems.add(place + ": " + what + " is also declared at " + twin + "; keep one");
             }
@@ -55,9 +59,9 @@ final class Claims {
         return problems;
     }
 
-    private void foreign(Claims owner, List<String> problems) {
+    private void addDeclarationsOwnedBy(Claims owner, List<String> problems) {
         for (Owned theirs : owner.owned) {
-            said.stream()
+            declarations.stream()
                     .filter(ours -> ours.isOwnedBy().test(theirs.names()))
                     .forEach(ours -> problems.add(ours.place() + ": " + ours.what() + " belongs to "
                             + theirs.names().names() + ", which " + theirs.place() + " owns; declare it there"));

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds what most topics have in common, so that a file says it once. */
+/** Moves the values that many topics share into the section {@code defaults} when {@link PolicyWriter} writes a file. */
 final class CommonWords {
-    private static final Set<String> OF_ONE_TOPIC = Set.of("name", "id", "coPartitionedWith");
+    private static final Set<String> PER_TOPIC_KEYS = Set.of("name", "id", "coPartitionedWith");
     private static final String CONFIGS = "configs";
 
     private CommonWords() {}
 
     /**
-     * Takes the most frequent value of each word from the topics that have it, and returns those. A word that a topic lacks stays where it
-     * is, because that topic would get it.
+     * Returns the defaults, and removes them from the topics' maps. A key's most frequent value becomes a default if at least two topics,
+     * and at least half of all, have that value. A key that some topic lacks gets no default, because that topic would inherit it.
      */
     static Map<String, Object> takeOut(List<Map<String, Object>> topics) {
         Map<String, Object> common = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class CommonWords {
                     common.put(CONFIGS, configs);
                     topics.stream().filter(topic -> configs(topic).isEmpty()).forEach(topic -> topic.remove(CONFIGS));
                 }
-            } else if (!OF_ONE_TOPIC.contains(word)) {
+            } else if (!PER_TOPIC_KEYS.contains(word)) {
                 mostFrequent(word, topics).ifPresent(value -> {
                     common.put(word, value);
                     topics.forEach(topic -> topic.remove(word, value));

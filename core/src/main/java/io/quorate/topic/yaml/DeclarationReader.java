@@ -15,7 +15,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Takes typed values out of what is declared, and collects what is wrong with the place where it stands. */
+/**
+ * Reads typed values (text, numbers, durations, mappings) from {@link Declared} nodes. An invalid value does not throw: it is recorded as a
+ * problem with its place, so that one error can list all problems of a file. The parameter {@code what} names the value in messages.
+ */
 final class DeclarationReader {
     private static final int MOST_PROBLEMS = 1_000;
 
@@ -39,8 +42,8 @@ final class DeclarationReader {
     }
 
     /**
-     * The entries of a mapping; whatever is not in {@code known} is a problem, unless it begins with {@code x-}: that is where people keep
-     * what they use in several places. An empty set knows everything.
+     * Returns the entries of a mapping. A key that is not in {@code known} is skipped and recorded as a problem, unless it begins with
+     * {@code x-}: such keys hold values that a file reuses in several places. An empty {@code known} allows every key.
      */
     Map<String, Declared> mapping(Declared value, String what, Set<String> known) {
         Map<String, Declared> entries = new LinkedHashMap<>();
@@ -74,10 +77,13 @@ final class DeclarationReader {
         return text;
     }
 
-    /** The text of a value, which is doubted if {@code slip} finds something in it. */
-    Optional<String> text(Declared value, String what, Function<String, Optional<String>> slip) {
+    /**
+     * Returns the text of a value. If {@code findMistake} returns a reason, the value is also recorded as a likely mistake in
+     * {@link Verbatim}.
+     */
+    Optional<String> text(Declared value, String what, Function<String, Optional<String>> findMistake) {
         Optional<String> text = text(value, what);
-        text.ifPresent(found -> slip.apply(found).ifPresent(why -> verbatim.doubt(value, what, found, why)));
+        text.ifPresent(found -> findMistake.apply(found).ifPresent(why -> verbatim.doubt(value, what, found, why)));
         return text;
     }
 
@@ -111,7 +117,7 @@ final class DeclarationReader {
         }
     }
 
-    /** True where the value is; a problem where it is neither true nor false. */
+    /** Reads a boolean. Anything but true or false is recorded as a problem, and counts as false. */
     boolean isTrue(Declared value, String what) {
         String text = text(value, what).orElse("false").toLowerCase(Locale.ROOT);
         if (!text.equals("true") && !text.equals("false")) {
@@ -120,7 +126,7 @@ final class DeclarationReader {
         return text.equals("true");
     }
 
-    /** As 7d, 12h, 30m, 15s, 200ms, or ISO 8601 like P7D. */
+    /** Reads a duration such as 7d, 12h, 30m, 15s or 200ms, or one in ISO 8601 such as P7D. */
     Optional<Duration> duration(Declared value, String what) {
         Optional<String> text = text(value, what);
         if (isAmbiguousTime(value, what)) {
@@ -134,14 +140,17 @@ final class DeclarationReader {
         }
     }
 
-    /** True, and a problem, for a time such as 6M. */
+    /** Records a problem and returns true for a time such as 6M, which could mean months or minutes. */
     boolean isAmbiguousTime(Declared value, String what) {
         Optional<String> why = value.text().flatMap(Durations::ambiguity);
         why.ifPresent(text -> problem(value, what + " " + text));
         return why.isPresent();
     }
 
-    /** Does something that checks its arguments, and puts the place to what it says. */
+    /**
+     * Passes the value to the setter. If that throws an {@link IllegalArgumentException}, records its message as a problem at the node's
+     * place.
+     */
     <T> void checked(Declared at, T value, Consumer<T> setter) {
         try {
             setter.accept(value);

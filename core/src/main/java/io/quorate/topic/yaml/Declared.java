@@ -4,7 +4,10 @@ package io.quorate.topic.yaml;
 import java.util.List;
 import java.util.Optional;
 
-/** A value that declares something, and where it stands: a node of a YAML file, or a setting of an application. */
+/**
+ * A node of a policy document (a single value, a list or a mapping) with its place in the source. It comes from a YAML file
+ * ({@link YamlValue}), from an application's settings ({@link SettingValue}) or from another format ({@link Translated}).
+ */
 interface Declared {
     /** A key and its value. */
     record Member(Declared key, Declared value) {}
@@ -12,13 +15,13 @@ interface Declared {
     /** The text, if it is one value. */
     Optional<String> text();
 
-    /** What it consists of, if it is a mapping. */
+    /** The entries, if the node is a mapping. */
     Optional<List<Member>> members();
 
-    /** What it consists of, if it is a list. */
+    /** The items, if the node is a list. */
     Optional<List<Declared>> items();
 
-    /** Where it stands, as messages begin. */
+    /** The location with which messages about this node begin, such as {@code topics.yaml:12}. */
     String place();
 
     /** Whether the value was left out, as by a template. An empty value that is known to be written on purpose is not blank. */

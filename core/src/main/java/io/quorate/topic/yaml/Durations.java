@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times as people write them. */
+/** Parses and formats the durations of policy files, such as {@code 7d}, {@code 200ms} or {@code PT36H}. */
 final class Durations {
     private static final Pattern SHORT = Pattern.compile("(\\d{1,15})\\s*(ms|s|m|h|d)");
     private static final Pattern MONTHS = Pattern.compile("[Pp]?(\\d{1,15})\\s*M");
@@ -23,9 +23,12 @@ final class Durations {
 
     private Durations() {}
 
-    /** A time that Kafka can have: it counts milliseconds in 64 bits. */
+    /**
+     * Parses a duration. Throws {@link ArithmeticException} if it does not fit Kafka's 64 bits of milliseconds, or is negative other than
+     * -1 ms.
+     */
     static Duration parse(String text) {
-        Duration time = anyLong(text);
+        Duration time = parseUnbounded(text);
         if (time.compareTo(LONGEST) > 0) {
             throw new ArithmeticException(text + " is too long");
         }
@@ -46,7 +49,7 @@ final class Durations {
         return Optional.of("'" + text + "' could be months or minutes; write " + count * 30 + "d or " + count + "m");
     }
 
-    /** Writes what {@link #parse} reads, in days or hours if it is whole ones. */
+    /** Writes what {@link #parse} reads: in days or hours if the duration is a whole number of them, otherwise in milliseconds. */
     static String format(long millis) {
         Duration time = Duration.ofMillis(millis);
         if (time.equals(Duration.ofDays(time.toDays()))) {
@@ -55,7 +58,7 @@ final class Durations {
         return time.equals(Duration.ofHours(time.toHours())) ? time.toHours() + "h" : millis + "ms";
     }
 
-    private static Duration anyLong(String text) {
+    private static Duration parseUnbounded(String text) {
         Matcher matcher = SHORT.matcher(text.trim().toLowerCase(Locale.ROOT));
         if (matcher.matches()) {
             Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);

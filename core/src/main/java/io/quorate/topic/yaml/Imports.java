@@ -43,29 +43,33 @@ final class Imports {
     }
 
     /** The documents; what cannot be translated is added to the problems of {@code values}. */
-    static List<Declared> documents(String text, String name, int largest, DeclarationReader values) {
+    static List<Declared> documents(String text, String name, int maxLength, DeclarationReader values) {
         Imports file = new Imports(name, text, values);
-        if (text.length() <= largest && file.isScript()) {
+        if (text.length() <= maxLength && file.isScript()) {
             String script = text.replace("\uFEFF", "").replace("\r\n", "\n");
             EMBEDDED.matcher(script)
                     .results()
                     .findFirst()
-                    .ifPresent(topic -> file.embedded(Translated.text(
+                    .ifPresent(topic -> file.reportEmbeddedTopics(Translated.text(
                             name + ":"
                                     + script.substring(0, topic.end()).lines().count(),
                             script)));
             file.scripts.script(file.isBatch(script) ? BatchText.asShell(script) : script, 1);
-            return List.of(file.translated(name + ":1"));
+            return List.of(file.translatedDocument(name + ":1"));
         }
         List<YamlValue> documents;
         try {
-            documents = YamlValue.parse(text, name, largest);
+            documents = YamlValue.parse(text, name, maxLength);
         } catch (TopicPolicyFileException e) {
-            throw file.otherFormat().orElse(e);
+            throw file.otherFormatError().orElse(e);
         }
-        return file.yaml(documents);
+        return file.toPolicyDocuments(documents);
     }
 
+    /**
+     * Decides by the file's extension. If that is neither a shell's nor YAML's or JSON's, a script has a shebang, or mentions
+     * {@code kafka-topics} and looks like neither JSON nor a YAML document with a known top-level key.
+     */
     private boolean isScript() {
         return SCRIPT_NAME.matcher(name).find()
                 || (!YAML_NAME.matcher(name).find()
@@ -82,8 +86,8 @@ final class Imports {
                         && BATCH_LINE.matcher(script).find());
     }
 
-    /** A better explanation for a text that is no YAML mapping. */
-    private Optional<TopicPolicyFileException> otherFormat() {
+    /** Returns a more helpful error for a text that is not a policy file, if it looks like Terraform, Jikkou or an unrendered template. */
+    private Optional<TopicPolicyFileException> otherFormatError() {
         OptionalInt terraform = OtherTools.terraform(text, name);
         if (terraform.isPresent()) {
             return Optional.of(refusal(terraform.getAsInt(), OtherTools.refusal("Terraform")));
@@ -103,7 +107,7 @@ final class Imports {
         return new TopicPolicyFileException(name, List.of(name + ":" + line + ": " + why), null);
     }
 
-    private List<Declared> yaml(List<YamlValue> all) {
+    private List<Declared> toPolicyDocuments(List<YamlValue> all) {
         List<Declared> documents = new ArrayList<>();
         List<YamlValue> manifests = new ArrayList<>();
         for (YamlValue document : all) {
@@ -115,20 +119,24 @@ final class Imports {
                 manifests.add(document);
             } else if (all.size() == 1
                     && sections(document).isEmpty()
-                    && otherFormat().isPresent()) {
-                throw otherFormat().get();
+                    && otherFormatError().isPresent()) {
+                throw otherFormatError().get();
             } else {
                 documents.add(document);
             }
         }
         if (!manifests.isEmpty()) {
-            manifests.forEach(manifest -> search(manifest, ""));
-            documents.add(translated(manifests.get(0).place()));
+            manifests.forEach(manifest -> collectTopics(manifest, ""));
+            documents.add(translatedDocument(manifests.get(0).place()));
         }
         return documents;
     }
 
-    /** A policy section beside these keys would be ignored, so such a document is left to the policy reader, which refuses it. */
+    /**
+     * Returns whether the document is Kubernetes or Compose YAML. A document that also has a policy section is not: the section would be
+     * ignored, so the document is left to the policy reader, which refuses it. Kubernetes resources may have their own {@code rules} and
+     * {@code users}.
+     */
     private static boolean isManifest(Declared document) {
         List<Declared> resources =
                 document.items().filter(items -> !items.isEmpty()).orElse(List.of(document));
@@ -146,7 +154,7 @@ final class Imports {
                 .toList();
     }
 
-    private Declared translated(String place) {
+    private Declared translatedDocument(String place) {
         List<Declared> topics = new ArrayList<>(strimzi.topics());
         topics.addAll(scripts.topics());
         Declared document = Translated.document(place, topics);
@@ -157,15 +165,18 @@ final class Imports {
         return document;
     }
 
-    /** Searches at any depth, which the loader limits. The items of a typed list may leave out the list's {@code apiVersion}. */
-    private void search(Declared value, String topicList) {
+    /**
+     * Collects the Strimzi topics and the script commands in a manifest, at any depth (the YAML loader limits the depth). The items of a
+     * {@code KafkaTopicList} may omit their {@code apiVersion}, so {@code topicListApiVersion} passes on the list's; elsewhere it is empty.
+     */
+    private void collectTopics(Declared value, String topicListApiVersion) {
         if (value.text().isPresent()) {
-            embedded(value);
+            reportEmbeddedTopics(value);
             scripts.script(value.text().get(), line(value));
         } else if (value.items().isPresent()) {
-            value.items().get().forEach(item -> search(item, topicList));
-        } else if (isTopic(value, topicList)) {
-            String api = value.at("apiVersion").flatMap(Declared::text).orElse(topicList);
+            value.items().get().forEach(item -> collectTopics(item, topicListApiVersion));
+        } else if (isTopic(value, topicListApiVersion)) {
+            String api = value.at("apiVersion").flatMap(Declared::text).orElse(topicListApiVersion);
             if (api.startsWith("kafka.strimzi.io/") && Set.of("KafkaTopic", "").contains(value.textAt("kind"))) {
                 strimzi.read(value);
             } else {
@@ -175,24 +186,27 @@ final class Imports {
                                 + "', but only a KafkaTopic of kafka.strimzi.io is read; " + OtherTools.EXPORT);
             }
         } else {
-            members(value);
+            collectTopicsInMapping(value);
         }
     }
 
-    private static boolean isTopic(Declared value, String topicList) {
+    private static boolean isTopic(Declared value, String topicListApiVersion) {
         // With a misspelled kind, it must not be skipped like the other kinds.
         if (value.textAt("apiVersion").startsWith("kafka.strimzi.io/")
                 && Stream.of("partitions", "topicName")
                         .anyMatch(key -> value.at("spec", key).isPresent())) {
             return true;
         }
-        // A reference to a resource has a kind too.
-        return (!topicList.isEmpty()
+        // A mere reference to a resource also has a kind, so metadata or a spec is required too.
+        return (!topicListApiVersion.isEmpty()
                         || value.textAt("kind").toLowerCase(Locale.ROOT).matches(".*topics?"))
                 && (value.at("metadata").isPresent() || value.at("spec").isPresent());
     }
 
-    private void members(Declared mapping) {
+    /**
+     * Reads a container's entrypoint, command and args as one command if they are lists of words, and searches the mapping's other entries.
+     */
+    private void collectTopicsInMapping(Declared mapping) {
         List<Declared> command = COMMAND.stream()
                 .flatMap(key -> mapping.at(key).stream())
                 .filter(part -> part.items().isPresent())
@@ -203,7 +217,7 @@ final class Imports {
         boolean isCommand =
                 !words.isEmpty() && words.stream().allMatch(word -> word.text().isPresent());
         if (isCommand) {
-            words.forEach(this::embedded);
+            words.forEach(this::reportEmbeddedTopics);
             scripts.arguments(words.stream()
                     .map(word -> new ShellText.Word(word.text().orElseThrow(), mentions.before(line(word))))
                     .toList());
@@ -211,20 +225,20 @@ final class Imports {
         boolean isList = mapping.textAt("kind").equals("KafkaTopicList");
         for (Declared.Member member : mapping.members().orElse(List.of())) {
             String key = member.key().text().orElse("");
-            embedded(member.key());
+            reportEmbeddedTopics(member.key());
             // kubectl keeps a copy of the resource in an annotation.
-            boolean isRead = key.equals("annotations")
+            boolean isSkipped = key.equals("annotations")
                     || (isCommand
                             && COMMAND.contains(key)
                             && member.value().items().isPresent());
-            if (!isRead) {
-                search(member.value(), isList && key.equals("items") ? mapping.textAt("apiVersion") : "");
+            if (!isSkipped) {
+                collectTopics(member.value(), isList && key.equals("items") ? mapping.textAt("apiVersion") : "");
             }
         }
     }
 
-    /** Topics that are declared in a way that is not read. */
-    private void embedded(Declared value) {
+    /** Records a problem if a string declares topics in a way that is not read: as an embedded KafkaTopic, or in KAFKA_CREATE_TOPICS. */
+    private void reportEmbeddedTopics(Declared value) {
         String found = value.text().orElse("");
         if (EMBEDDED.matcher(found).find() && found.contains("kafka.strimzi.io/")) {
             values.problem(value, "this string contains a KafkaTopic; move it to its own YAML document");

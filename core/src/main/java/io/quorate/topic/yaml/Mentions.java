@@ -5,8 +5,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Finds the lines of commands. Quoting and YAML's folding change the lines of a script, but not the order in which it mentions Kafka's
- * tools. So a word remembers how many mentions precede it in the file, and that number leads back to the line.
+ * Finds the line of the file in which a command of a script stands, for messages. A <em>mention</em> is an occurrence of a tool or an
+ * option that changes topics, such as {@code kafka-topics} or {@code --create}.
+ *
+ * <p>Quoting and YAML's folding change the lines of an embedded script, but not the order of its mentions. So each word of a script records
+ * how many mentions precede it in the file, and that number leads back to the line.
  */
 final class Mentions {
     private static final Pattern MENTION = Pattern.compile(
@@ -56,7 +59,7 @@ final class Mentions {
         return countBelow(lines, line);
     }
 
-    /** The place of the mention that has so many before it. */
+    /** Returns {@code file:line} of the mention that has {@code before} mentions before it. */
     String place(int before) {
         return file + ":" + (lines.length == 0 ? 1 : lines[Math.min(before, lines.length - 1)]);
     }

@@ -49,7 +49,7 @@ final class OtherTools {
                 || values(document, "users").anyMatch(one -> one.at("roles").isPresent())) {
             return Optional.of("kafka-gitops");
         }
-        // Nothing else tells its files from a policy file, in which the key may be a typo.
+        // Only the key 'replication' tells these kafka-gitops files from a policy file, in which it may be a typo.
         return values(document, "topics").findAny().isPresent()
                         && values(document, "topics")
                                 .allMatch(topic -> topic.at("replication").isPresent())

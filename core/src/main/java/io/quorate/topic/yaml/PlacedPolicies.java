@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Policies and where they stand, so that those which do not go together are told with their lines. */
+/**
+ * Keeps the topic policies of a file with their places, so that {@link PolicyReader} can report a duplicate topic, or a policy that
+ * contradicts the rules, with its line.
+ */
 final class PlacedPolicies {
     private record Placed(TopicPolicy policy, Declared at) {}
 
@@ -29,7 +32,7 @@ final class PlacedPolicies {
         Map<String, Placed> names = new HashMap<>();
         for (Placed one : all) {
             one.policy().topic().ifPresent(name -> {
-                // Kafka takes the two characters for the same.
+                // Kafka refuses topic names that differ only in '.' and '_'.
                 Placed first = names.putIfAbsent(name.replace('.', '_'), one);
                 if (first != null) {
                     values.problem(
@@ -50,7 +53,7 @@ final class PlacedPolicies {
                         .topic(one.policy())
                         .build();
             } catch (IllegalArgumentException e) {
-                // The first line counts the others.
+                // Skip the message's first line, which only gives the number of problems.
                 String[] lines = String.valueOf(e.getMessage()).split("\n- ", -1);
                 for (int line = Math.min(1, lines.length - 1); line < lines.length; line++) {
                     values.problem(one.at(), lines[line]);

@@ -15,7 +15,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/** Makes policies of what is declared, wherever that stands: the words and their errors are the same everywhere. */
+/**
+ * Builds topic and access policies from {@link Declared} documents. Policy files, imported formats and application settings all pass
+ * through this class, so they have the same keys and the same error messages. The problems that it finds are thrown together in one
+ * {@link TopicPolicyFileException}.
+ */
 final class PolicyReader {
     static final Set<String> KEYS = Set.of("clusterId", "rules", "defaults", "topics");
     /** The sections of a file. */
@@ -30,7 +34,7 @@ final class PolicyReader {
             "racksSpanned",
             "namePattern",
             "partitions");
-    /** What names a topic, and what can be said of one alone. */
+    /** The keys that identify a topic or apply to only one, and are therefore not allowed in {@code defaults}. */
     static final Set<String> NAME_KEYS = Set.of("name", "matching", "id", "coPartitionedWith");
 
     static final Set<String> DEFAULT_KEYS = Set.of(
@@ -52,16 +56,16 @@ final class PolicyReader {
 
     private final DeclarationReader values;
     private final TopicPolicies.Builder policies = TopicPolicies.builder();
-    private final Map<String, Declared> once = new HashMap<>();
+    private final Map<String, Declared> firstOccurrences = new HashMap<>();
     private final PlacedPolicies placed = new PlacedPolicies();
-    private final Claims claims = new Claims();
+    private final Claims inventory = new Claims();
     private final AccessSections access;
     private TopicDefaults defaults = TopicDefaults.NONE;
 
     private PolicyReader(DeclarationReader values, List<? extends Declared> documents, Set<String> sections) {
         this.values = values;
-        this.access = new AccessSections(values, claims);
-        documents.forEach(document -> root(document, sections));
+        this.access = new AccessSections(values, inventory);
+        documents.forEach(document -> readDocument(document, sections));
     }
 
     /** Reads what is declared about topics, in one document or several; {@code source} names it in messages. */
@@ -76,16 +80,17 @@ final class PolicyReader {
     /** Reads everything that a file declares; {@code values} has the problems that were found on the way to its documents. */
     static SeveralFiles.Part readAll(String source, String text, List<Declared> documents, DeclarationReader values) {
         PolicyReader reader = new PolicyReader(values, documents, SECTIONS);
-        List<String> slips = values.verbatim().problems().stream()
+        List<String> likelyMistakes = values.verbatim().problems().stream()
                 .map(slip -> slip + ". If it is meant as written, list it under '" + Verbatim.KEY + "'")
                 .toList();
-        if (!slips.isEmpty() && values.problems().isEmpty()) {
+        // An export of a release without verbatim must still open, so likely mistakes are accepted in such a file.
+        if (!likelyMistakes.isEmpty() && values.problems().isEmpty()) {
             SeveralFiles.Part part = reader.build(source, List.of());
             if (PolicyWriter.isEarlierExport(text, part.policy())) {
                 return part;
             }
         }
-        return reader.build(source, slips);
+        return reader.build(source, likelyMistakes);
     }
 
     /** The values of a document that would be refused unless it lists them under {@code verbatim}. */
@@ -97,9 +102,9 @@ final class PolicyReader {
                 .values();
     }
 
-    private SeveralFiles.Part build(String source, List<String> slips) {
+    private SeveralFiles.Part build(String source, List<String> likelyMistakes) {
         List<String> problems = values.problems();
-        problems.addAll(slips);
+        problems.addAll(likelyMistakes);
         if (problems.isEmpty()) {
             placed.check(values, access.owned());
         }
@@ -109,71 +114,71 @@ final class PolicyReader {
         }
         try {
             placed.addTo(policies);
-            return new SeveralFiles.Part(source, policies.owned(access.owned()).build(), access.build(), claims);
+            return new SeveralFiles.Part(source, policies.owned(access.owned()).build(), access.build(), inventory);
         } catch (IllegalArgumentException e) {
             throw new TopicPolicyFileException(source, List.of(source + ": " + e.getMessage()), e);
         }
     }
 
-    private void root(Declared root, Set<String> known) {
+    private void readDocument(Declared root, Set<String> known) {
         Map<String, Declared> sections = values.mapping(root, "the file", known);
-        // A document's defaults are its own, wherever they stand in it.
+        // Defaults apply only to their own document. They are read first, because they may stand after the topics.
         defaults = TopicDefaults.NONE;
         Declared common = sections.get("defaults");
         if (common != null) {
-            defaults(common);
+            readDefaults(common);
         }
         sections.forEach((key, value) -> {
             switch (key) {
                 case "clusterId" -> {
                     if (value.isBlank()) {
                         values.problem(value, "clusterId has no value; write the cluster's id, or remove the key");
-                    } else if (isFirst(key, value)) {
+                    } else if (acceptOnlyOnce(key, value)) {
                         values.text(value, key).ifPresent(policies::clusterId);
                     }
                 }
                 case "rules" -> {
-                    if (isFirst(key, value)) {
-                        rules(value);
+                    if (acceptOnlyOnce(key, value)) {
+                        readRules(value);
                     }
                 }
-                case "topics" -> topics(value);
+                case "topics" -> readTopics(value);
                 case Verbatim.KEY ->
                     value.items().orElse(List.of(value)).forEach(item -> values.text(item, key)
                             .filter(text -> !item.isBlank())
                             .ifPresent(values.verbatim()::insistOn));
                 case "defaults" -> {
-                    // they are read
+                    // already read above
                 }
                 default -> access.read(key, value);
             }
         });
     }
 
-    /** Reads them once for themselves, so that what is wrong with them is not told again for each topic. */
-    private void defaults(Declared value) {
+    /** Validates the defaults once, and uses them only if they are valid, so that their problems are not repeated for each topic. */
+    private void readDefaults(Declared value) {
         Map<String, Declared> words = values.mapping(value, "defaults", DEFAULT_KEYS);
         int before = values.problems().size();
         TopicPolicy.Builder any = TopicPolicy.matching(".*");
-        words.forEach((key, word) -> declare(any, key, word));
+        words.forEach((key, word) -> readTopicKey(any, key, word));
         if (values.problems().size() == before) {
             defaults = new TopicDefaults(words);
         }
     }
 
-    private boolean isFirst(String key, Declared value) {
-        Declared first = once.putIfAbsent(key, value);
+    private boolean acceptOnlyOnce(String key, Declared value) {
+        Declared first = firstOccurrences.putIfAbsent(key, value);
         if (first != null) {
             values.problem(value, "'" + key + "' is already declared in " + first.place() + "; keep one");
         }
         return first == null;
     }
 
-    private void rules(Declared value) {
+    private void readRules(Declared value) {
         Optional<String> name = value.text();
         if (name.isPresent()) {
             if (name.get().equals("highly-available")) {
-                use(TopicRules.highlyAvailable());
+                setRules(TopicRules.highlyAvailable());
             } else {
                 values.problem(value, "rules must be a mapping, or highly-available, not '" + name.get() + "'");
             }
@@ -197,36 +202,36 @@ final class PolicyReader {
                 case "namePattern" ->
                     values.text(rule, key, Slips::regex)
                             .ifPresent(text -> values.checked(rule, text, rules::namePattern));
-                default -> range(rule, key, rules::partitionsBetween);
+                default -> readRange(rule, key, rules::partitionsBetween);
             }
         });
-        values.checked(value, rules, built -> use(built.build()));
+        values.checked(value, rules, built -> setRules(built.build()));
     }
 
-    private void use(TopicRules rules) {
+    private void setRules(TopicRules rules) {
         policies.rules(rules);
         placed.rules(rules);
     }
 
-    private void topics(Declared value) {
+    private void readTopics(Declared value) {
         Optional<List<Declared>> items = value.items();
         if (items.isPresent()) {
-            items.get().forEach(topic -> topic(topic, Optional.empty()));
+            items.get().forEach(topic -> readTopic(topic, Optional.empty()));
         } else if (value.members().isPresent()) {
-            values.mapping(value, "topics", Set.of()).forEach((id, topic) -> topic(topic, Optional.of(id)));
+            values.mapping(value, "topics", Set.of()).forEach((id, topic) -> readTopic(topic, Optional.of(id)));
         } else {
             values.problem(value, "topics must be a list (lines that begin with '-'), or a mapping by name");
         }
     }
 
-    /** A topic of a mapping has its key for a name, unless it says another or a pattern. */
-    private void topic(Declared value, Optional<String> id) {
+    /** Reads one topic. If {@code topics} is a mapping, the key is the name, unless the entry has {@code name} or {@code matching}. */
+    private void readTopic(Declared value, Optional<String> mappingKey) {
         boolean isNothingButItsName =
-                id.isPresent() && value.text().filter(String::isBlank).isPresent();
+                mappingKey.isPresent() && value.text().filter(String::isBlank).isPresent();
         Map<String, Declared> entries = isNothingButItsName ? Map.of() : values.mapping(value, "a topic", TOPIC_KEYS);
         Declared name = entries.get("name");
         Declared pattern = entries.get("matching");
-        boolean isNamed = name != null || (pattern == null && id.isPresent());
+        boolean isNamed = name != null || (pattern == null && mappingKey.isPresent());
         if (isNamed == (pattern != null)) {
             values.problem(value, "a topic needs either 'name' or 'matching'");
             return;
@@ -237,34 +242,34 @@ final class PolicyReader {
                     .ifPresent(text -> values.checked(pattern, text, t -> opened.add(TopicPolicy.matching(t))));
         } else {
             Declared at = name == null ? value : name;
-            (name == null ? id : values.text(name, "name"))
+            (name == null ? mappingKey : values.text(name, "name"))
                     .ifPresent(text -> values.checked(at, text, t -> {
                         opened.add(TopicPolicy.named(t));
-                        claims.saysOnce("topic " + t, at, owned -> owned.owns(t));
+                        inventory.saysOnce("topic " + t, at, owned -> owned.owns(t));
                     }));
         }
         for (TopicPolicy.Builder policy : opened) {
-            entries.forEach((key, word) -> declare(policy, key, word));
+            entries.forEach((key, word) -> readTopicKey(policy, key, word));
             if (pattern == null) {
-                defaults.missingIn(entries).forEach((key, word) -> declare(policy, key, word));
+                defaults.missingIn(entries).forEach((key, word) -> readTopicKey(policy, key, word));
             }
             values.checked(value, policy, built -> placed.add(built.build(), value));
         }
     }
 
-    private void declare(TopicPolicy.Builder policy, String key, Declared value) {
+    private void readTopicKey(TopicPolicy.Builder policy, String key, Declared value) {
         switch (key) {
-            case "partitions" -> range(value, key, policy::partitionsBetween);
-            case "replicationFactor" -> replicationFactor(policy, value);
-            case "coPartitionedWith" -> coPartitionedWith(policy, value);
+            case "partitions" -> readRange(value, key, policy::partitionsBetween);
+            case "replicationFactor" -> readReplicationFactor(policy, value);
+            case "coPartitionedWith" -> readCoPartitionedWith(policy, value);
             case "minInSyncReplicas" ->
                 values.number(value, key).ifPresent(number -> values.checked(value, number, policy::minInSyncReplicas));
-            case "retention" -> retention(policy, value);
-            case "retentionBytes" -> config(policy, "retention.bytes", value);
-            case "compression" -> config(policy, "compression.type", value);
-            case "cleanupPolicy" -> config(policy, "cleanup.policy", value);
+            case "retention" -> readRetention(policy, value);
+            case "retentionBytes" -> readConfig(policy, "retention.bytes", value);
+            case "compression" -> readConfig(policy, "compression.type", value);
+            case "cleanupPolicy" -> readConfig(policy, "cleanup.policy", value);
             case "configs" ->
-                values.mapping(value, key, Set.of()).forEach((config, text) -> config(policy, config, text));
+                values.mapping(value, key, Set.of()).forEach((config, text) -> readConfig(policy, config, text));
             case "keyed" -> ifTrue(value, key, policy::keyed);
             case "exact" -> ifTrue(value, key, policy::exact);
             case "pinDefaults" -> ifTrue(value, key, policy::pinDefaults);
@@ -273,13 +278,13 @@ final class PolicyReader {
                         .ifPresent(text -> values.checked(value, text, t -> policy.id(Uuid.fromString(t))));
             case "owner" -> values.text(value, key).ifPresent(policy::owner);
             default -> {
-                // name and matching have opened the policy
+                // name and matching were read when the builder was created
             }
         }
     }
 
     /** -1 is Kafka's own way to ask for the default. */
-    private void replicationFactor(TopicPolicy.Builder policy, Declared value) {
+    private void readReplicationFactor(TopicPolicy.Builder policy, Declared value) {
         if (value.text()
                 .map(String::trim)
                 .filter(Set.of("default", "-1")::contains)
@@ -291,7 +296,7 @@ final class PolicyReader {
         }
     }
 
-    private void coPartitionedWith(TopicPolicy.Builder policy, Declared value) {
+    private void readCoPartitionedWith(TopicPolicy.Builder policy, Declared value) {
         for (Declared item : value.items().orElse(List.of(value))) {
             values.text(item, "coPartitionedWith").stream()
                     .flatMap(names -> Stream.of(names.split(",", -1)))
@@ -299,7 +304,7 @@ final class PolicyReader {
         }
     }
 
-    private void retention(TopicPolicy.Builder policy, Declared value) {
+    private void readRetention(TopicPolicy.Builder policy, Declared value) {
         if (values.text(value, "retention").filter("forever"::equals).isPresent()) {
             policy.retainForever();
         } else {
@@ -307,7 +312,7 @@ final class PolicyReader {
         }
     }
 
-    private void config(TopicPolicy.Builder policy, String key, Declared value) {
+    private void readConfig(TopicPolicy.Builder policy, String key, Declared value) {
         if (key.endsWith(".ms") && values.isAmbiguousTime(value, key)) {
             return;
         }
@@ -326,7 +331,7 @@ final class PolicyReader {
         void set(int minimum, int maximum);
     }
 
-    private void range(Declared value, String key, Range range) {
+    private void readRange(Declared value, String key, Range range) {
         values.text(value, key).ifPresent(text -> {
             String[] ends = text.split("\\.\\.", -1);
             try {

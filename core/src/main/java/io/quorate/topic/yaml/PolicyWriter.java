@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Writes policies in the words that {@link PolicyReader} reads. */
+/** Writes policies as the YAML that {@link PolicyReader} reads. */
 final class PolicyWriter {
     /** Also tells this file from an {@link #isEarlierExport earlier export}, so that whatever is added to it is checked. */
     private static final String HEADER = "# A policy file for Quorate.\n";
@@ -38,14 +38,15 @@ final class PolicyWriter {
     }
 
     /**
-     * Whether a text is, line for line, what releases without {@code verbatim} wrote for the policy that it declares. Its values came from a
-     * cluster and are no slips. Those files have no marker, so only their form tells.
+     * Returns whether a text is, line for line, what releases without {@code verbatim} wrote for the policy that it declares. The values of
+     * such an export came from a cluster, so they are not refused as likely mistakes. Those files have no marker, so only their layout
+     * identifies them.
      */
     static boolean isEarlierExport(String text, ClusterPolicy policy) {
         return comparable(text).equals(comparable(YamlText.of(root(policy))));
     }
 
-    /** The keys of a quota were written in any order. */
+    /** Returns the lines of a text, sorted from {@code quotas:} on, because earlier releases wrote the keys of a quota in any order. */
     private static List<String> comparable(String text) {
         List<String> lines =
                 new ArrayList<>(text.replace("\uFEFF", "").strip().lines().toList());
@@ -147,7 +148,7 @@ final class PolicyWriter {
             words.put("coPartitionedWith", List.copyOf(policy.coPartitionedWith()));
         }
         Map<String, String> configs = new TreeMap<>(policy.configs());
-        move(configs, "min.insync.replicas", words, "minInSyncReplicas");
+        moveConfigToShorthand(configs, "min.insync.replicas", words, "minInSyncReplicas");
         if ("-1".equals(configs.get("retention.ms")) && "-1".equals(configs.get("retention.bytes"))) {
             words.put("retention", "forever");
             configs.keySet().removeAll(List.of("retention.ms", "retention.bytes"));
@@ -155,8 +156,8 @@ final class PolicyWriter {
             words.put("retention", Durations.format(Long.parseLong(configs.getOrDefault("retention.ms", ""))));
             configs.remove("retention.ms");
         }
-        move(configs, "cleanup.policy", words, "cleanupPolicy");
-        move(configs, "compression.type", words, "compression");
+        moveConfigToShorthand(configs, "cleanup.policy", words, "cleanupPolicy");
+        moveConfigToShorthand(configs, "compression.type", words, "compression");
         if (!configs.isEmpty()) {
             Map<String, Object> rest = new LinkedHashMap<>();
             configs.forEach((key, text) -> rest.put(key, value(text)));
@@ -179,14 +180,14 @@ final class PolicyWriter {
         return words;
     }
 
-    private static void move(Map<String, String> configs, String key, Map<String, Object> words, String word) {
+    private static void moveConfigToShorthand(Map<String, String> configs, String key, Map<String, Object> words, String word) {
         String text = configs.remove(key);
         if (text != null) {
             words.put(word, value(text));
         }
     }
 
-    /** As it is read: people are told "12 to 24". */
+    /** Formats a range in the syntax of files ({@code 12..24}). {@link PartitionRange#toString} is for messages ("12 to 24"). */
     private static Object partitions(PartitionRange range) {
         if (range.maximum() == Integer.MAX_VALUE) {
             return range.minimum() + "..";
@@ -194,7 +195,7 @@ final class PolicyWriter {
         return range.minimum() == range.maximum() ? (Object) range.minimum() : range.minimum() + ".." + range.maximum();
     }
 
-    /** Numbers stand without quotes, if they are read as the same text. */
+    /** Returns an integer as a number, which YAML writes without quotes, if it reads back as the same text. */
     private static Object value(String text) {
         return text.matches("-?(0|[1-9]\\d{0,17})") ? (Object) Long.valueOf(text) : text;
     }

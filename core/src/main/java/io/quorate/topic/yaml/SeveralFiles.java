@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Makes one declaration of several files, unless two are about the same. */
+/** Merges several policy files into one {@link ClusterPolicy}, for {@link ClusterPolicyFile#read}. Refuses files that conflict. */
 final class SeveralFiles {
-    /** One file, and where in it stands what. */
+    /** The policies of one file, and the places of what it owns and declares. */
     record Part(String source, TopicPolicies topics, AccessPolicy access, Claims claims) {
         ClusterPolicy policy() {
             return new ClusterPolicy(topics, access);
@@ -39,9 +39,9 @@ final class SeveralFiles {
                         parts.get(one).claims().conflicts(parts.get(other).claims()));
             }
         }
-        same(parts, "clusterId", part -> part.topics().clusterId(), problems);
-        // Who owns names has rules for these alone.
-        same(
+        addDisagreements(parts, "clusterId", part -> part.topics().clusterId(), problems);
+        // The rules of a file that owns names apply only to those names, so only the other files must agree.
+        addDisagreements(
                 parts.stream()
                         .filter(part -> part.topics().owned().names().isEmpty())
                         .toList(),
@@ -69,8 +69,8 @@ final class SeveralFiles {
         }
     }
 
-    /** What is said about the whole cluster, whoever says it. */
-    private static <T> void same(
+    /** Adds a problem for each file whose value of a cluster-wide setting differs from that of the first file that has one. */
+    private static <T> void addDisagreements(
             List<Part> parts, String what, Function<Part, Optional<T>> get, List<String> problems) {
         Optional<Part> first =
                 parts.stream().filter(part -> get.apply(part).isPresent()).findFirst();

@@ -16,7 +16,14 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Follows the commands of a script in the order in which they run, and tells whether only a shell knows if the current one does. */
+/**
+ * Passes the commands of a script to {@link ScriptTopics} in the order in which they would run, following function calls, and tracks
+ * whether the current command is certain to run. Nothing is executed.
+ *
+ * <p>A command may be skipped if it depends on a <em>test</em>, as in {@code if [ "$ENV" = prod ]}, or follows an {@code exit} that may be
+ * taken. {@link #doubt} then gives the reason, and a {@code --create} is refused. A <em>probe</em>, which checks whether a broker is up or
+ * a topic exists, does not count as such a condition, because it makes no difference to which topics the script declares.
+ */
 final class ShellConditions {
     private static final Set<String> KEYWORDS =
             Set.of("if", "elif", "then", "else", "do", "while", "until", "!", "{", "(", "time", "function");
@@ -32,9 +39,9 @@ final class ShellConditions {
     private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=");
     private static final Pattern FAILURE = Pattern.compile("-?[1-9]\\d*|\\$.+");
     private static final String CONDITION = "it runs only under a condition";
-    private static final int DEEPEST = 64;
+    private static final int MAX_NESTING = 64;
 
-    /** What a command depends on. Whether a broker is up or a topic exists, a probe, makes no difference to a declaration. */
+    /** The kind of condition on which a command depends, from the weakest to the strongest. Only {@code TEST} makes it uncertain. */
     private enum Guard {
         NONE,
         PROBE,
@@ -45,20 +52,21 @@ final class ShellConditions {
         }
     }
 
+    /** An open {@code if}, {@code case}, group, subshell or function call. The outermost block, with an empty opener, is the script. */
     private static final class Block {
         final String opener;
-        final Guard chain;
+        final Guard chainGuard;
         Guard guard;
         /** Why the rest of the block may not run; empty if it does. */
-        String doubt;
+        String whyMayNotRun;
         /** Whether this branch is for {@code --help}, after which nobody expects topics. */
         boolean isHelp;
 
         Block(String opener, Guard chain, Guard guard, String doubt) {
             this.opener = opener;
-            this.chain = chain;
+            this.chainGuard = chain;
             this.guard = guard;
-            this.doubt = doubt;
+            this.whyMayNotRun = doubt;
         }
     }
 
@@ -69,40 +77,42 @@ final class ShellConditions {
 
     private final Set<ShellFunctions.Body> called = new HashSet<>();
     /** The variables that hold the result of a probe. */
-    private final Set<String> probed = new HashSet<>();
+    private final Set<String> probeVariables = new HashSet<>();
 
     /** Whether each value of a variable begins with a program that runs its arguments. */
-    private final Map<String, Boolean> runners = new HashMap<>();
+    private final Map<String, Boolean> isRunnerByVariable = new HashMap<>();
 
-    private final Deque<Block> open = new ArrayDeque<>();
+    private final Deque<Block> openBlocks = new ArrayDeque<>();
     private boolean isInCondition;
     private boolean isDefining;
     private boolean isTooDeep;
-    private Guard chain = Guard.NONE;
-    private Guard last = Guard.NONE;
-    /** The probes and tests of the current function. */
-    private Set<Guard> seen = new HashSet<>();
+    /** The condition that the earlier commands of the current {@code &&} or {@code ||} list impose. */
+    private Guard chainGuard = Guard.NONE;
+    /** What the exit status of the previous command depends on. */
+    private Guard lastStatusGuard = Guard.NONE;
+    /** The kinds of the commands that the current function has run so far. */
+    private Set<Guard> guardsInFunction = new HashSet<>();
 
     /** {@code reader} gets each command with its words from the program on; {@code doubt} is why the whole script may not run. */
     ShellConditions(Optional<String> doubt, BiConsumer<Command, List<Word>> reader) {
         this.reader = reader;
-        open.push(new Block("", Guard.NONE, Guard.NONE, doubt.orElse("")));
+        openBlocks.push(new Block("", Guard.NONE, Guard.NONE, doubt.orElse("")));
     }
 
     /** Takes the next command of the text. */
     void next(Command command) {
         if (!functions.keeps(command)) {
-            run(command);
+            followCommand(command);
         }
     }
 
-    /** Hands over the commands of the functions that nothing has called. */
+    /** Passes on the commands of the functions that were never called, marked as uncertain. Called at the end of the script. */
     void end() {
         for (ShellFunctions.Body body : functions.all()) {
             if (!called.contains(body)) {
-                open.clear();
-                open.push(new Block("", Guard.NONE, Guard.NONE, "it is in a function that is never called directly"));
-                call(body);
+                openBlocks.clear();
+                openBlocks.push(new Block("", Guard.NONE, Guard.NONE, "it is in a function that is never called directly"));
+                followCall(body);
             }
         }
     }
@@ -110,18 +120,18 @@ final class ShellConditions {
     /** Why the current command may not run. */
     Optional<String> doubt() {
         if (isTooDeep) {
-            return Optional.of("blocks are nested more than " + DEEPEST + " deep");
+            return Optional.of("blocks are nested more than " + MAX_NESTING + " deep");
         }
-        return Optional.of(open.element().doubt)
+        return Optional.of(openBlocks.element().whyMayNotRun)
                 .filter(doubt -> !doubt.isEmpty())
-                .or(() -> Optional.of(CONDITION).filter(any -> guard() == Guard.TEST));
+                .or(() -> Optional.of(CONDITION).filter(any -> currentGuard() == Guard.TEST));
     }
 
     /** Whether a program, or a function of the script, is known to run its arguments as a command. */
     boolean runsArguments(String program) {
         Matcher variable = VARIABLE.matcher(program);
         if (variable.lookingAt() && !program.contains("/")) {
-            return runners.getOrDefault(variable.group(1), false);
+            return isRunnerByVariable.getOrDefault(variable.group(1), false);
         }
         return functions
                 .named(program)
@@ -135,29 +145,32 @@ final class ShellConditions {
                 .orElseGet(() -> RUNNERS.matcher(program).matches());
     }
 
-    private void run(Command command) {
+    private void followCommand(Command command) {
         Link link = command.link();
-        chain = switch (link) {
-            case AND -> chain.and(last);
-            case OR -> chain.and(last == Guard.PROBE ? Guard.PROBE : Guard.TEST);
-            case PIPE -> chain;
+        // After &&, a command depends on the same condition as the previous status. After ||, it runs only on a
+        // failure, which counts as a test unless a probe failed.
+        chainGuard = switch (link) {
+            case AND -> chainGuard.and(lastStatusGuard);
+            case OR -> chainGuard.and(lastStatusGuard == Guard.PROBE ? Guard.PROBE : Guard.TEST);
+            case PIPE -> chainGuard;
             case BRANCH, NONE -> Guard.NONE;
         };
-        open.element().isHelp &= link != Link.BRANCH;
+        openBlocks.element().isHelp &= link != Link.BRANCH;
         List<Word> all = command.words();
         int start = 0;
         for (; start < all.size() && KEYWORDS.contains(all.get(start).text()); start++) {
-            keyword(all.get(start).text());
-            // Its name follows.
+            handleKeyword(all.get(start).text());
+            // Skip the function's name, which follows the keyword.
             start += all.get(start).text().equals("function") && start + 1 < all.size() ? 1 : 0;
         }
         List<Word> words = all.subList(start, all.size());
         List<String> texts = words.stream().map(Word::text).toList();
+        // For each assignment NAME=value, note whether the value begins with a program that runs its arguments.
         texts.stream()
                 .map(text -> text.split("[= ]", 3))
                 .filter(parts -> parts.length > 1)
                 .forEach(parts ->
-                        runners.merge(parts[0], RUNNERS.matcher(parts[1]).matches(), Boolean::logicalAnd));
+                        isRunnerByVariable.merge(parts[0], RUNNERS.matcher(parts[1]).matches(), Boolean::logicalAnd));
         reader.accept(command, words);
         if (texts.isEmpty()) {
             return;
@@ -168,34 +181,37 @@ final class ShellConditions {
         } else if (program.equals("case")) {
             push(program).guard = Guard.TEST;
         } else if (Set.of("exit", "return", "goto").contains(program)) {
-            leave(texts, link);
+            handleExit(texts, link);
         } else {
-            Guard kind = functions.named(program).map(this::call).orElseGet(() -> kind(texts));
-            last = link == Link.PIPE && last == Guard.PROBE ? last : kind;
-            seen.add(last);
-            Block block = open.element();
+            Guard kind = functions.named(program).map(this::followCall).orElseGet(() -> classifyCommand(texts));
+            // A pipeline that filters the output of a probe, as with grep, is still a probe.
+            lastStatusGuard = link == Link.PIPE && lastStatusGuard == Guard.PROBE ? lastStatusGuard : kind;
+            guardsInFunction.add(lastStatusGuard);
+            Block block = openBlocks.element();
+            // An if condition or a case pattern that names --help or -h begins the help branch.
             block.isHelp |= (isInCondition || (block.opener.equals("case") && texts.size() == 1))
                     && (texts.contains("--help") || texts.contains("-h"));
             if (isInCondition && !program.equals("true")) {
-                condition(last == Guard.PROBE ? last : Guard.TEST);
+                addCondition(lastStatusGuard == Guard.PROBE ? lastStatusGuard : Guard.TEST);
             }
         }
     }
 
-    private void keyword(String keyword) {
+    private void handleKeyword(String keyword) {
         if (keyword.equals("if") || keyword.equals("{") || keyword.equals("(")) {
             Block block = push(keyword);
             if (isDefining) {
-                block.doubt = "it is in a function that is defined inside another command";
+                block.whyMayNotRun = "it is in a function that is defined inside another command";
             }
         }
         isDefining = keyword.equals("function");
-        open.element().isHelp &= !keyword.equals("else") && !keyword.equals("elif");
+        openBlocks.element().isHelp &= !keyword.equals("else") && !keyword.equals("elif");
         isInCondition = keyword.endsWith("if") || (isInCondition && !keyword.equals("then"));
     }
 
-    private void condition(Guard guard) {
-        for (Block block : open) {
+    /** Adds a condition to the innermost {@code if} block, and to the blocks that are open inside it. */
+    private void addCondition(Guard guard) {
+        for (Block block : openBlocks) {
             block.guard = block.guard.and(guard);
             if (block.opener.equals("if")) {
                 return;
@@ -204,35 +220,39 @@ final class ShellConditions {
     }
 
     private Block push(String opener) {
-        Block outer = open.element();
-        Block block = new Block(opener, chain, guard(), outer.doubt);
+        Block outer = openBlocks.element();
+        Block block = new Block(opener, chainGuard, currentGuard(), outer.whyMayNotRun);
         block.isHelp = outer.isHelp;
-        isTooDeep |= open.size() > DEEPEST;
+        isTooDeep |= openBlocks.size() > MAX_NESTING;
         if (!isTooDeep) {
-            open.push(block);
+            openBlocks.push(block);
         }
         return block;
     }
 
     /** A {@code )} may also end the pattern of a {@code case}. */
     private void close(String closer) {
-        if (open.element().opener.equals(OPENERS.get(closer))) {
-            chain = open.pop().chain;
-            last = closer.equals("fi") || closer.equals("esac") ? Guard.NONE : last;
+        if (openBlocks.element().opener.equals(OPENERS.get(closer))) {
+            chainGuard = openBlocks.pop().chainGuard;
+            lastStatusGuard = closer.equals("fi") || closer.equals("esac") ? Guard.NONE : lastStatusGuard;
         }
     }
 
-    private void leave(List<String> texts, Link link) {
+    /**
+     * Handles {@code exit}, {@code return} and {@code goto}: marks the rest of the open blocks as uncertain, up to the subshell or function
+     * that the command leaves. A conditional exit is ignored if it reports a failure, depends only on a probe, or ends a help branch.
+     */
+    private void handleExit(List<String> texts, Link link) {
         String program = texts.get(0);
-        // Without a status, it passes on that of the command before it.
+        // Without a status argument, exit and return pass on the status of the previous command.
         boolean isFailure = (texts.size() > 1 && !program.equals("goto"))
                 ? FAILURE.matcher(texts.get(1)).matches()
-                : link == Link.OR && last != Guard.TEST;
-        boolean isCertain = open.size() == 1 && link == Link.NONE;
-        if (isCertain || !(isFailure || guard() == Guard.PROBE || open.element().isHelp)) {
-            for (Block block : open) {
-                if (block.doubt.isEmpty()) {
-                    block.doubt = "an earlier '" + String.join(" ", texts) + "' can skip it";
+                : link == Link.OR && lastStatusGuard != Guard.TEST;
+        boolean isCertain = openBlocks.size() == 1 && link == Link.NONE;
+        if (isCertain || !(isFailure || currentGuard() == Guard.PROBE || openBlocks.element().isHelp)) {
+            for (Block block : openBlocks) {
+                if (block.whyMayNotRun.isEmpty()) {
+                    block.whyMayNotRun = "an earlier '" + String.join(" ", texts) + "' can skip it";
                 }
                 if (block.opener.equals("(") || (block.opener.equals("function") && program.equals("return"))) {
                     return;
@@ -242,41 +262,42 @@ final class ShellConditions {
     }
 
     /** Follows a function, and returns what its status depends on. */
-    private Guard call(ShellFunctions.Body body) {
-        List<Object> key = List.of(body, guard(), doubt().isPresent(), open.element().isHelp);
+    private Guard followCall(ShellFunctions.Body body) {
+        List<Object> key = List.of(body, currentGuard(), doubt().isPresent(), openBlocks.element().isHelp);
         Guard known = calls.putIfAbsent(key, Guard.NONE);
-        if (known != null || (isTooDeep && !open.element().opener.isEmpty())) {
+        if (known != null || (isTooDeep && !openBlocks.element().opener.isEmpty())) {
             return known == null ? Guard.NONE : known;
         }
         called.add(body);
-        int depth = open.size();
+        int depth = openBlocks.size();
         boolean wasInCondition = isInCondition;
-        Set<Guard> outer = seen;
-        // Never skipped, so that the depth also limits calls.
+        Set<Guard> outer = guardsInFunction;
+        // The block is pushed even beyond the depth limit, so that the limit also ends nested calls.
         Block block = push("function");
         if (isTooDeep) {
-            open.push(block);
+            openBlocks.push(block);
         }
         isInCondition = false;
-        seen = new HashSet<>();
-        body.commands.forEach(this::run);
-        while (open.size() > depth) {
-            open.pop();
+        guardsInFunction = new HashSet<>();
+        body.commands.forEach(this::followCommand);
+        while (openBlocks.size() > depth) {
+            openBlocks.pop();
         }
-        Guard kind = seen.contains(Guard.PROBE) ? Guard.PROBE : seen.contains(Guard.TEST) ? Guard.TEST : Guard.NONE;
+        Guard kind = guardsInFunction.contains(Guard.PROBE) ? Guard.PROBE : guardsInFunction.contains(Guard.TEST) ? Guard.TEST : Guard.NONE;
         calls.put(key, kind);
-        chain = block.chain;
+        chainGuard = block.chainGuard;
         isInCondition = wasInCondition;
-        seen = outer;
+        guardsInFunction = outer;
         return kind;
     }
 
-    private Guard kind(List<String> texts) {
+    /** Classifies a command as a probe, a test or neither, and remembers the variables to which it assigns the result of a probe. */
+    private Guard classifyCommand(List<String> texts) {
         if (texts.stream().anyMatch(this::isProbe)) {
             for (String text : texts) {
                 Matcher assignment = ASSIGNMENT.matcher(text);
                 if (assignment.lookingAt() && isProbe(text)) {
-                    probed.add(assignment.group(1));
+                    probeVariables.add(assignment.group(1));
                 }
             }
             return Guard.PROBE;
@@ -292,10 +313,10 @@ final class ShellConditions {
                 || VARIABLE.matcher(word)
                         .results()
                         .map(variable -> variable.group(1))
-                        .anyMatch(name -> name.equals("?") ? last == Guard.PROBE : probed.contains(name));
+                        .anyMatch(name -> name.equals("?") ? lastStatusGuard == Guard.PROBE : probeVariables.contains(name));
     }
 
-    private Guard guard() {
-        return open.element().guard.and(chain);
+    private Guard currentGuard() {
+        return openBlocks.element().guard.and(chainGuard);
     }
 }

@@ -23,7 +23,7 @@ final class ShellFunctions {
     private String opener = "";
     private int depth;
 
-    /** Whether the command belongs to a definition, and is kept for later. */
+    /** If the command begins or continues a function definition, stores it in that function's body and returns true. */
     boolean keeps(Command command) {
         List<Word> words = command.words();
         Body body = open;

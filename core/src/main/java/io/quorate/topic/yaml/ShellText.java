@@ -35,14 +35,14 @@ final class ShellText {
     private final int mentionsBefore;
     private final int[] mentions;
     private final Consumer<Command> commands;
-    private final List<Command> line = new ArrayList<>();
-    private final List<HereDocument> awaited = new ArrayList<>();
+    private final List<Command> pendingCommands = new ArrayList<>();
+    private final List<HereDocument> pendingHereDocuments = new ArrayList<>();
     private List<Word> words = new ArrayList<>();
     private List<Word> documents = new ArrayList<>();
     private Link link = Link.NONE;
     private boolean isCaptured;
     private boolean isClosed = true;
-    private int at;
+    private int position;
 
     private ShellText(Word script, Consumer<Command> commands) {
         this.text = script.text();
@@ -51,28 +51,28 @@ final class ShellText {
         this.commands = commands;
     }
 
-    /** Hands over each command in order. Returns false if a quote or a substitution is not closed. */
+    /** Passes each command to the consumer, in order. Returns false if a quote or a substitution is not closed. */
     static boolean split(Word script, Consumer<Command> commands) {
         ShellText shell = new ShellText(script, commands);
-        while (shell.at < shell.text.length()) {
-            shell.next();
+        while (shell.position < shell.text.length()) {
+            shell.readToken();
         }
         shell.endLine();
         return shell.isClosed;
     }
 
-    private void next() {
-        char next = text.charAt(at);
+    private void readToken() {
+        char next = text.charAt(position);
         if (skip(" ") || skip("\t") || skip("\\\n") || skip("<<<")) {
             return;
         }
         if (next == '#') {
-            at = endOfLine();
+            position = endOfLine();
         } else if (skip("<#")) {
             // A block comment of PowerShell; no shell has these characters together.
-            int end = text.indexOf("#>", at);
+            int end = text.indexOf("#>", position);
             isClosed &= end >= 0;
-            at = end < 0 ? text.length() : end + 2;
+            position = end < 0 ? text.length() : end + 2;
         } else if (skip("\n")) {
             endLine();
         } else if (skip("&&") || skip("||")) {
@@ -82,33 +82,33 @@ final class ShellText {
             endCommand();
             link = Link.BRANCH;
         } else if (next == '(' || next == ')') {
-            parenthesis();
+            readParenthesis();
         } else if (skip("<<-") || skip("<<")) {
-            awaited.add(new HereDocument(word().text(), documents));
-        } else if (next == '<' || next == '>' || text.startsWith("&>", at)) {
-            redirection();
+            pendingHereDocuments.add(new HereDocument(readWord().text(), documents));
+        } else if (next == '<' || next == '>' || text.startsWith("&>", position)) {
+            readRedirection();
         } else if (ENDS_WORD.indexOf(next) >= 0) {
-            at++;
+            position++;
             isCaptured |= next == '|';
             endCommand();
             link = next == '|' ? Link.PIPE : link;
         } else {
-            Word word = word();
-            boolean isDescriptor = word.text().matches("\\d") && text.startsWith(">", at);
+            Word word = readWord();
+            boolean isDescriptor = word.text().matches("\\d") && text.startsWith(">", position);
             if (!isDescriptor) {
                 words.add(word);
             }
         }
     }
 
-    private void parenthesis() {
-        int start = at;
+    private void readParenthesis() {
+        int start = position;
         int before = mentionsBefore(start);
-        if (text.startsWith("((", at)) {
-            at++;
-            close('(', ')');
+        if (text.startsWith("((", position)) {
+            position++;
+            skipPastClosingBracket('(', ')');
             words.add(new Word("((", before));
-            words.add(new Word(text.substring(start, at), before));
+            words.add(new Word(text.substring(start, position), before));
         } else if (skip("()") || skip("( )")) {
             int name = words.size() - 1;
             boolean hasKeyword = name > 0 && words.get(name - 1).text().equals("function");
@@ -118,18 +118,18 @@ final class ShellText {
             endCommand();
         } else {
             endCommand();
-            words.add(new Word(text.substring(start, ++at), before));
+            words.add(new Word(text.substring(start, ++position), before));
             endCommand();
         }
     }
 
-    private void redirection() {
-        boolean isToDescriptor = text.startsWith(">&", at);
-        while (at < text.length() && "<>&".indexOf(text.charAt(at)) >= 0) {
-            at++;
+    private void readRedirection() {
+        boolean isToDescriptor = text.startsWith(">&", position);
+        while (position < text.length() && "<>&".indexOf(text.charAt(position)) >= 0) {
+            position++;
         }
         isCaptured |= !isToDescriptor;
-        Word target = word();
+        Word target = readWord();
         // After a placeholder such as <name>, this is the next option and no file.
         if (target.text().startsWith("--")) {
             words.add(target);
@@ -138,85 +138,85 @@ final class ShellText {
 
     private void endCommand() {
         if (!words.isEmpty()) {
-            line.add(new Command(words, documents, link, isCaptured));
+            pendingCommands.add(new Command(words, documents, link, isCaptured));
             words = new ArrayList<>();
             documents = new ArrayList<>();
             link = Link.NONE;
         }
         isCaptured = false;
         // A command waits only for its here-document, which begins in the next line.
-        if (awaited.isEmpty()) {
-            line.forEach(commands);
-            line.clear();
+        if (pendingHereDocuments.isEmpty()) {
+            pendingCommands.forEach(commands);
+            pendingCommands.clear();
         }
     }
 
     private void endLine() {
         endCommand();
-        for (HereDocument document : awaited) {
-            int start = at;
+        for (HereDocument document : pendingHereDocuments) {
+            int start = position;
             int end = text.length();
-            while (at < end) {
-                int from = at;
-                at = Math.min(endOfLine() + 1, end);
-                if (text.substring(from, at).strip().equals(document.end())) {
+            while (position < end) {
+                int from = position;
+                position = Math.min(endOfLine() + 1, end);
+                if (text.substring(from, position).strip().equals(document.end())) {
                     end = from;
                 }
             }
             document.owner().add(new Word(text.substring(start, end), mentionsBefore(start)));
         }
-        awaited.clear();
+        pendingHereDocuments.clear();
         endCommand();
     }
 
-    private Word word() {
+    private Word readWord() {
         while (skip(" ") || skip("\t")) {
             // up to the word
         }
-        int start = at;
+        int start = position;
         StringBuilder word = new StringBuilder();
         boolean isQuoted = false;
-        while (at < text.length() && (isQuoted || ENDS_WORD.indexOf(text.charAt(at)) < 0)) {
-            int from = at;
+        while (position < text.length() && (isQuoted || ENDS_WORD.indexOf(text.charAt(position)) < 0)) {
+            int from = position;
             if (skip("\"")) {
                 isQuoted = !isQuoted;
             } else if (!isQuoted && skip("'")) {
-                word.append(upTo('\''));
+                word.append(readToClosingQuote('\''));
             } else if (skip("\\")) {
-                escaped(word, isQuoted);
+                appendEscaped(word, isQuoted);
             } else {
                 if (skip("`")) {
-                    upTo('`');
+                    readToClosingQuote('`');
                 } else if (skip("$(")) {
-                    close('(', ')');
+                    skipPastClosingBracket('(', ')');
                 } else if (skip("${")) {
-                    close('{', '}');
+                    skipPastClosingBracket('{', '}');
                 } else {
-                    at++;
+                    position++;
                 }
-                word.append(text, from, at);
+                word.append(text, from, position);
             }
         }
         isClosed &= !isQuoted;
         return new Word(word.toString(), mentionsBefore(start));
     }
 
-    private void escaped(StringBuilder word, boolean isQuoted) {
-        if (at < text.length() && !skip("\n")) {
-            char next = text.charAt(at++);
+    private void appendEscaped(StringBuilder word, boolean isQuoted) {
+        if (position < text.length() && !skip("\n")) {
+            char next = text.charAt(position++);
             word.append(isQuoted && "$`\"\\".indexOf(next) < 0 ? "\\" : "").append(next);
         }
     }
 
     /** Moves behind the bracket that closes the one just read. */
-    private void close(char open, char close) {
+    private void skipPastClosingBracket(char open, char close) {
         int depth = 1;
-        while (depth > 0 && at < text.length()) {
-            char next = text.charAt(at++);
+        while (depth > 0 && position < text.length()) {
+            char next = text.charAt(position++);
             if (next == '\\') {
-                at = Math.min(at + 1, text.length());
+                position = Math.min(position + 1, text.length());
             } else if (next == '\'' || next == '"') {
-                upTo(next);
+                readToClosingQuote(next);
             } else if (next == open || next == close) {
                 depth += next == open ? 1 : -1;
             }
@@ -225,25 +225,25 @@ final class ShellText {
     }
 
     /** Returns the text up to a quote, and moves behind that. */
-    private String upTo(char quote) {
-        int start = at;
-        while (at < text.length() && text.charAt(at) != quote) {
-            at += quote != '\'' && text.charAt(at) == '\\' ? 2 : 1;
+    private String readToClosingQuote(char quote) {
+        int start = position;
+        while (position < text.length() && text.charAt(position) != quote) {
+            position += quote != '\'' && text.charAt(position) == '\\' ? 2 : 1;
         }
-        isClosed &= at < text.length();
-        String quoted = text.substring(start, Math.min(at, text.length()));
-        at = Math.min(at + 1, text.length());
+        isClosed &= position < text.length();
+        String quoted = text.substring(start, Math.min(position, text.length()));
+        position = Math.min(position + 1, text.length());
         return quoted;
     }
 
     private boolean skip(String expected) {
-        boolean isThere = text.startsWith(expected, at);
-        at += isThere ? expected.length() : 0;
+        boolean isThere = text.startsWith(expected, position);
+        position += isThere ? expected.length() : 0;
         return isThere;
     }
 
     private int endOfLine() {
-        int end = text.indexOf('\n', at);
+        int end = text.indexOf('\n', position);
         return end < 0 ? text.length() : end;
     }
 

@@ -14,7 +14,7 @@ final class Sizes {
 
     private Sizes() {}
 
-    /** The number of bytes; nothing if it is no size with a unit, or no whole number of bytes that Kafka can have. */
+    /** Returns the number of bytes; empty if the text is not a size with a unit, or not a whole number of bytes that fits in a long. */
     static Optional<String> bytes(String text) {
         Matcher matcher = TEXT.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {

@@ -36,10 +36,10 @@ final class StrimziTopics {
         if (name.flatMap(Declared::text).filter(InternalTopics::contains).isPresent()) {
             return;
         }
-        sameCluster(resource);
-        misplaced(resource);
-        notApplied(resource, "strimzi.io/managed", "false");
-        notApplied(resource, "strimzi.io/pause-reconciliation", "true");
+        checkSameCluster(resource);
+        reportMisplacedSpecKeys(resource);
+        reportIfDisabledBy(resource, "strimzi.io/managed", "false");
+        reportIfDisabledBy(resource, "strimzi.io/pause-reconciliation", "true");
         Map<String, Declared> spec = new LinkedHashMap<>(present(resource.at("spec"))
                 .map(found -> values.mapping(found, "the spec of a KafkaTopic", SPEC))
                 .orElse(Map.of()));
@@ -61,7 +61,7 @@ final class StrimziTopics {
     }
 
     /** A wrong indentation puts a key of the spec beside it, or into the metadata. */
-    private void misplaced(Declared resource) {
+    private void reportMisplacedSpecKeys(Declared resource) {
         Stream.concat(Stream.of(resource), resource.at("metadata").stream())
                 .flatMap(parent -> parent.members().orElse(List.of()).stream())
                 .map(Declared.Member::key)
@@ -71,7 +71,7 @@ final class StrimziTopics {
                                 key, "'" + word + "' has no effect outside the spec; indent it under 'spec'")));
     }
 
-    private void notApplied(Declared resource, String annotation, String value) {
+    private void reportIfDisabledBy(Declared resource, String annotation, String value) {
         resource.at("metadata", "annotations", annotation)
                 .filter(found -> found.text().filter(value::equalsIgnoreCase).isPresent())
                 .ifPresent(
@@ -81,7 +81,7 @@ final class StrimziTopics {
                                         + "; remove the annotation to declare the topic, or remove the resource from this file"));
     }
 
-    private void sameCluster(Declared resource) {
+    private void checkSameCluster(Declared resource) {
         String own = resource.textAt("metadata", "labels", "strimzi.io/cluster");
         if (cluster.isEmpty()) {
             cluster = own;
@@ -108,6 +108,7 @@ final class StrimziTopics {
         return Translated.mapping(config.place(), configs);
     }
 
+    /** Returns a scalar as the operator would receive it from kubectl, and any other value unchanged. */
     private static Declared asSent(Declared value) {
         return !value.isBlank() && value instanceof YamlValue yaml && yaml.node() instanceof YamlNode.Scalar scalar
                 ? Translated.text(value.place(), Kubectl.sent(scalar))

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What every topic of a document has that does not say otherwise. */
+/** The section {@code defaults} of a document. Its values apply to each topic that is declared by name and does not set them itself. */
 record TopicDefaults(Map<String, Declared> words) {
     static final TopicDefaults NONE = new TopicDefaults(Map.of());
 
-    /** Words for what can also be said among the configs. */
+    /** For each shorthand key, the Kafka config that it sets. A topic can override a default in either form. */
     private static final Map<String, String> CONFIG_OF = Map.of(
             "minInSyncReplicas", "min.insync.replicas",
             "retention", "retention.ms",
@@ -20,7 +20,10 @@ record TopicDefaults(Map<String, Declared> words) {
             "cleanupPolicy", "cleanup.policy",
             "compression", "compression.type");
 
-    /** The words that a topic does not have, with those configs alone that it does not have. */
+    /**
+     * Returns the defaults that the topic does not override. The entry {@code configs} is reduced to the configs that the topic does not
+     * set.
+     */
     Map<String, Declared> missingIn(Map<String, Declared> topic) {
         if (words.isEmpty()) {
             return Map.of();

@@ -90,7 +90,7 @@ import java.util.List;
  */
 public final class TopicPolicyFile {
     /** A file of 10,000 topics has about 2 MB. */
-    private static final int LARGEST = 32 << 20;
+    private static final int MAX_FILE_SIZE = 32 << 20;
 
     private TopicPolicyFile() {}
 
@@ -108,10 +108,10 @@ public final class TopicPolicyFile {
 
     static SeveralFiles.Part readAll(Path file) {
         try {
-            if (Files.size(file) > LARGEST) {
+            if (Files.size(file) > MAX_FILE_SIZE) {
                 throw new TopicPolicyFileException(
                         file.toString(),
-                        List.of(file + ": has " + Files.size(file) + " bytes, at most " + LARGEST + " are read"),
+                        List.of(file + ": has " + Files.size(file) + " bytes, at most " + MAX_FILE_SIZE + " are read"),
                         null);
             }
             return parseAll(TextFile.read(file), file.toString());
@@ -136,7 +136,7 @@ public final class TopicPolicyFile {
     static SeveralFiles.Part parseAll(String text, String name) {
         OptionalJar.SNAKEYAML_ENGINE.require("Cannot read " + name);
         DeclarationReader values = new DeclarationReader();
-        return PolicyReader.readAll(name, text, Imports.documents(text, name, LARGEST, values), values);
+        return PolicyReader.readAll(name, text, Imports.documents(text, name, MAX_FILE_SIZE, values), values);
     }
 
     /**

@@ -61,7 +61,7 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
             }
             options.computeIfAbsent(name.get(), any -> new ArrayList<>()).add(value == null ? "" : value);
         }
-        // Where the cluster is says nothing about a topic, so these may be variables.
+        // Connection options say nothing about a topic, so they are dropped and may contain variables.
         options.keySet().removeAll(CONNECTION);
         return new TopicsCommand(options, others);
     }
@@ -136,7 +136,7 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
         return Translated.mapping(place, words);
     }
 
-    /** What is the same for two commands that create the same topic. */
+    /** Returns a key that is equal for two commands that declare the same topic with the same settings. */
     List<List<String>> declaration() {
         return DECLARING.stream()
                 .sorted()

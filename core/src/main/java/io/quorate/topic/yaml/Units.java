@@ -3,11 +3,11 @@ package io.quorate.topic.yaml;
 
 import java.time.format.DateTimeParseException;
 
-/** Configs of Kafka are bare numbers of bytes and milliseconds; people write {@code 1 GiB} and {@code 7d}. */
+/** Converts config values with a unit, such as {@code 1 GiB} and {@code 7d}, to the bare bytes and milliseconds that Kafka expects. */
 final class Units {
     private Units() {}
 
-    /** The value as Kafka reads it. What has no unit, or none that is known, stays as it is. */
+    /** Returns the value as Kafka reads it. A value without a unit, or with an unknown one, is returned unchanged. */
     static String withoutUnit(String config, String text) {
         if (config.endsWith(".bytes")) {
             return Sizes.bytes(text).orElse(text);

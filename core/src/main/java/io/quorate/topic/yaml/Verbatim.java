@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The values of a file that look like slips, and those of them that its section {@code verbatim} insists on. */
+/**
+ * Collects the values of a policy file that are likely mistakes, such as an ACL that can never match. Each is a problem, unless the file
+ * lists the value in its section {@code verbatim} to say that it is meant as written.
+ */
 final class Verbatim {
     static final String KEY = "verbatim";
 
@@ -18,26 +21,26 @@ final class Verbatim {
         }
     }
 
-    private final List<Doubt> doubts = new ArrayList<>();
-    private final Set<String> meant = new HashSet<>();
+    private final List<Doubt> likelyMistakes = new ArrayList<>();
+    private final Set<String> acceptedValues = new HashSet<>();
 
     void doubt(Declared at, String what, String value, String why) {
-        doubts.add(new Doubt(at, what, value, why));
+        likelyMistakes.add(new Doubt(at, what, value, why));
     }
 
     void insistOn(String value) {
-        meant.add(value);
+        acceptedValues.add(value);
     }
 
-    /** The doubtful values, sorted. */
+    /** Returns the values that are likely mistakes, sorted, whether or not the file lists them. */
     List<String> values() {
-        return doubts.stream().map(Doubt::value).distinct().sorted().toList();
+        return likelyMistakes.stream().map(Doubt::value).distinct().sorted().toList();
     }
 
-    /** A message for each doubtful value that the file does not insist on. */
+    /** Returns a message for each likely mistake that the file does not list under {@code verbatim}. */
     List<String> problems() {
-        return doubts.stream()
-                .filter(doubt -> !meant.contains(doubt.value()))
+        return likelyMistakes.stream()
+                .filter(doubt -> !acceptedValues.contains(doubt.value()))
                 .map(Doubt::message)
                 .distinct()
                 .limit(MOST_PROBLEMS)

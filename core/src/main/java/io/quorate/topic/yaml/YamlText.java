@@ -6,7 +6,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/** Writes YAML as people write it: a line for each value. */
+/** Writes a policy document as YAML in block style, with one line for each value. */
 final class YamlText {
     private YamlText() {}
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** A node of a YAML file. */
 record YamlValue(String file, YamlNode node) implements Declared {
-    /** The documents of a policy file, which must have one. */
+    /** Parses a policy file into its documents. Throws if the text is too large, is not valid YAML or has no document. */
     static List<YamlValue> parse(String text, String name, int largest) {
         if (text.length() > largest) {
             throw new TopicPolicyFileException(
