@@ -67,7 +67,8 @@ public final class Main implements Runnable {
      * @param args the name of a scenario and its options, or nothing
      */
     public static void main(String[] args) {
-        // Kafka's clients warn a lot while brokers are killed; that belongs into a file, not between our lines.
+        // Kafka's clients warn a lot while brokers are killed. The log goes to a file, so that the output stays
+        // readable.
         Path log = Path.of(System.getProperty("java.io.tmpdir"), "quorate-examples.log");
         System.setProperty("org.slf4j.simpleLogger.logFile", log.toString());
         System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
@@ -104,7 +105,7 @@ public final class Main implements Runnable {
         String name = error.getCommandLine().getCommandSpec().qualifiedName();
         String message = String.valueOf(error.getMessage());
         System.err.println(message + (message.endsWith(".") ? "" : ".") + " Try: java -jar " + name + " --help");
-        // To a pipeline that asked for it, 2 means that there is something to change.
+        // With --detailed-exitcode, exit code 2 means that something differs, so it cannot also mean bad arguments.
         return List.of(args).contains(ValidateTopics.DETAILED) ? NOT_MET : BAD_ARGUMENTS;
     }
 

@@ -18,14 +18,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * A topic that was found after a request to create it had no clear outcome, compared with that request. What the request left to the
- * brokers is not compared.
+ * Compares an existing topic with a request to create it whose outcome is unknown, so that the caller can tell whether that request created
+ * the topic. Values that the request left to the brokers are not compared.
  *
- * @param differences the signs that another client created it
- * @param unverified what the request gave, and could not be read
+ * @param differences the signs that another client created the topic
+ * @param unverified the requested values that could not be read from the cluster
  */
 record CreatedTopic(List<String> differences, List<String> unverified) {
-    /** The state must have the topic. */
+    /** The topic must exist in {@code state}. */
     static CreatedTopic compare(NewTopic wanted, ClusterState state) {
         Topic found = state.topic(wanted.name()).orElseThrow();
         List<String> differences = new ArrayList<>();
@@ -38,7 +38,7 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
             found.replicaGap()
                     .ifPresentOrElse(gap -> unverified.add("could not read " + gap.describe()), () -> IntStream.range(
                                     0, found.partitionCount())
-                            .mapToObj(index -> replicas(wanted, index, found.targetReplicas(index)))
+                            .mapToObj(index -> replicaDifference(wanted, index, found.targetReplicas(index)))
                             .flatMap(Optional::stream)
                             .findFirst()
                             .ifPresent(differences::add));
@@ -47,7 +47,7 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(wanted.name());
         if (configs != null) {
             given.forEach(
-                    (key, value) -> config(key, String.valueOf(value), configs).ifPresent(differences::add));
+                    (key, value) -> configDifference(key, String.valueOf(value), configs).ifPresent(differences::add));
         } else if (!given.isEmpty()) {
             unverified.add("could not read "
                     + state.topicConfigs().gaps().stream()
@@ -58,7 +58,7 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
         return new CreatedTopic(List.copyOf(differences), List.copyOf(unverified));
     }
 
-    private static Optional<String> replicas(NewTopic wanted, int partition, List<Integer> found) {
+    private static Optional<String> replicaDifference(NewTopic wanted, int partition, List<Integer> found) {
         if (wanted.replicasAssignments() == null) {
             return found.size() == wanted.replicationFactor()
                     ? Optional.empty()
@@ -72,7 +72,7 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
     }
 
     /** An inherited value is a difference even if it is the same: the request would have set it on the topic. */
-    private static Optional<String> config(String key, String wanted, ConfigSet configs) {
+    private static Optional<String> configDifference(String key, String wanted, ConfigSet configs) {
         ConfigValue found = configs.values().get(key);
         if (found == null || found.source() != ConfigValue.Source.DYNAMIC_TOPIC) {
             return Optional.of("expected " + key + " to be set on the topic, but it is not");

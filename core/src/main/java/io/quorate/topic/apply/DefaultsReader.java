@@ -18,12 +18,16 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 
-/** Finds out what a cluster gives a new topic, with no more ACLs than it takes to create one. */
+/**
+ * Finds the replication factor and {@code min.insync.replicas} that a cluster gives a new topic by default, and counts its brokers. It uses
+ * previews, which are {@code validateOnly} requests to create a topic, and so need only the ACL to create one. If the principal may read
+ * the configs of a broker, they add to what the preview shows.
+ */
 final class DefaultsReader {
     private static final String DEFAULT_FACTOR = "default.replication.factor";
 
     /** One frozen broker must leave time to ask another. */
-    private static final Duration PER_BROKER = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_PER_BROKER = Duration.ofSeconds(2);
 
     private final AdminCalls calls;
     private final ClusterState state;
@@ -34,38 +38,44 @@ final class DefaultsReader {
     }
 
     /**
-     * {@code topics} do not exist, and serve as names for previews.
+     * Reads the defaults. A default that cannot be found out is empty.
      *
-     * @throws KafkaException after a transient error, which must not lead to a weaker topic
+     * @param topics names of topics that do not exist, for the previews; a later one is used only if the earlier ones exist or are denied
+     * @throws KafkaException after a transient error, because unknown defaults could lead to a less durable topic
      */
     Defaults read(List<String> topics) {
         String topic = topics.get(0);
         CreationPreview preview = preview(topic, Create.CLUSTER_DEFAULT);
         // Another instance of the application may be creating the same topics, or the principal may create only some.
-        for (int next = 1; next < topics.size() && isAboutTheName(preview); next++) {
+        for (int next = 1; next < topics.size() && isNameTakenOrDenied(preview); next++) {
             topic = topics.get(next);
             preview = preview(topic, Create.CLUSTER_DEFAULT);
         }
         if (preview.hasTooFewBrokers() && preview(topic, 1).hasTooFewBrokers()) {
             throw new NotEnoughReplicasException("The controller reports no active broker.");
         }
-        int brokers = brokers(topic);
+        int brokers = countBrokers(topic);
+        // If there are too few brokers for the default factor, all that is known is that it exceeds their number.
         OptionalInt factor = preview.hasTooFewBrokers() ? OptionalInt.of(brokers + 1) : preview.replicationFactor();
-        OptionalInt minIsr = number(preview.configs(), ReplicaChoice.MIN_ISR);
+        OptionalInt minIsr = intConfig(preview.configs(), ReplicaChoice.MIN_ISR);
         if (factor.isPresent() && minIsr.orElse(0) >= ReplicaChoice.IN_SYNC) {
             return new Defaults(factor, minIsr, brokers);
         }
         // The controller decides the factor, but each broker enforces its own min.insync.replicas, which may be higher.
         Optional<Config> broker = brokerConfigs();
         return new Defaults(
-                factor.isPresent() ? factor : number(broker, DEFAULT_FACTOR),
-                IntStream.concat(minIsr.stream(), number(broker, ReplicaChoice.MIN_ISR).stream())
+                factor.isPresent() ? factor : intConfig(broker, DEFAULT_FACTOR),
+                IntStream.concat(minIsr.stream(), intConfig(broker, ReplicaChoice.MIN_ISR).stream())
                         .max(),
                 brokers);
     }
 
-    /** Before 4.0, clients cannot list stopped brokers. The controller counts them when it places replicas. */
-    private int brokers(String topic) {
+    /**
+     * Counts the brokers, including stopped ones. Before 4.0, clients cannot list stopped brokers, but the controller counts them when it
+     * places replicas. So if the list is incomplete, this method previews higher replication factors until one fails or the count exceeds
+     * {@link ReplicaChoice#REPLICAS}.
+     */
+    private int countBrokers(String topic) {
         int brokers = state.brokers().orElse(List.of()).size();
         while (!state.brokers().isComplete()
                 && brokers <= ReplicaChoice.REPLICAS
@@ -83,18 +93,19 @@ final class DefaultsReader {
         return preview;
     }
 
-    private static boolean isAboutTheName(CreationPreview preview) {
+    private static boolean isNameTakenOrDenied(CreationPreview preview) {
         return preview.error()
                 .map(AdminErrors::classify)
                 .filter(kind -> kind == AdminErrors.Kind.ALREADY_DONE || kind == AdminErrors.Kind.DENIED)
                 .isPresent();
     }
 
+    /** Returns the configs of the first broker that answers, or empty after a lasting error. Throws if all errors were transient. */
     private Optional<Config> brokerConfigs() {
         KafkaException unanswered = null;
         for (int broker : state.onlineBrokers()) {
             try {
-                return Optional.of(calls.within(PER_BROKER)
+                return Optional.of(calls.within(TIMEOUT_PER_BROKER)
                         .configs()
                         .describe(ConfigCalls.broker(broker))
                         .get());
@@ -111,7 +122,7 @@ final class DefaultsReader {
         return Optional.empty();
     }
 
-    private static OptionalInt number(Optional<Config> configs, String key) {
+    private static OptionalInt intConfig(Optional<Config> configs, String key) {
         return configs
                 .map(all -> all.get(key))
                 .map(ConfigEntry::value)

@@ -33,9 +33,13 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the logs and groups that one deletion of records or of a topic is planned from. */
+/**
+ * Builds one plan for {@link RecordDeletion} or {@link TopicDeletion}, and changes nothing. The constructor describes the topics; a plan
+ * method then reads their log offsets and the groups that consume them. Both add to {@code problems} whatever blocks the plan, so an
+ * instance serves only one plan.
+ */
 final class DeletionReader {
-    /** As for Kafka's script: everything that can be deleted. */
+    /** The offset that means "delete everything", as in {@code kafka-delete-records.sh}. It is replaced by the last stable offset. */
     private static final long ALL = -1;
 
     private final AdminCalls calls;
@@ -66,25 +70,26 @@ final class DeletionReader {
         List<TopicPartition> partitions = offsets.keySet().stream()
                 .filter(one -> names.contains(one.topic()))
                 .toList();
-        Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
+        Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
         Map<TopicPartition, Long> before = new HashMap<>();
-        stable.forEach((partition, end) -> {
+        lastStableOffsets.forEach((partition, end) -> {
             long offset = Objects.requireNonNull(offsets.get(partition));
             before.put(partition, offset == ALL ? end : offset);
         });
-        return plan(before, stable);
+        return plan(before, lastStableOffsets);
     }
 
     RecordDeletionPlan allRecords() {
-        // The end first, so that a write between the two reads does not look like an open transaction.
-        Map<TopicPartition, Long> ends = read(OffsetQuery.END, LeaderCalls.partitions(topics));
-        Map<TopicPartition, Long> stable = read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), ends.keySet());
-        List<String> notes = stable.entrySet().stream()
+        // Read the log end before the last stable offset, so that a write between the two reads does not look like an
+        // open transaction.
+        Map<TopicPartition, Long> ends = readOffsetsOrAddProblems(OffsetQuery.END, LeaderCalls.partitions(topics));
+        Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), ends.keySet());
+        List<String> notes = lastStableOffsets.entrySet().stream()
                 .filter(cut -> cut.getValue() < Objects.requireNonNull(ends.get(cut.getKey())))
                 .map(cut -> cut.getKey() + " keeps its records from offset " + cut.getValue()
                         + ", because a transaction is open there; plan again when it has ended")
                 .toList();
-        return plan(stable, stable).withNotes(notes);
+        return plan(lastStableOffsets, lastStableOffsets).withNotes(notes);
     }
 
     RecordDeletionPlan beforeTime(Instant time, Instant now, PrecedingRecords preceding) {
@@ -93,18 +98,19 @@ final class DeletionReader {
                     + " is in the future, so every record would be deleted; correct it, or use planPurge");
             return plan(Map.of(), Map.of());
         }
-        // The end first: "no record is that young" holds only for records that were there before the search.
-        Map<TopicPartition, Long> stable =
-                read(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.partitions(topics));
+        // Read the last stable offset before the lookup by time: the answer that all records are older holds only for
+        // the records that existed before the lookup.
+        Map<TopicPartition, Long> lastStableOffsets =
+                readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.partitions(topics));
         Map<TopicPartition, Long> before = new HashMap<>();
         Set<String> notes = new TreeSet<>();
-        leaders.firstNotOlder(stable.keySet(), partition -> RecordTime.millis(time), preceding::timestamps)
+        leaders.firstNotOlder(lastStableOffsets.keySet(), partition -> RecordTime.millis(time), preceding::timestamps)
                 .forEach((partition, found) -> {
-                    long end = Objects.requireNonNull(stable.get(partition));
+                    long end = Objects.requireNonNull(lastStableOffsets.get(partition));
                     found.value().ifPresent(first -> before.put(partition, first < 0 ? end : Math.min(first, end)));
                     for (Gap gap : found.gaps()) {
                         if (found.value().isEmpty()) {
-                            problem(gap);
+                            addProblem(gap);
                         } else if (gap.kind() == Gap.Kind.NOT_ASKED) {
                             notes.add("could not check for records without a timestamp after the old ones, which would"
                                     + " be deleted too; if there may be any, plan by offsets: " + gap.describe());
@@ -114,7 +120,7 @@ final class DeletionReader {
                         }
                     }
                 });
-        return plan(before, stable).withNotes(List.copyOf(notes));
+        return plan(before, lastStableOffsets).withNotes(List.copyOf(notes));
     }
 
     /** A log that cannot be read is a gap, not a problem: deleting the topic may be the only way to get rid of it. */
@@ -135,7 +141,7 @@ final class DeletionReader {
         List<Long> times = new ArrayList<>();
         gaps.addAll(leaders.offsets(OffsetQuery.HIGHEST_TIMESTAMP, filled, ListOffsetsResultInfo::timestamp)
                 .collect(partition -> "last write to " + partition, (partition, time) -> times.add(time)));
-        Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : groups();
+        Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
         List<AffectedGroup> behind = affected.orElse(List.of()).stream()
@@ -158,29 +164,29 @@ final class DeletionReader {
                 now);
     }
 
-    private void problem(Gap gap) {
+    private void addProblem(Gap gap) {
         problems.add(Reasons.from(
                 gap.describe()
                         + (gap.kind() == Gap.Kind.UNREACHABLE ? " To delete from the others, plan their offsets." : ""),
                 gap.cause()));
     }
 
-    private RecordDeletionPlan plan(Map<TopicPartition, Long> before, Map<TopicPartition, Long> stable) {
-        Map<TopicPartition, Long> starts = read(OffsetQuery.START, before.keySet());
+    private RecordDeletionPlan plan(Map<TopicPartition, Long> before, Map<TopicPartition, Long> lastStableOffsets) {
+        Map<TopicPartition, Long> starts = readOffsetsOrAddProblems(OffsetQuery.START, before.keySet());
         List<Cut> cuts = new ArrayList<>();
-        read(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {
+        readOffsetsOrAddProblems(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {
             Cut cut = new Cut(
                     partition,
                     Objects.requireNonNull(before.get(partition)),
                     Objects.requireNonNull(starts.get(partition)),
                     end);
-            DeletionRules.objection(cut, Objects.requireNonNull(stable.get(partition)))
+            DeletionRules.objection(cut, Objects.requireNonNull(lastStableOffsets.get(partition)))
                     .ifPresentOrElse(problems::add, () -> cuts.add(cut));
         });
-        return plan(cuts, DeletionRules.affected(cuts, cuts.isEmpty() ? Observed.present(Map.of()) : groups()));
+        return plan(cuts, DeletionRules.affected(cuts, cuts.isEmpty() ? Observed.present(Map.of()) : readGroups()));
     }
 
-    private Observed<Map<String, ConsumerGroup>> groups() {
+    private Observed<Map<String, ConsumerGroup>> readGroups() {
         return TopicReaders.groups(calls, topics.stream().map(Topic::name).toList())
                 .observe();
     }
@@ -195,12 +201,12 @@ final class DeletionReader {
                 false);
     }
 
-    /** The offsets that could be read; the others are problems. */
-    private Map<TopicPartition, Long> read(OffsetQuery query, Collection<TopicPartition> partitions) {
+    /** Returns the offsets that could be read, and adds a problem for each of the others. */
+    private Map<TopicPartition, Long> readOffsetsOrAddProblems(OffsetQuery query, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> offsets = new TreeMap<>(ByPartition.ORDER);
         leaders.offsets(query, partitions)
                 .collect(partition -> query.subject() + partition, offsets::put)
-                .forEach(this::problem);
+                .forEach(this::addProblem);
         return offsets;
     }
 }

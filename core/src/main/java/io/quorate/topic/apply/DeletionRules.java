@@ -37,7 +37,7 @@ final class DeletionRules {
 
     private DeletionRules() {}
 
-    /** Why neither a topic nor its records may be deleted. */
+    /** Returns why neither a topic nor its records may be deleted: the topic is internal, unreadable or missing. */
     static Optional<String> objection(ClusterState state, String topic, UnaryOperator<String> describeMissing) {
         if (InternalTopics.contains(topic)) {
             return Optional.of(
@@ -70,7 +70,7 @@ final class DeletionRules {
                 .map(found -> NO_TOPIC_IDS);
     }
 
-    /** The groups that have, or may have, members that read a topic. Without an assignment, their commits tell. */
+    /** Returns the groups that have, or may have, members that read a topic. If a group shows no assignment, its commits decide. */
     static List<String> active(String topic, Collection<ConsumerGroup> groups) {
         return groups.stream()
                 .filter(group -> group.members().orElse(1) > 0)
@@ -83,6 +83,7 @@ final class DeletionRules {
                 .toList();
     }
 
+    /** Returns why a cut is not allowed: its offset is outside the log, or inside an open transaction. */
     static Optional<String> objection(Cut cut, long lastStable) {
         if (cut.before() < 0 || cut.before() > cut.logEnd()) {
             return Optional.of(Reasons.typed(
@@ -97,6 +98,7 @@ final class DeletionRules {
                 : Optional.empty();
     }
 
+    /** Returns an entry for each group and cut partition in which the group would lose unread offsets, or has a commit before the cut. */
     static Observed<List<AffectedGroup>> affected(List<Cut> cuts, Observed<Map<String, ConsumerGroup>> groups) {
         if (groups.value().isEmpty()) {
             return Observed.unavailable(groups.gaps().get(0));
@@ -110,7 +112,8 @@ final class DeletionRules {
                         .ifPresent(affected::add);
             }
         }
-        // The topics of the cuts were described, so a hidden or unreadable topic is another one.
+        // Drop the gaps about hidden or unreadable topics: the topics of the cuts were described, so these gaps
+        // concern other topics.
         List<Gap> gaps = groups.gaps().stream()
                 .filter(gap -> !Visibility.isOfHiddenCommits(gap)
                         && GapSubjects.topicIn(gap.subject()).isEmpty())
@@ -122,57 +125,57 @@ final class DeletionRules {
         OptionalLong commit =
                 position.commit().stream().mapToLong(CommittedOffset::offset).findFirst();
         long unread = Math.max(0, cut.before() - Math.max(commit.orElse(0), cut.logStart()));
-        // By name: old clients do not have the type.
+        // The type is compared by name, because old Kafka clients lack the constant for share groups.
         boolean share = group.type().name().equals("SHARE");
         if (share && position.lag() instanceof PartitionLag.Lag lag) {
             unread = Math.min(unread, lag.offsets());
         }
-        // Also where nothing is left to delete, so that a move that failed can be repeated.
+        // This also holds if the records are already gone, so that a new plan can repeat a move that failed.
         boolean needsMove = !share && commit.isPresent() && commit.getAsLong() < cut.before();
         return unread > 0 || needsMove
                 ? Optional.of(new AffectedGroup(group.groupId(), cut.partition(), commit, unread, needsMove))
                 : Optional.empty();
     }
 
-    /** Why a plan does not hold any more; {@code now} is a new plan for the same offsets, or for the same whole topic. */
-    static List<String> since(RecordDeletionPlan plan, RecordDeletionPlan now) {
-        if (!plan.clusterId().equals(now.clusterId())) {
-            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster " + now.clusterId()
+    /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
+    static List<String> since(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
+        if (!plan.clusterId().equals(replanned.clusterId())) {
+            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster " + replanned.clusterId()
                     + "; check bootstrap.servers, or plan again");
         }
-        List<String> problems = new ArrayList<>(now.problems());
-        now.topicIds().forEach((topic, id) -> {
+        List<String> problems = new ArrayList<>(replanned.problems());
+        replanned.topicIds().forEach((topic, id) -> {
             if (!id.equals(plan.topicIds().get(topic))) {
                 problems.add("topic " + topic + " was recreated after the plan was made; plan again");
             }
         });
-        // Without topic ids, this is the only sign of another topic.
+        // Without topic ids, a log start offset that has gone down is the only sign of a recreated topic.
         Map<TopicPartition, Long> starts =
                 plan.cuts().stream().collect(Collectors.toMap(Cut::partition, Cut::logStart));
-        now.cuts().stream()
+        replanned.cuts().stream()
                 .filter(cut -> cut.logStart() < starts.getOrDefault(cut.partition(), 0L))
                 .forEach(cut -> problems.add(cut.partition() + " starts earlier than in the plan; plan again"));
-        Map<List<Object>, Long> planned = plan.groups().orElse(List.of()).stream()
+        Map<List<Object>, Long> plannedUnread = plan.groups().orElse(List.of()).stream()
                 .collect(Collectors.toMap(DeletionRules::key, AffectedGroup::unread));
-        Map<TopicPartition, Long> written = written(plan, now);
-        now.groups().orElse(List.of()).stream()
+        Map<TopicPartition, Long> written = written(plan, replanned);
+        replanned.groups().orElse(List.of()).stream()
                 .filter(group -> group.unread()
-                        > planned.getOrDefault(key(group), 0L) + written.getOrDefault(group.partition(), 0L))
+                        > plannedUnread.getOrDefault(key(group), 0L) + written.getOrDefault(group.partition(), 0L))
                 .forEach(group -> problems.add(
                         "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
                                 + " of " + group.partition() + ", more than the plan says; plan again"));
-        Set<String> unseen = plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
-        now.groups().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unseen.contains(gap.subject()))
+        Set<String> unreadInPlan = plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
+        replanned.groups().gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unreadInPlan.contains(gap.subject()))
                 .forEach(gap ->
                         problems.add(Reasons.from("could not check the groups again: " + gap.describe(), gap.cause())));
         return problems;
     }
 
     /** How many more offsets a new plan deletes at the end of each log. */
-    static Map<TopicPartition, Long> written(RecordDeletionPlan plan, RecordDeletionPlan now) {
+    static Map<TopicPartition, Long> written(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
         Map<TopicPartition, Long> planned = plan.offsets();
-        return now.cuts().stream()
+        return replanned.cuts().stream()
                 .collect(Collectors.toMap(
                         Cut::partition,
                         cut -> Math.max(0, cut.before() - planned.getOrDefault(cut.partition(), cut.logStart()))));

@@ -29,7 +29,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Applies a deletion that has just been planned again. Groups are moved last, so that they skip nothing if it fails. */
+/**
+ * Deletes the records of a plan that {@link RecordDeletion} has just made again and compared with the approved one. If the plan moves
+ * groups, their commits are then reset to the new log start offsets. The reset comes last, so that the groups skip no records if the
+ * deletion fails.
+ */
 final class DeletionRun {
     private final AdminCalls calls;
     private final GroupChanges groups;
@@ -55,14 +59,15 @@ final class DeletionRun {
     }
 
     OperationResult run() {
-        List<String> obstacles = moves(plan.offsets()).stream()
+        // Plan the resets once before the deletion, so that nothing is deleted if a group cannot be moved.
+        List<String> obstacles = planGroupResets(plan.offsets()).stream()
                 .flatMap(move -> move.problems().stream())
                 .map(problem -> Reasons.concat("cannot move a group to the new start: ", problem.describe()))
                 .toList();
         if (!obstacles.isEmpty()) {
             return refused(obstacles);
         }
-        for (ResetPlan move : moves(delete())) {
+        for (ResetPlan move : planGroupResets(deleteRecords())) {
             ResetResult result = groups.apply(move);
             failed |= !result.isSuccess();
             reasons.add(result.describe());
@@ -77,10 +82,13 @@ final class DeletionRun {
                 lines.isEmpty() ? "No records to delete." : Reasons.from(String.join("\n", lines), reasons.stream()));
     }
 
-    /** Returns the new start of each partition whose records are gone. */
-    private Map<TopicPartition, Long> delete() {
-        // Only Kafka's response shows that the followers have deleted too; otherwise a new leader brings the records
-        // back. Repeating the request is harmless, so it is also sent where the leader already starts there.
+    /**
+     * Deletes the records, and adds a result line for each partition. Returns the new log start offsets where the deletion is confirmed.
+     */
+    private Map<TopicPartition, Long> deleteRecords() {
+        // Only Kafka's response shows that the followers have deleted the records too; otherwise a new leader brings
+        // them back. Repeating the request is harmless, so it is sent even if the leader's log already starts at the
+        // offset.
         Map<TopicPartition, Long> offsets = plan.offsets();
         Map<TopicPartition, KafkaException> failures = AdminCalls.writeAndRecheck(
                 offsets.keySet(),
@@ -89,7 +97,7 @@ final class DeletionRun {
                                 .collect(
                                         Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
                 some -> partition -> Recheck.NOT_APPLIED);
-        Observed<Map<TopicPartition, Long>> starts = starts(plan.cuts());
+        Observed<Map<TopicPartition, Long>> starts = readLogStarts(plan.cuts());
         failures.values().forEach(error -> reasons.add(AdminErrors.reason(error)));
         starts.gaps().forEach(gap -> reasons.add(gap.cause()));
         Map<TopicPartition, Long> reached = new HashMap<>();
@@ -117,13 +125,13 @@ final class DeletionRun {
         return reached;
     }
 
-    private Observed<Map<TopicPartition, Long>> starts(List<Cut> cuts) {
+    private Observed<Map<TopicPartition, Long>> readLogStarts(List<Cut> cuts) {
         return calls.leaders(List.of())
                 .offsets(OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
                 .observed(TopicPartition::toString);
     }
 
-    private List<ResetPlan> moves(Map<TopicPartition, Long> starts) {
+    private List<ResetPlan> planGroupResets(Map<TopicPartition, Long> starts) {
         Map<String, Map<TopicPartition, Long>> targets = new TreeMap<>();
         for (AffectedGroup group : plan.groups().orElse(List.of())) {
             Long start = starts.get(group.partition());
@@ -132,12 +140,15 @@ final class DeletionRun {
             }
         }
         return targets.entrySet().stream()
-                .map(one -> move(one.getKey(), one.getValue()))
+                .map(one -> planForwardReset(one.getKey(), one.getValue()))
                 .toList();
     }
 
-    /** Only forwards: the group may have continued meanwhile. Clamped, because retention may have, too. */
-    private ResetPlan move(String groupId, Map<TopicPartition, Long> starts) {
+    /**
+     * Plans to move the commits of a group, but only forwards, because the group may have consumed further in the meantime. The offsets are
+     * clamped to the log, because retention may have advanced its start.
+     */
+    private ResetPlan planForwardReset(String groupId, Map<TopicPartition, Long> starts) {
         ResetPlan reset = groups.plan(ResetRequest.builder(groupId, new ResetTarget.Offsets(starts))
                 .partitions(starts.keySet())
                 .outOfRange(ResetRequest.OutOfRange.CLAMP)

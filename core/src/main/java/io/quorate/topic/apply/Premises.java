@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Compares the configs that steps were judged by with the present ones. */
+/**
+ * Checks whether the premises of planned steps still hold. The premises are the topic configs and broker defaults by which the risk of a
+ * step was judged. {@link TopicChangeRun} asks before it writes a step, and before it repeats the write.
+ */
 final class Premises {
     private static final Pattern OR = Pattern.compile(" or ");
 
@@ -27,7 +30,7 @@ final class Premises {
         this.inherited = new InheritedConfigs(now);
     }
 
-    /** Why a topic must not grow without consent to DATA_LOSS. */
+    /** For a topic that was not compacted at planning time, returns why adding partitions is refused: it is, or may be, compacted now. */
     Optional<String> compaction(String topic) {
         ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
         if (configs == null) {
@@ -38,38 +41,47 @@ final class Premises {
                 : Optional.empty();
     }
 
-    /** What has changed, other than to the value that the step sets. */
+    /**
+     * Describes the premises of a config change that no longer hold; empty if all hold. A config that already has the value that the step
+     * sets does not count as changed.
+     *
+     * <p>{@code step.before()} has the effective value of each config at planning time. Under {@link InheritedConfigs#defaultOf} it may
+     * also have the broker defaults, joined with " or " if brokers differed.
+     */
     Optional<String> changed(TopicStep.AlterConfigs step, Topic topic) {
         ConfigSet configs = now.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
-        Map<String, String> keys = new TreeMap<>(step.before());
-        step.before().keySet().forEach(key -> keys.remove(InheritedConfigs.defaultOf(key)));
+        Map<String, String> plannedValues = new TreeMap<>(step.before());
+        step.before().keySet().forEach(key -> plannedValues.remove(InheritedConfigs.defaultOf(key)));
         List<String> changes = new ArrayList<>();
-        keys.forEach((key, planned) -> {
+        plannedValues.forEach((key, planned) -> {
             ConfigValue found = configs.values().get(key);
             String value = found == null ? "" : found.value();
             boolean isOverride = found != null && found.source() == ConfigValue.Source.DYNAMIC_TOPIC;
             String target = step.set().get(key);
-            String defaults = step.before().get(InheritedConfigs.defaultOf(key));
+            String plannedDefaults = step.before().get(InheritedConfigs.defaultOf(key));
             boolean isRemoved = step.removed().contains(key);
             boolean isDone = isOverride ? target != null && ConfigRisk.isSame(key, target, value) : isRemoved;
-            List<String> judged = new ArrayList<>(List.of(planned));
-            if (defaults != null && isRemoved) {
+            List<String> acceptedValues = new ArrayList<>(List.of(planned));
+            if (plannedDefaults != null && isRemoved) {
+                // The step removes the override, so the default that then applies must be exactly the planned one.
                 String present = inherited
                         .describe(topic, key)
                         .orElse("unknown (reading it needs DESCRIBE_CONFIGS on the cluster)");
-                if (!present.equals(defaults)) {
-                    changes.add("expected default " + key + "=" + defaults + ", found " + present);
+                if (!present.equals(plannedDefaults)) {
+                    changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present);
                 }
-            } else if (defaults != null) {
-                // Any broker may describe the topic, and one that has stopped since changes nothing.
-                judged.addAll(List.of(OR.split(defaults, -1)));
+            } else if (plannedDefaults != null) {
+                // The topic inherits the config, and any broker may have described it, so each planned default is
+                // accepted. A default that is gone because its broker has stopped is no change.
+                acceptedValues.addAll(List.of(OR.split(plannedDefaults, -1)));
             }
-            if (!isDone && !isAmong(key, value, judged)) {
+            if (!isDone && !isAmong(key, value, acceptedValues)) {
                 changes.add("expected " + key + "=" + planned + ", found " + value);
-            } else if (defaults != null && !isRemoved && !isOverride) {
+            } else if (plannedDefaults != null && !isRemoved && !isOverride) {
+                // The topic was described by one broker, so also check the defaults of the others.
                 inherited.known(key).forEach((present, brokers) -> {
-                    if (!isAmong(key, present, judged)) {
-                        changes.add("expected default " + key + "=" + defaults + ", found " + present + " on brokers "
+                    if (!isAmong(key, present, acceptedValues)) {
+                        changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present + " on brokers "
                                 + brokers);
                     }
                 });

@@ -70,7 +70,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         Map<TopicStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(result.step(), new Decision(status(result), result.detail())));
         PlanReport known = changes.explain(before, outcomes);
-        // By description, because the risk of a drift that stays may have changed with the others.
+        // Drifts are compared by their description, because the risk of a remaining drift may change when others are
+        // fixed.
         Set<String> seen = new HashSet<>();
         before.drifts().forEach(drift -> seen.add(identity(drift)));
         changes.leftOut().forEach(left -> seen.add(identity(left.drift())));
@@ -99,7 +100,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         };
     }
 
-    /** Without the steps that a later attempt plans again. */
+    /** Returns a copy with only the successful steps. The next attempt of a start-up check plans the others again. */
     ReconcileResult doneOnly() {
         List<StepResult> done = results.stream().filter(StepResult::isSuccess).toList();
         return new ReconcileResult(
@@ -114,7 +115,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 after);
     }
 
-    /** Both in one, where the second could do what had to wait for the first. */
+    /** Merges this result with that of a later pass. The result has the steps of both, and the remaining drifts of the later one. */
     ReconcileResult then(ReconcileResult next) {
         List<TopicStep> steps = new ArrayList<>(changes.steps());
         steps.addAll(next.changes.steps());
@@ -145,8 +146,9 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 ? "No topic was changed."
                 : String.join(
                         "\n", Repeats.same(results, result -> result.step().topic(), StepResult::describe));
-        // The remedy for a missing topic or a replication factor is the mode that has just failed.
-        Set<String> notCreated = results.stream()
+        // A missing topic or a wrong replication factor is not listed again if its step has failed, because its remedy
+        // would recommend the mode that has just failed.
+        Set<String> topicsWithFailedStep = results.stream()
                 .filter(result -> !result.isSuccess())
                 .map(result -> result.step().topic())
                 .collect(Collectors.toSet());
@@ -158,16 +160,17 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .filter(result -> result.outcome() == StepResult.Outcome.REASSIGNING)
                 .map(result -> result.step().topic())
                 .collect(Collectors.toSet());
-        // Their usual remedy is a consent, which would raise the min ISR before the new replicas exist.
-        Set<String> waiting = changes.leftOut().stream()
+        // Config drifts of topics whose replicas are being copied are shown without their usual remedy. That remedy is
+        // a consent, which would raise the min ISR before the new replicas exist.
+        Set<String> driftsAwaitingReplicas = changes.leftOut().stream()
                 .map(TopicChanges.LeftOut::drift)
                 .filter(drift -> drift instanceof TopicDrift.Config && copying.contains(drift.topic()))
                 .map(ReconcileResult::identity)
                 .collect(Collectors.toSet());
         List<TopicDrift> others = after.drifts().stream()
-                .filter(drift -> !waiting.contains(identity(drift)))
+                .filter(drift -> !driftsAwaitingReplicas.contains(identity(drift)))
                 .filter(drift -> !(drift instanceof TopicDrift.ReplicationFactor && copying.contains(drift.topic())))
-                .filter(drift -> !(drift instanceof TopicDrift.Missing && notCreated.contains(drift.topic())))
+                .filter(drift -> !(drift instanceof TopicDrift.Missing && topicsWithFailedStep.contains(drift.topic())))
                 .filter(drift ->
                         !(drift instanceof TopicDrift.ReplicationFactor && notReassigned.contains(drift.topic())))
                 .toList();
@@ -175,7 +178,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                         changes.leftOut(),
                         left -> left.drift().topic(),
                         left -> "\nNot changed: " + left.drift().topic() + " ("
-                                + (waiting.contains(identity(left.drift()))
+                                + (driftsAwaitingReplicas.contains(identity(left.drift()))
                                         ? left.drift().describe() + "; "
                                         : "") + left.reason() + ")")
                 .stream()

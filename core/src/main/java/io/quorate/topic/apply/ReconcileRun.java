@@ -17,14 +17,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** One pass over a cluster: read, plan, write, wait until the changes are usable, and read again. */
+/** Runs one pass of {@link TopicReconciler}: reads, plans, writes, waits until the changed topics are usable, and reads again. */
 record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration usableWithin) {
     ReconcileResult apply(TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
         ReconcileResult first = applyOnce(policies, mode, consents, occasion);
         boolean hasNewReplicas = first.results().stream()
                 .anyMatch(result -> result.step() instanceof TopicStep.ChangeReplicationFactor
                         && result.outcome() == StepResult.Outcome.DONE);
-        // A higher min.insync.replicas waits for the replicas that it needs.
+        // A higher min.insync.replicas is not planned until its replicas exist, so a completed reassignment is
+        // followed by a second pass.
         return hasNewReplicas ? first.then(applyOnce(policies, mode, consents, occasion)) : first;
     }
 
@@ -36,7 +37,7 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
             return new ReconcileResult(before, changes, List.of(), before);
         }
         TopicChangeRun run = new TopicChangeRun(reads, changes);
-        ClusterState after = finish(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
+        ClusterState after = applyAndAwaitUsable(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
                 .brokerConfigs(before.state().brokerConfigs())
                 .build();
         return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
@@ -44,12 +45,12 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
 
     List<StepResult> apply(TopicChanges changes) {
         TopicChangeRun run = new TopicChangeRun(reads, changes);
-        finish(run, () -> reads.state(changes.steps()), topic -> true);
+        applyAndAwaitUsable(run, () -> reads.state(changes.steps()), topic -> true);
         return run.results();
     }
 
     @CanIgnoreReturnValue
-    private ClusterState finish(TopicChangeRun run, Supplier<ClusterState> observer, Predicate<String> withConfigs) {
+    private ClusterState applyAndAwaitUsable(TopicChangeRun run, Supplier<ClusterState> observer, Predicate<String> withConfigs) {
         run.change();
         ClusterState after = run.awaitUsable(observer, withConfigs, time, usableWithin);
         run.compareTopicsOfOthers(after);

@@ -31,6 +31,7 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
         static final Defaults UNKNOWN = new Defaults(OptionalInt.empty(), OptionalInt.empty(), 0);
     }
 
+    /** Whether there is something to choose: the replication factor, or the min ISR of a topic that may get three or more replicas. */
     static boolean isNeeded(Create step) {
         return step.replicationFactor() == Create.CHOSEN
                 || (!step.configs().containsKey(MIN_ISR)
@@ -38,34 +39,39 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
                                 || step.replicationFactor() >= REPLICAS));
     }
 
-    /** The best choice, and then what to try if the cluster rejects it: a value that nobody declared must not prevent the topic. */
+    /**
+     * Returns the preferred choice, followed by those to try if the cluster rejects it. A value that nobody declared must not prevent the
+     * creation of the topic.
+     */
     static List<ReplicaChoice> inOrder(Create step, Defaults cluster) {
-        boolean open = step.replicationFactor() == Create.CHOSEN;
-        int factor = open ? factor(step, cluster) : step.replicationFactor();
+        boolean choosesFactor = step.replicationFactor() == Create.CHOSEN;
+        int factor = choosesFactor ? chooseFactor(step, cluster) : step.replicationFactor();
         int effective =
                 factor == Create.CLUSTER_DEFAULT ? cluster.replicationFactor().orElse(0) : factor;
         List<ReplicaChoice> choices = new ArrayList<>();
+        // Set min ISR 2 only if none is declared, there are enough replicas, and the default is known to be lower.
         if (!step.configs().containsKey(MIN_ISR)
                 && effective >= REPLICAS
                 && cluster.minIsr().orElse(IN_SYNC) < IN_SYNC) {
             choices.add(new ReplicaChoice(factor, OptionalInt.of(IN_SYNC)));
         }
         choices.add(new ReplicaChoice(factor, OptionalInt.empty()));
-        if (open && factor != Create.CLUSTER_DEFAULT) {
+        if (choosesFactor && factor != Create.CLUSTER_DEFAULT) {
             choices.add(new ReplicaChoice(Create.CLUSTER_DEFAULT, OptionalInt.empty()));
-        } else if (open && cluster.replicationFactor().isEmpty()) {
-            // Brokers before 2.4 take no request for the default.
+        } else if (choosesFactor && cluster.replicationFactor().isEmpty()) {
+            // Brokers before 2.4 do not accept a request for the default replication factor.
             choices.add(new ReplicaChoice(REPLICAS, OptionalInt.empty()));
         }
         return choices;
     }
 
-    private static int factor(Create step, Defaults cluster) {
+    private static int chooseFactor(Create step, Defaults cluster) {
         String declared = step.configs().get(MIN_ISR);
         int minIsr = declared == null ? cluster.minIsr().orElse(1) : Integer.parseInt(declared.trim());
         int wanted = Math.max(1, Math.min(Math.max(REPLICAS, minIsr + 1), cluster.brokers()));
         if (cluster.replicationFactor().isEmpty()) {
-            // A default above the number of brokers would not work.
+            // The default is unknown, and may be higher. A default that works cannot exceed the number of brokers, so
+            // the wanted factor is used only if it covers every broker.
             return wanted >= cluster.brokers() ? wanted : Create.CLUSTER_DEFAULT;
         }
         int byDefault = cluster.replicationFactor().getAsInt();
@@ -78,7 +84,7 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
         return new NewTopic(step.topic(), step.partitions(), (short) replicationFactor).configs(configs);
     }
 
-    /** What this adds to the step; empty text if nothing. */
+    /** Describes the chosen values, for the step's result; empty text if there is nothing to mention. */
     String describe(Create step, Defaults cluster) {
         List<String> parts = new ArrayList<>();
         if (step.replicationFactor() == Create.CHOSEN) {

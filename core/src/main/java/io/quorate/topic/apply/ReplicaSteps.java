@@ -21,20 +21,23 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Hands changes of replication factors to the engine, all of a plan together, and one plan at a time. */
+/**
+ * Carries out the steps that change replication factors, by handing them to a {@link TopicReassigner} (the engine). All such steps of a
+ * plan form one reassignment. Each {@link TopicReconciler} has one instance, which runs one reassignment at a time.
+ */
 final class ReplicaSteps {
-    private static final String MISSING =
+    private static final String ENGINE_MISSING =
             "io.quorate:quorate-reassignment is not on the class path; add it to your dependencies";
     private static final String NOT_AT_START = "the start-up check reassigns replicas only if the reconciler"
             + " is built with reassignWithin; use apply instead";
 
     private final BiFunction<TopicReassigner, Map<String, Integer>, TopicReassignment> starts;
-    private final Duration within;
+    private final Duration reassignWithin;
     private @Nullable TopicReassigner engine;
-    private @Nullable TopicReassignment running;
-    private Map<String, Integer> factors = Map.of();
+    private @Nullable TopicReassignment latestReassignment;
+    private Map<String, Integer> latestFactors = Map.of();
 
-    /** When policies are applied: an application that starts must not wait for hours. */
+    /** Whether policies are applied by a start-up check, which must not wait for hours, or by any other call. */
     enum Occasion {
         START_UP,
         ANY_TIME
@@ -44,26 +47,29 @@ final class ReplicaSteps {
     ReplicaSteps(
             @Nullable TopicReassigner engine,
             BiFunction<TopicReassigner, Map<String, Integer>, TopicReassignment> starts,
-            Duration within) {
+            Duration reassignWithin) {
         this.engine = engine;
         this.starts = starts;
-        this.within = within;
+        this.reassignWithin = reassignWithin;
     }
 
-    /** Leaves out of a plan what cannot be done, so that it says so before anything is changed. */
+    /**
+     * Returns the plan without its changes of replication factors if they cannot run: there is no engine, or this is a start-up check
+     * without {@code reassignWithin}. Their drifts are listed as left out, so the plan gives the reason before anything is changed.
+     */
     TopicChanges possible(TopicReport report, TopicChanges changes, Occasion occasion) {
         Set<TopicStep> replicas = changes.steps().stream()
                 .filter(TopicStep.ChangeReplicationFactor.class::isInstance)
                 .collect(Collectors.toSet());
-        boolean isUnwanted = occasion == Occasion.START_UP && within.isZero();
-        if (replicas.isEmpty() || (!isUnwanted && engine().isPresent())) {
+        boolean isStartUpWithoutWait = occasion == Occasion.START_UP && reassignWithin.isZero();
+        if (replicas.isEmpty() || (!isStartUpWithoutWait && engine().isPresent())) {
             return changes;
         }
         Set<String> topics = replicas.stream().map(TopicStep::topic).collect(Collectors.toSet());
         List<TopicChanges.LeftOut> leftOut = new ArrayList<>(changes.leftOut());
         report.drifts().stream()
                 .filter(drift -> drift instanceof TopicDrift.ReplicationFactor && topics.contains(drift.topic()))
-                .map(drift -> new TopicChanges.LeftOut(drift, isUnwanted ? NOT_AT_START : MISSING))
+                .map(drift -> new TopicChanges.LeftOut(drift, isStartUpWithoutWait ? NOT_AT_START : ENGINE_MISSING))
                 .forEach(leftOut::add);
         return new TopicChanges(
                 changes.clusterId(),
@@ -85,14 +91,16 @@ final class ReplicaSteps {
     }
 
     Duration within() {
-        return within;
+        return reassignWithin;
     }
 
     synchronized Optional<TopicReassignment> running() {
-        return Optional.ofNullable(running);
+        return Optional.ofNullable(latestReassignment);
     }
 
-    /** Begins what is wanted, waits as long as was asked for, and says how each step stands. */
+    /**
+     * Starts one reassignment for all steps, waits up to {@code reassignWithin} for its end, and returns the outcome of each step so far.
+     */
     List<StepResult> reassign(List<TopicStep.ChangeReplicationFactor> steps) {
         if (steps.isEmpty()) {
             return List.of();
@@ -102,18 +110,18 @@ final class ReplicaSteps {
                         TopicStep.ChangeReplicationFactor::topic, TopicStep.ChangeReplicationFactor::to));
         TopicReassignment reassignment;
         try {
-            reassignment = start(wanted);
+            reassignment = startOrJoin(wanted);
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException | IllegalArgumentException | IllegalStateException e) {
             return results(steps, Outcome.NOT_REASSIGNED, Reasons.causedBy(String.valueOf(e.getMessage()), e));
         }
-        Optional<TopicReassignment.Result> end = reassignment.await(within);
+        Optional<TopicReassignment.Result> end = reassignment.await(reassignWithin);
         Map<String, String> refused = reassignment.refused();
         return steps.stream()
                 .map(step -> Optional.ofNullable(refused.get(step.topic()))
                         .map(why -> new StepResult(step, Outcome.NOT_REASSIGNED, why))
-                        .orElseGet(() -> end.map(result -> ended(step, result))
+                        .orElseGet(() -> end.map(result -> resultAfterEnd(step, result))
                                 .orElseGet(() -> new StepResult(
                                         step,
                                         Outcome.REASSIGNING,
@@ -121,8 +129,8 @@ final class ReplicaSteps {
                 .toList();
     }
 
-    /** One that failed does not undo the others. */
-    private static StepResult ended(TopicStep step, TopicReassignment.Result result) {
+    /** Returns the result of a step whose reassignment has ended. If the result names failed topics, all other topics have succeeded. */
+    private static StepResult resultAfterEnd(TopicStep step, TopicReassignment.Result result) {
         String why = result.undone().get(step.topic());
         return why != null
                 ? new StepResult(step, Outcome.NOT_REASSIGNED, why)
@@ -132,18 +140,18 @@ final class ReplicaSteps {
                         result.describe());
     }
 
-    /** Whoever applies the same again while it is being done joins in. */
-    private synchronized TopicReassignment start(Map<String, Integer> wanted) {
-        if (running != null && running.await(Duration.ZERO).isEmpty()) {
-            if (factors.entrySet().containsAll(wanted.entrySet())) {
-                return running;
+    /** Starts a reassignment, or returns the running one if it covers all wanted factors. Throws if a different one is running. */
+    private synchronized TopicReassignment startOrJoin(Map<String, Integer> wanted) {
+        if (latestReassignment != null && latestReassignment.await(Duration.ZERO).isEmpty()) {
+            if (latestFactors.entrySet().containsAll(wanted.entrySet())) {
+                return latestReassignment;
             }
             throw new IllegalStateException(
                     "Replicas of other topics are being reassigned; apply again when that has finished");
         }
-        TopicReassignment begun = starts.apply(engine().orElseThrow(() -> new IllegalStateException(MISSING)), wanted);
-        running = begun;
-        factors = wanted;
+        TopicReassignment begun = starts.apply(engine().orElseThrow(() -> new IllegalStateException(ENGINE_MISSING)), wanted);
+        latestReassignment = begun;
+        latestFactors = wanted;
         return begun;
     }
 

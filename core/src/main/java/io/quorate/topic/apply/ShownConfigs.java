@@ -7,9 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Chooses the configs of a topic that a person wants to see: all that somebody has set anywhere, and those that decide about records. */
+/**
+ * Selects the configs that {@link TopicOperations#configs} returns: those that are set on the topic or the brokers, and a few that affect
+ * durability and retention even at their defaults.
+ */
 final class ShownConfigs {
-    /** Brokers call a retention that follows {@code log.retention.hours} a default, whatever its value. */
+    /** Retention is included because brokers report a value that comes from {@code log.retention.hours} as a default, whatever it is. */
     private static final Set<String> ALWAYS = Set.of(
             "min.insync.replicas",
             "unclean.leader.election.enable",

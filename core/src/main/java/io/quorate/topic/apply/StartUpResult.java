@@ -113,14 +113,14 @@ public final class StartUpResult implements OperationResult {
             throw new TopicsViolatedException(
                     details.after(),
                     Reasons.from(
-                            "cluster " + details.after().state().clusterId() + findings() + lenientSetting(),
+                            "cluster " + details.after().state().clusterId() + findings() + hintToTolerateViolations(),
                             describe()));
         }
         return this;
     }
 
-    /** Names the setting only if it would let the application start. */
-    private String lenientSetting() {
+    /** Returns a hint on how to tolerate the violations, but only if that would let the application start; otherwise empty text. */
+    private String hintToTolerateViolations() {
         if (violations.stream()
                 .allMatch(drift -> policies.failingIfUnsafe().isHarmful(drift)
                         && drift.describe().contains("min.insync.replicas"))) {
@@ -147,7 +147,7 @@ public final class StartUpResult implements OperationResult {
             return "Kafka topics were checked, with warnings" + cluster + findings();
         }
         return "Kafka topics are as declared (" + details.after().comparedTopics() + " checked)"
-                + steps(true).map(step -> "\n" + step).collect(Collectors.joining());
+                + describeSteps(true).map(step -> "\n" + step).collect(Collectors.joining());
     }
 
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
@@ -161,8 +161,8 @@ public final class StartUpResult implements OperationResult {
         Set<String> declared = policies.topics();
         // What stops the application comes first, and its own topics before others.
         Map<String, String> byTopic = new LinkedHashMap<>();
-        list(violations, declared, drift -> drift.describe() + "\n    -> " + remedy(drift), byTopic);
-        list(
+        addLinesByTopic(violations, declared, drift -> drift.describe() + "\n    -> " + remedy(drift), byTopic);
+        addLinesByTopic(
                 warnings,
                 declared,
                 drift -> "warning: " + drift.describe()
@@ -174,13 +174,13 @@ public final class StartUpResult implements OperationResult {
         return Stream.of(
                         byTopic.entrySet().stream().map(topic -> topic.getKey() + topic.getValue()),
                         notes().stream(),
-                        steps(true))
+                        describeSteps(true))
                 .flatMap(Function.identity())
                 .map(text -> "\n\n" + text)
                 .collect(Collectors.joining());
     }
 
-    private static void list(
+    private static void addLinesByTopic(
             List<TopicDrift> drifts,
             Set<String> declared,
             Function<TopicDrift, String> text,
@@ -217,7 +217,7 @@ public final class StartUpResult implements OperationResult {
                 .anyMatch(step -> !step.isSuccess() && step.step().topic().equals(drift.topic()));
     }
 
-    private Stream<String> steps(boolean done) {
+    private Stream<String> describeSteps(boolean done) {
         List<StepResult> steps = details.results().stream()
                 .filter(step -> step.isSuccess() == done)
                 .toList();
@@ -229,12 +229,12 @@ public final class StartUpResult implements OperationResult {
         Stream<String> unchecked = state.topicVisibility().gap().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .map(gap -> "Rules and patterns were not verified for all topics: " + gap.cause() + ".");
-        return Stream.of(steps(false), details.streamsWarnings(), unchecked, singleReplicas(state).stream())
+        return Stream.of(describeSteps(false), details.streamsWarnings(), unchecked, singleReplicaWarning(state).stream())
                 .flatMap(Function.identity())
                 .toList();
     }
 
-    private Optional<String> singleReplicas(ClusterState state) {
+    private Optional<String> singleReplicaWarning(ClusterState state) {
         List<String> topics = policies.policies().stream()
                 .filter(policy -> policy.replicationFactor().isEmpty())
                 .flatMap(policy -> policy.topic().flatMap(state::topic).stream())

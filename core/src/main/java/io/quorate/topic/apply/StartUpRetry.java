@@ -15,80 +15,90 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** Decides whether another attempt of a start-up check may find something else. One instance serves one check. */
+/**
+ * Decides after each attempt of a start-up check whether {@link TopicStartUp} should try again, because another attempt may have a
+ * different result. An instance counts its retries, so it serves only one check.
+ */
 final class StartUpRetry {
-    /** A plan may be stale because one of its two reads met a broker that lags: another attempt plans again. */
+    /** Outcomes that are worth a retry. A step may be refused as stale only because one of its two reads met a broker that lags. */
     private static final Set<StepResult.Outcome> TRANSIENT =
             Set.of(StepResult.Outcome.UNREACHABLE, StepResult.Outcome.NOT_USABLE_YET, StepResult.Outcome.REFUSED_STALE);
 
-    /** Any broker may respond, and one may not yet know what another instance changed a moment ago. */
+    /** How often a drift is read again before it counts. The broker that responds may not yet know what another instance just changed. */
     private static final int CONFIRMATIONS = 2;
 
     private final Mode mode;
     private final boolean waitsForOthers;
     private final Predicate<TopicDrift> matters;
-    private int unconfirmed;
+    private int confirmationsLeft;
 
     private StartUpRetry(Mode mode, boolean waitsForOthers, Predicate<TopicDrift> matters) {
         this.mode = mode;
         this.waitsForOthers = waitsForOthers;
         this.matters = matters;
-        this.unconfirmed = waitsForOthers ? 0 : CONFIRMATIONS;
+        this.confirmationsLeft = waitsForOthers ? 0 : CONFIRMATIONS;
     }
 
-    /** In mode {@code VALIDATE}, waits until something else has created the missing topics. */
+    /** For {@link TopicReconciler#start}. In mode {@code VALIDATE}, retries until another client has created the missing topics. */
     static StartUpRetry waitingForTopics(Mode mode) {
         return new StartUpRetry(mode, true, drift -> true);
     }
 
-    /** Gives up on a harmful drift once further reads have confirmed it. */
+    /** For {@link TopicReconciler#ensure}. Gives up on a harmful drift once further reads have confirmed it. */
     static StartUpRetry confirming(TopicPolicies policies, Mode mode) {
         return new StartUpRetry(mode, false, policies::isHarmful);
     }
 
-    /** Only a caller that has asked to wait does so for a listener with the wrong protocol. */
+    /**
+     * Whether to retry after the cluster could not be read, which is done only if it was unreachable. If the cause is known to be lasting,
+     * such as a listener with the wrong protocol, only {@link #waitingForTopics} retries.
+     */
     boolean waitsAfter(ClusterObservationException failure) {
         return failure.gap().kind() == Gap.Kind.UNREACHABLE && (waitsForOthers || !AdminErrors.isDefinite(failure));
     }
 
-    /** Empty if another attempt would find the same. */
+    /** Returns the reason to try again, or empty if another attempt would find the same. A call may use up one of the confirmations. */
     Optional<String> reason(ReconcileResult result) {
-        List<TopicDrift> open =
+        List<TopicDrift> relevantDrifts =
                 result.after().violations().stream().filter(matters).toList();
-        if (!waitsForOthers && open.isEmpty()) {
-            // Somebody else's topic is being created or deleted, which a strict caller would count.
-            return describe(result.after().violations().stream()
+        if (!waitsForOthers && relevantDrifts.isEmpty()) {
+            // Nothing harmful is left. Still read again if a topic vanished during the read: another client is
+            // creating or deleting it, and a caller that fails on every drift would count that.
+            return describeFirst(result.after().violations().stream()
                             .filter(drift -> drift instanceof TopicDrift.NotReadable unread
                                     && unread.gap().kind() == Gap.Kind.VANISHED))
-                    .filter(any -> unconfirmed-- > 0);
+                    .filter(any -> confirmationsLeft-- > 0);
         }
-        if (!waitsForOthers && isRejectedForGood(open, result)) {
+        if (!waitsForOthers && isRejectedForGood(relevantDrifts, result)) {
             return Optional.empty();
         }
         return result.results().stream()
                 .filter(step -> TRANSIENT.contains(step.outcome()))
                 .map(StepResult::describe)
                 .findFirst()
-                .or(() -> describe(open.stream().filter(drift -> mayPass(drift, result))))
-                .or(() -> unconfirmed-- > 0 ? describe(open.stream()) : Optional.empty());
+                .or(() -> describeFirst(relevantDrifts.stream().filter(drift -> mayBeTemporary(drift, result))))
+                .or(() -> confirmationsLeft-- > 0 ? describeFirst(relevantDrifts.stream()) : Optional.empty());
     }
 
-    /** Another attempt could only hide the reason: a broker mutes the connection of a client that exceeded its quota. */
-    private static boolean isRejectedForGood(List<TopicDrift> open, ReconcileResult result) {
+    /**
+     * Whether the creation of a topic was denied or rejected, and no missing topic only waits for more brokers. Another attempt could then
+     * only hide the reason: a broker mutes the connection of a client that exceeded its quota.
+     */
+    private static boolean isRejectedForGood(List<TopicDrift> relevantDrifts, ReconcileResult result) {
         return result.results().stream()
                         .anyMatch(step -> step.step() instanceof TopicStep.Create
                                 && (step.outcome() == StepResult.Outcome.DENIED
                                         || step.outcome() == StepResult.Outcome.REFUSED_BY_BROKER))
-                && open.stream()
+                && relevantDrifts.stream()
                         .noneMatch(drift ->
                                 drift instanceof TopicDrift.Missing missing && needsMoreBrokers(missing, result));
     }
 
-    private static Optional<String> describe(Stream<TopicDrift> drifts) {
+    private static Optional<String> describeFirst(Stream<TopicDrift> drifts) {
         return drifts.findFirst().map(drift -> drift.topic() + ": " + drift.describe());
     }
 
-    private boolean mayPass(TopicDrift drift, ReconcileResult result) {
+    private boolean mayBeTemporary(TopicDrift drift, ReconcileResult result) {
         if (drift instanceof TopicDrift.NotReadable unread) {
             return unread.gap().kind() == Gap.Kind.UNREACHABLE || unread.gap().kind() == Gap.Kind.VANISHED;
         }

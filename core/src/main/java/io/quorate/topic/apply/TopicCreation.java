@@ -16,7 +16,7 @@ import org.apache.kafka.common.KafkaException;
 
 /** Creates or validates the topics of one plan, with the replicas that {@link ReplicaChoice} gives them. */
 final class TopicCreation {
-    /** A read-only principal is denied every preview, one request at a time. */
+    /** Limits the previews of a validation, because a read-only principal is denied each of them, and each costs a request. */
     private static final int PREVIEWS_TO_VALIDATE = 3;
 
     private final AdminCalls calls;
@@ -31,32 +31,38 @@ final class TopicCreation {
         this.state = state;
     }
 
-    /** Returns the failures. */
+    /**
+     * Creates or validates the topics, and returns the error of each step that failed. If the cluster rejects a topic, the step's next
+     * {@link ReplicaChoice} is tried.
+     */
     Map<TopicStep, KafkaException> create(List<Create> steps) {
         Map<TopicStep, KafkaException> failures = new HashMap<>();
-        List<Create> open = steps.stream().filter(ReplicaChoice::isNeeded).toList();
+        List<Create> needingChoice = steps.stream().filter(ReplicaChoice::isNeeded).toList();
         try {
-            if (!open.isEmpty() && defaults.equals(Defaults.UNKNOWN)) {
+            if (!needingChoice.isEmpty() && defaults.equals(Defaults.UNKNOWN)) {
                 defaults = new DefaultsReader(calls, state)
-                        .read(open.stream()
+                        .read(needingChoice.stream()
                                 .map(Create::topic)
-                                .limit(mode == WriteMode.APPLY ? open.size() : PREVIEWS_TO_VALIDATE)
+                                .limit(mode == WriteMode.APPLY ? needingChoice.size() : PREVIEWS_TO_VALIDATE)
                                 .toList());
             }
         } catch (KafkaException e) {
-            open.forEach(step -> failures.put(step, e));
+            needingChoice.forEach(step -> failures.put(step, e));
         }
         List<Create> left =
                 steps.stream().filter(step -> !failures.containsKey(step)).toList();
         // A rejection proves that nothing was created, so the next choice needs no read.
         for (int rank = 0; !left.isEmpty(); rank++) {
-            left = create(left, rank, failures);
+            left = createWithChoice(left, rank, failures);
         }
         return failures;
     }
 
-    /** Returns the steps that were rejected and have another choice. */
-    private List<Create> create(List<Create> steps, int rank, Map<TopicStep, KafkaException> failures) {
+    /**
+     * Sends each step with its choice at index {@code rank}, and updates {@code failures}. Returns the steps that were rejected and have
+     * another choice.
+     */
+    private List<Create> createWithChoice(List<Create> steps, int rank, Map<TopicStep, KafkaException> failures) {
         Map<String, KafkaException> errors = calls.topics()
                 .create(
                         steps.stream()

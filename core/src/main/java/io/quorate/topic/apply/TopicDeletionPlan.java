@@ -105,7 +105,10 @@ public final class TopicDeletionPlan implements Plan {
         return idle.filter(age -> age.toMinutes() < 1).isPresent();
     }
 
-    /** Why this plan does not hold any more. A producer that it shows may continue, or its topic could never be deleted. */
+    /**
+     * Returns why this plan is outdated, given a new plan for the same topic. New records do not count if this plan already warns of a
+     * running producer; otherwise a topic with a producer could never be deleted.
+     */
     List<String> outdatedBy(TopicDeletionPlan now) {
         List<String> problems = new ArrayList<>(DeletionRules.since(records, now.records));
         now.activeGroups.stream()

@@ -38,7 +38,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.LoggerFactory;
 
-/** The writes of {@link TopicOperations}. */
+/**
+ * Creates, changes or deletes one topic, for {@link TopicOperations} and {@link TopicDeletion}. A write that is refused or fails throws
+ * {@link TopicOperationException}.
+ */
 final class TopicEdits {
     /** Explains a topic that the controller will not create and that brokers do not know. It has no final period. */
     static final String DELETION_MAY_HANG =
@@ -58,22 +61,25 @@ final class TopicEdits {
     }
 
     Topic create(NewTopic topic) {
-        send(topic).ifPresent(exists -> {
+        createOrReturnExistsError(topic).ifPresent(exists -> {
             throw exists;
         });
-        return readBack(topic.name());
+        return awaitLeaders(topic.name());
     }
 
     boolean createIfMissing(NewTopic topic) {
-        if (send(topic).isPresent()) {
+        if (createOrReturnExistsError(topic).isPresent()) {
             return false;
         }
-        readBack(topic.name());
+        awaitLeaders(topic.name());
         return true;
     }
 
-    /** Returns an error if a topic of that name exists, and is not known to be the result of this call. Throws any other. */
-    private Optional<TopicOperationException> send(NewTopic topic) {
+    /**
+     * Creates the topic. If a topic of that name exists and is not known to be the result of this call, the error is returned, so that the
+     * caller can ignore it. Any other error is thrown.
+     */
+    private Optional<TopicOperationException> createOrReturnExistsError(NewTopic topic) {
         String name = topic.name();
         refuseInternal("create", name, "the brokers create it with the settings that they need");
         // With ZooKeeper, the controller says that a topic exists until its deletion has ended, so the creation is
@@ -108,9 +114,9 @@ final class TopicEdits {
 
     private Creation createUnlessVisible(NewTopic topic) {
         String name = topic.name();
-        // Without this, a topic that was there all along would look like the result of a write that timed out.
+        // Read first. Otherwise a topic that existed all along would look like the result of a write that timed out.
         if (lookup.read(name, "create topic " + name).topic(name).isPresent()) {
-            return Creation.found(exists(name));
+            return Creation.found(alreadyExistsError(name));
         }
         List<String> doubts = new ArrayList<>();
         try {
@@ -146,7 +152,7 @@ final class TopicEdits {
         }
     }
 
-    private static TopicOperationException exists(String name) {
+    private static TopicOperationException alreadyExistsError(String name) {
         return new TopicOperationException(
                 Reasons.typed(
                         "Did not create topic " + name
@@ -156,7 +162,7 @@ final class TopicEdits {
     }
 
     @CanIgnoreReturnValue
-    private Topic readBack(String name) {
+    private Topic awaitLeaders(String name) {
         Poller.Result<Optional<Topic>> seen;
         try {
             seen = Poller.every(Duration.ofMillis(50), Time.system())
@@ -184,7 +190,7 @@ final class TopicEdits {
         List<String> warnings = TopicReaders.ifStreamsIsUsed(calls, Set.of(topic))
                 .map(readers -> readers.growthWarnings(topic))
                 .orElse(List.of());
-        Topic seen = existing("add partitions to", topic);
+        Topic seen = requireExisting("add partitions to", topic);
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
                     Reasons.typed(
@@ -211,7 +217,7 @@ final class TopicEdits {
 
     void delete(String topic, Uuid id) {
         refuseInternal("delete", topic, "the state of every client would be lost");
-        Topic seen = existing("delete", topic);
+        Topic seen = requireExisting("delete", topic);
         if (seen.id().equals(Uuid.ZERO_UUID)) {
             throw new TopicOperationException(
                     "Did not delete topic " + topic + ": " + DeletionRules.NO_TOPIC_IDS + ".", null);
@@ -269,6 +275,8 @@ final class TopicEdits {
                 () -> {
                     ClusterState now = lookup.named(Set.of(topic));
                     ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
+                    // The write may be repeated only if the configs are as before, and it still endangers no eligible
+                    // leader replicas.
                     return configs == null
                             ? Recheck.UNKNOWN
                             : Recheck.of(
@@ -281,7 +289,7 @@ final class TopicEdits {
                 });
     }
 
-    private Topic existing(String action, String topic) {
+    private Topic requireExisting(String action, String topic) {
         return lookup.read(topic, action + " topic " + topic)
                 .topic(topic)
                 .orElseThrow(() -> lookup.absent(action, topic));

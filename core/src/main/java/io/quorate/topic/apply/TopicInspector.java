@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.apache.kafka.common.KafkaException;
 
-/** Reads what {@link UsageRules} need. */
+/** Implements {@link TopicReconciler#inspect}: reads the topics that an application uses, and has {@link UsageRules} judge them. */
 record TopicInspector(TopicUsage usage, TopicReads reads) {
     TopicInspection inspect() {
         ClusterState state = reads.state(UsageRules.topicsToRead(usage));
@@ -24,7 +24,10 @@ record TopicInspector(TopicUsage usage, TopicReads reads) {
         return new TopicInspection(warnings, rules.declarations());
     }
 
-    /** A Streams application may create topics that begin with its id. */
+    /**
+     * Reads the cluster's default replication factor. The previewed topic name begins with the application id, because a Streams
+     * application is allowed to create such topics.
+     */
     private OptionalInt defaultFactor(String application, ClusterState state) {
         try {
             return new DefaultsReader(reads.calls(), state)

@@ -27,7 +27,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of {@link TopicOperations}, and its errors. */
+/**
+ * Reads topics and their offsets for {@link TopicOperations}, {@link TopicEdits} and {@link DeletionReader}, and builds the exceptions for
+ * topics that are missing or unreadable.
+ */
 final class TopicLookup {
     private final AdminCalls calls;
 
@@ -43,14 +46,17 @@ final class TopicLookup {
         return read(topic, "describe topic " + topic);
     }
 
-    /** The action is what the error says was not done. */
+    /** Reads a topic, and throws if it is unreadable; a missing topic is no error. The message begins with "Did not" and the action. */
     ClusterState read(String topic, String action) {
         ClusterState state = named(Set.of(topic));
         complete(state.topics().gaps(), action);
         return state;
     }
 
-    /** Only a topic with a replica out of sync can be in a reassignment, so the controller is usually not asked. */
+    /**
+     * Returns the state with the ongoing reassignments of its topics. Only a topic with a replica out of sync can be in a reassignment, so
+     * the controller is usually not asked.
+     */
     ClusterState withTargets(ClusterState state) {
         List<Topic> outOfSync = state.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> !topic.partitions().stream().allMatch(Partition::isFullyInSync))
@@ -122,7 +128,10 @@ final class TopicLookup {
         return named(names, Set.of());
     }
 
-    /** Lists the topics only after a miss: a listing shows whether another broker already knows the topic. */
+    /**
+     * Reads topics and their configs by name. If a name yields neither a value nor a gap, the read is repeated with a listing of all
+     * topics, which shows whether another broker already knows the topic.
+     */
     ClusterState named(Set<String> names, Set<String> configKeys) {
         ClusterObserver.Builder observer = observer(Section.TOPIC_CONFIGS, Section.FEATURES)
                 .withoutVisibilityCheck()

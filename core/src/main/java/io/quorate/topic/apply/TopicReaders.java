@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The visible groups and Kafka Streams applications that depend on topics. */
+/** Finds the visible groups and Kafka Streams applications that read a topic, for the warnings before it is deleted or gets partitions. */
 final class TopicReaders {
     static final String UNSEEN = "readers without a group cannot be seen";
 
@@ -29,7 +29,7 @@ final class TopicReaders {
         this.streams = new StreamsApplications(groups.orElse(Map.of()).keySet(), topics.orElse(Set.of()));
     }
 
-    /** Needs no ACL: Kafka leaves out what the principal may not describe. */
+    /** Lists the topic names. This needs no ACL: Kafka leaves out what the principal may not describe. */
     static Observed<Set<String>> topics(AdminCalls calls) {
         return calls.topics().names().observed("topics");
     }
@@ -43,7 +43,7 @@ final class TopicReaders {
                 .build();
     }
 
-    /** For callers that otherwise read no groups: does so only if a topic of Kafka Streams is visible. */
+    /** Reads the groups only if an internal topic of Kafka Streams is visible. For callers that need the groups for nothing else. */
     static Optional<TopicReaders> ifStreamsIsUsed(AdminCalls calls, Collection<String> names) {
         Observed<Set<String>> topics = topics(calls);
         return topics.orElse(Set.of()).stream().anyMatch(StreamsApplications::isInternal)
@@ -51,7 +51,7 @@ final class TopicReaders {
                 : Optional.empty();
     }
 
-    /** The clauses that follow a step that adds partitions. */
+    /** Describes who reads a topic, as clauses to append to the description of a step that adds partitions. */
     GrowthWarning describeGrowth(String topic) {
         List<String> ids = of(topic).stream().map(Text::printable).toList();
         String text = (ids.isEmpty() ? "; no visible group reads it" : "; it is read by " + Text.named("group", ids))

@@ -37,10 +37,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The reads of one run, and its deadline.
+ * Reads the cluster for one call of {@link TopicReconciler}, and keeps all reads within the deadline of that call, if it has one.
  *
- * <p>A start-up check runs in every instance of every application, with its ACLs. It therefore asks only for what was declared, and
- * lists topics only for patterns, owned names and rules for the whole cluster.
+ * <p>A start-up check ({@code declaredOnly}) runs in every instance of every application, with the ACLs of that application. It therefore
+ * asks only for what was declared, and lists topics only for patterns, owned names and rules for the whole cluster.
  */
 final class TopicReads {
     private static final Duration MAX_RESERVE = Duration.ofSeconds(2);
@@ -63,7 +63,10 @@ final class TopicReads {
         this.start = time.nanos();
     }
 
-    /** For a tool, which also reports undeclared configs and colliding names. */
+    /**
+     * For {@code observe}, {@code plan} and {@code apply}. Unlike a start-up check, these also report undeclared configs and colliding
+     * names.
+     */
     static TopicReads complete(AdminCalls calls, Time time) {
         return new TopicReads(calls, time, false, Optional.empty());
     }
@@ -72,7 +75,7 @@ final class TopicReads {
         return new TopicReads(calls, time, true, Optional.empty());
     }
 
-    /** Calls get a third of the timeout at most, so that several attempts fit. */
+    /** Returns a copy with a deadline that counts from now. Each call gets at most a third of the limit, so that several attempts fit. */
     TopicReads within(Duration limit) {
         Duration callTimeout =
                 Collections.min(List.of(calls.callTimeout(), limit.dividedBy(3).plusMillis(1)));
@@ -83,7 +86,7 @@ final class TopicReads {
                 Optional.of(limit));
     }
 
-    /** A start-up check does not, so that a frozen broker cannot hold it up. */
+    /** Whether the defaults of every broker are normally read. A start-up check avoids that, so that a frozen broker cannot hold it up. */
     boolean asksAllBrokers() {
         return !declaredOnly;
     }
@@ -105,6 +108,10 @@ final class TopicReads {
                 .map(left -> left.isNegative() ? Duration.ZERO : left);
     }
 
+    /**
+     * Reads the topics, and compares them with the policies. What only some drifts need is read afterwards, if there is such a drift:
+     * further configs and the features (in a start-up check), broker defaults, and the groups that read a topic.
+     */
     TopicReport report(TopicPolicies policies, Mode mode) {
         TopicReport report = validate(policies, state(policies));
         Set<String> risky = report.violations().stream()
@@ -124,7 +131,10 @@ final class TopicReads {
         return calls().configs().withBrokerValues(state, InheritedConfigs.brokerKeys()::contains);
     }
 
-    /** Only a warning depends on the groups, so they need not be readable. That takes every broker, so a start-up asks only if it may add partitions. */
+    /**
+     * Adds to the report the groups that read each topic with too few partitions. Only a warning depends on the groups, so they need not be
+     * readable. Reading them involves every broker, so a start-up check does it only if its mode may add partitions.
+     */
     private TopicReport withReaders(TopicReport report, Mode mode) {
         List<TopicDrift> growing = report.drifts().stream()
                 .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline())
@@ -145,7 +155,10 @@ final class TopicReads {
                 report.comparedTopics());
     }
 
-    /** At start-up, a slow coordinator must leave time for the change itself. */
+    /**
+     * Reads the groups if Kafka Streams is in use. The call timeout is cut to a quarter, so that a slow group coordinator leaves a start-up
+     * check time for the change itself.
+     */
     Optional<TopicReaders> streamsReaders(Collection<String> topics) {
         return TopicReaders.ifStreamsIsUsed(
                 new AdminCalls(
@@ -171,9 +184,13 @@ final class TopicReads {
                 || (drift instanceof TopicDrift.Config config && config.key().equals(ReplicaChoice.MIN_ISR));
     }
 
-    /** Lists reassignments only if a replica is out of sync, as one that is being added is. */
+    /**
+     * Compares a state with the policies, allowing for ongoing reassignments. These are listed only if the policies may concern replicas
+     * and a replica is out of sync, as one that is being added is. If a drift may come from a reassignment that has just ended, the topics
+     * are read again for up to {@link #METADATA_LAG}.
+     */
     TopicReport validate(TopicPolicies policies, ClusterState state) {
-        List<Topic> unsettled = unsettled(state);
+        List<Topic> unsettled = topicsWithOutOfSyncReplicas(state);
         if (unsettled.isEmpty() || !declaresReplicas(policies)) {
             return policies.validate(state);
         }
@@ -191,13 +208,16 @@ final class TopicReads {
                 .timeout(waitAtMost(METADATA_LAG))
                 .until(
                         "the end of a reassignment",
-                        () -> withMoves(state(policies, withConfigs), moves),
+                        () -> withAccumulatedMoves(state(policies, withConfigs), moves),
                         again -> !mayBeStale(policies, again))
                 .last());
     }
 
-    /** Keeps the moves of earlier listings, because a broker may still describe their old replicas. */
-    private ClusterState withMoves(ClusterState state, Map<TopicPartition, OngoingReassignment> moves) {
+    /**
+     * Lists the reassignments, adds them to {@code moves}, and returns the state with all of {@code moves}. Those of earlier listings are
+     * kept, because a broker may still describe their old replicas.
+     */
+    private ClusterState withAccumulatedMoves(ClusterState state, Map<TopicPartition, OngoingReassignment> moves) {
         calls().replicas()
                 .ongoing(state.topics().orElse(Map.of()).values())
                 .orElse(List.of())
@@ -221,7 +241,7 @@ final class TopicReads {
         return false;
     }
 
-    private static List<Topic> unsettled(ClusterState state) {
+    private static List<Topic> topicsWithOutOfSyncReplicas(ClusterState state) {
         return state.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> IntStream.range(0, topic.partitionCount())
                         .anyMatch(index -> topic.inSyncCount(index) < topic.replicationFactor(index)))
@@ -246,7 +266,7 @@ final class TopicReads {
         return state(policies, Set.of());
     }
 
-    /** {@code detailed} get their configs read, whatever is declared. */
+    /** Reads the topics that the policies concern. The configs of the topics in {@code detailed} are read even if none is declared. */
     private ClusterState state(TopicPolicies policies, Set<String> detailed) {
         Set<String> names = new HashSet<>(policies.topics());
         policies.policies().forEach(policy -> names.addAll(policy.coPartitionedWith()));
@@ -259,7 +279,8 @@ final class TopicReads {
         if (declaredOnly && !isOpenEnded(policies)) {
             observer.withoutListing();
         }
-        // Rules for the whole cluster, which concern any name, and patterns may apply to hidden topics.
+        // Check for hidden topics only if patterns or rules for the whole cluster may apply to them. Such rules
+        // concern any name, even the empty one.
         return (policies.concerns("") || hasPatterns(policies) ? observer : observer.withoutVisibilityCheck())
                 .build()
                 .observe();
@@ -292,7 +313,7 @@ final class TopicReads {
 
     ClusterState state(Set<String> names) {
         ClusterState state = observer(names, false).withoutListing().build().observe();
-        List<Topic> unsettled = unsettled(state);
+        List<Topic> unsettled = topicsWithOutOfSyncReplicas(state);
         return unsettled.isEmpty()
                 ? state
                 : state.toBuilder()
@@ -322,6 +343,7 @@ final class TopicReads {
         return nearest;
     }
 
+    /** Whether the policies concern topics that they do not name: by rules for the whole cluster, patterns or owned names. */
     private static boolean isOpenEnded(TopicPolicies policies) {
         return policies.concerns("")
                 || hasPatterns(policies)

@@ -404,7 +404,10 @@ public final class TopicReconciler {
                         : startUp);
     }
 
-    /** A check that blocks is diagnosed after its last attempt, so that the attempts have all of its time. */
+    /**
+     * Runs a start-up check, with the connection diagnosis if that is enabled. A check in the background is diagnosed per attempt. A check
+     * that blocks is diagnosed only after its last attempt, so that the attempts can use the whole timeout.
+     */
     private TopicStartUp startUp(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy) {
         return policy instanceof StartUpPolicy.ContinueAndRetry
                 ? TopicStartUp.start(() -> diagnosed(attempt), retry, policy, time)

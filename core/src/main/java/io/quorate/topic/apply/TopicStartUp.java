@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicStartUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicStartUp.class);
-    private static final Duration LONGEST = Duration.ofDays(1);
-    /** From 200 ms to 10 s, as clients reconnect in our presets, and half of it more or less at random. */
+    private static final Duration BACKGROUND_TIMEOUT = Duration.ofDays(1);
+    /** Grows from 200 ms to 10 s, like the reconnect backoff of the client presets, with a random jitter of up to 50 %. */
     private static final IntervalFunction PAUSE = RequiredJar.RESILIENCE4J.call(() ->
             IntervalFunction.ofExponentialRandomBackoff(Duration.ofMillis(200), 2.0, 0.5, Duration.ofSeconds(10)));
 
@@ -85,12 +85,12 @@ public final class TopicStartUp implements AutoCloseable {
     private void tryInBackground(StartUpListener listener) {
         try {
             ReconcileResult result =
-                    tryFor(LONGEST, (attempts, reason) -> tell(() -> listener.failed(attempts, reason)));
+                    tryFor(BACKGROUND_TIMEOUT, (attempts, reason) -> notifyListener(() -> listener.failed(attempts, reason)));
             completion.complete(result);
-            tell(() -> listener.ended(result));
+            notifyListener(() -> listener.ended(result));
         } catch (RuntimeException e) {
             completion.completeExceptionally(e);
-            tell(() -> listener.gaveUp(e));
+            notifyListener(() -> listener.gaveUp(e));
         }
     }
 
@@ -117,6 +117,7 @@ public final class TopicStartUp implements AutoCloseable {
     private Attempt tryOnce() {
         try {
             ReconcileResult result = attempt.get();
+            // Keep the steps that earlier attempts completed, so that the final result lists every change.
             ReconcileResult whole =
                     latest == null || latest.doneOnly().results().isEmpty()
                             ? result
@@ -125,7 +126,7 @@ public final class TopicStartUp implements AutoCloseable {
             return new Attempt(() -> whole, retry.reason(result));
         } catch (ClusterObservationException e) {
             boolean unreachable = retry.waitsAfter(e);
-            // If time runs out during the last attempt, the one before says more.
+            // If this attempt is the last and could not reach the cluster, an earlier result says more than its error.
             Optional<ReconcileResult> earlier = Optional.ofNullable(latest).filter(result -> unreachable);
             return new Attempt(
                     () -> earlier.orElseThrow(() -> e),
@@ -133,7 +134,7 @@ public final class TopicStartUp implements AutoCloseable {
         }
     }
 
-    private static void tell(Runnable call) {
+    private static void notifyListener(Runnable call) {
         try {
             call.run();
         } catch (RuntimeException e) {

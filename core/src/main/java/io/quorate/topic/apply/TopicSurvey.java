@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Everyday views of the topics in a state. Pure. */
+/** Computes the topic table, the topic sizes and the partition filters of {@link TopicOperations} from a state. Sends no request. */
 final class TopicSurvey {
     private TopicSurvey() {}
 

@@ -49,7 +49,7 @@ public final class TopicUsage {
         return expanded;
     }
 
-    /** By the name of a retry or dead-letter topic. */
+    /** The main topic of each retry or dead-letter topic. */
     Map<String, String> mainTopics() {
         return mainTopics;
     }

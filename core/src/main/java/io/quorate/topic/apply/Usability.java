@@ -16,10 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a change is seen by the broker that was asked, and the topic can be written to: visible is not usable. */
+/**
+ * Decides whether the topic of an applied step is usable: the broker that was asked shows the change, and every partition has a leader and
+ * enough in-sync replicas to accept writes. {@link TopicChangeRun} polls this after its writes.
+ */
 final class Usability {
     private Usability() {}
 
+    /** Returns why the topic is not usable yet; empty if it is. {@code withConfigs} selects the topics whose configs were requested. */
     static Optional<String> missing(ClusterState state, StepResult result, Predicate<String> withConfigs) {
         String name = result.step().topic();
         Optional<Topic> topic = state.topic(name);
@@ -33,11 +37,11 @@ final class Usability {
         if (withConfigs.test(name)
                 && !state.topicConfigs().orElse(Map.of()).containsKey(name)
                 && !areConfigsWithheld(state, name)) {
-            // The broker that was asked for the configs is not the one that knows the topic, and has not heard of it
+            // The configs were requested from another broker than the topic, and that broker does not know the topic
             // yet.
             return Optional.of("the configs of topic " + name + " are not visible yet");
         }
-        return unseen(state, topic.get(), result.step()).or(() -> unusable(state, topic.get()));
+        return reasonChangeNotVisible(state, topic.get(), result.step()).or(() -> reasonNotWritable(state, topic.get()));
     }
 
     /** Waiting does not help if the principal may not read them, or the service does not report them. */
@@ -47,7 +51,7 @@ final class Usability {
                         && (gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED));
     }
 
-    private static Optional<String> unseen(ClusterState state, Topic topic, TopicStep step) {
+    private static Optional<String> reasonChangeNotVisible(ClusterState state, Topic topic, TopicStep step) {
         if (step instanceof TopicStep.GrowPartitions growth && topic.partitionCount() < growth.to()) {
             return Optional.of(
                     "topic " + topic.name() + " still has " + Text.count(topic.partitionCount(), "partition"));
@@ -65,7 +69,7 @@ final class Usability {
                     .map(ConfigSet::values)
                     .orElse(Map.of());
             return alteration.set().keySet().stream()
-                    .filter(key -> isUnseen(alteration, key, seen.get(key)))
+                    .filter(key -> isConfigChangePending(alteration, key, seen.get(key)))
                     .findFirst()
                     .or(() -> alteration.removed().stream()
                             .filter(key -> isSetOnTopic(seen.get(key)))
@@ -75,8 +79,11 @@ final class Usability {
         return Optional.empty();
     }
 
-    /** The brokers may write a value otherwise than it was set, so it only must be another than before. */
-    private static boolean isUnseen(TopicStep.AlterConfigs alteration, String key, @Nullable ConfigValue seen) {
+    /**
+     * Whether a config that the step sets does not show the change yet. Brokers may format a value differently from the request, so any
+     * override counts as the change, unless it still has the old value and the step sets another.
+     */
+    private static boolean isConfigChangePending(TopicStep.AlterConfigs alteration, String key, @Nullable ConfigValue seen) {
         if (seen == null || !isSetOnTopic(seen)) {
             return true;
         }
@@ -89,7 +96,7 @@ final class Usability {
         return seen != null && seen.source() == ConfigValue.Source.DYNAMIC_TOPIC;
     }
 
-    private static Optional<String> unusable(ClusterState state, Topic topic) {
+    private static Optional<String> reasonNotWritable(ClusterState state, Topic topic) {
         int minIsr = state.minInSyncReplicas(topic.name()).orElse(1);
         return topic.partitions().stream()
                 .filter(partition -> partition.isOffline()

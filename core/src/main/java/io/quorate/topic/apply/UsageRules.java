@@ -68,12 +68,12 @@ record UsageRules(TopicUsage usage, ClusterState state) {
                         gap -> warnings.add("Topic " + topic + " is consumed, but was not verified: " + gap.cause())));
         state.topics().orElse(Map.of()).values().forEach(topic -> mainTopic(topic.name(), usage)
                 .flatMap(state::topic)
-                .flatMap(main -> lessDurable(topic, main))
+                .flatMap(main -> lessDurableWarning(topic, main))
                 .ifPresent(warnings::add));
         return warnings;
     }
 
-    private Optional<String> lessDurable(Topic retry, Topic main) {
+    private Optional<String> lessDurableWarning(Topic retry, Topic main) {
         List<String> less = new ArrayList<>();
         if (factor(retry) < factor(main)) {
             less.add("replication factor " + factor(retry) + " instead of " + factor(main));
@@ -98,7 +98,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
                 .orElse(0);
     }
 
-    /** One replica is no mistake on a cluster of one broker. */
+    /** Warns if the internal topics of a Streams application get, or may get, only one replica although there are several brokers. */
     Optional<String> streams(String application, int configured, Supplier<OptionalInt> clusterDefault) {
         int brokers = state.brokers().orElse(List.of()).size();
         if (brokers < 2 || configured > 1) {

@@ -60,12 +60,12 @@ final class ValidatedPlan {
         TopicWrites.only(TopicStep.GrowPartitions.class, steps)
                 .forEach(step -> report.rejection(step).ifPresent(cause -> rejections.put(step, cause)));
         TopicWrites.alter(calls, TopicWrites.only(AlterConfigs.class, steps), WriteMode.VALIDATE_ONLY)
-                .forEach(this::failed);
+                .forEach(this::recordFailedValidation);
         List<Create> creations = TopicWrites.only(Create.class, steps);
         if (!creations.isEmpty()) {
             TopicCreation creation = new TopicCreation(calls, report.state(), WriteMode.VALIDATE_ONLY);
-            creation.create(mayHaveMutationQuota() ? sample(creation, creations) : creations)
-                    .forEach(this::failed);
+            creation.create(mayHaveMutationQuota() ? validateSamples(creation, creations) : creations)
+                    .forEach(this::recordFailedValidation);
         }
     }
 
@@ -79,10 +79,11 @@ final class ValidatedPlan {
     }
 
     /**
-     * Returns the steps whose sample was rejected, which may be due to its name or its one partition. They must be validated as they
-     * are, and a rejection is not charged.
+     * Validates one sample with one partition for each combination of replication factor and configs, and records the outcome for the steps
+     * that it stands for. Returns the steps whose sample was rejected, which may be due to its name or its one partition. The caller must
+     * validate those as they are; a rejected request is not charged to the quota.
      */
-    private List<Create> sample(TopicCreation creation, List<Create> steps) {
+    private List<Create> validateSamples(TopicCreation creation, List<Create> steps) {
         Map<Create, List<Create>> bySample = new LinkedHashMap<>();
         steps.stream()
                 .collect(Collectors.groupingBy(
@@ -92,22 +93,25 @@ final class ValidatedPlan {
                 .forEach((shape, alike) ->
                         bySample.put(new Create(alike.get(0).topic(), 1, shape.getKey(), shape.getValue()), alike));
         Map<TopicStep, KafkaException> errors = creation.create(List.copyOf(bySample.keySet()));
-        List<Create> open = new ArrayList<>();
+        List<Create> withRejectedSample = new ArrayList<>();
         bySample.forEach((sample, alike) -> {
             KafkaException error = errors.get(sample);
             if (error == null) {
                 alike.stream().filter(step -> !step.equals(sample)).forEach(step -> unconfirmed.put(step, SAMPLED));
             } else if (AdminErrors.isRejection(error)) {
-                open.addAll(alike);
+                withRejectedSample.addAll(alike);
             } else {
-                alike.forEach(step -> failed(step, error));
+                alike.forEach(step -> recordFailedValidation(step, error));
             }
         });
-        return open;
+        return withRejectedSample;
     }
 
-    /** The brokers' answer counts. Apache Kafka's rules decide only without one, because a managed service may accept more. */
-    private void failed(TopicStep step, KafkaException error) {
+    /**
+     * Records a step whose validation failed as rejected or as unconfirmed. If the brokers gave no verdict, Apache Kafka's rules are
+     * checked locally. They decide only then, because a managed service may accept more.
+     */
+    private void recordFailedValidation(TopicStep step, KafkaException error) {
         if (AdminErrors.isRejection(error)) {
             rejections.put(step, AdminErrors.reason(error));
         } else {
@@ -136,11 +140,12 @@ final class ValidatedPlan {
         return accepted().explain(report, notes);
     }
 
+    /** Returns the plan without the rejected steps. The drifts that those would have fixed are listed as left out. */
     private TopicChanges accepted() {
-        Set<TopicDrift> stay = new HashSet<>();
-        planned.leftOut().forEach(left -> stay.add(left.drift()));
-        Map<String, List<TopicDrift>> toRemove = report.violations().stream()
-                .filter(drift -> !stay.contains(drift))
+        Set<TopicDrift> alreadyLeftOut = new HashSet<>();
+        planned.leftOut().forEach(left -> alreadyLeftOut.add(left.drift()));
+        Map<String, List<TopicDrift>> driftsToFix = report.violations().stream()
+                .filter(drift -> !alreadyLeftOut.contains(drift))
                 .collect(Collectors.groupingBy(TopicDrift::topic));
         List<TopicStep> steps = new ArrayList<>();
         List<TopicChanges.LeftOut> leftOut = new ArrayList<>(planned.leftOut());
@@ -149,15 +154,15 @@ final class ValidatedPlan {
             if (reason == null) {
                 steps.add(step);
             } else {
-                toRemove.getOrDefault(step.topic(), List.of()).stream()
-                        .filter(drift -> removes(step, drift))
+                driftsToFix.getOrDefault(step.topic(), List.of()).stream()
+                        .filter(drift -> fixes(step, drift))
                         .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(drift, Rejections.reason(reason))));
             }
         }
         return new TopicChanges(planned.clusterId(), PlannedSteps.partOf(planned.steps(), steps), leftOut);
     }
 
-    private static boolean removes(TopicStep step, TopicDrift drift) {
+    private static boolean fixes(TopicStep step, TopicDrift drift) {
         if (step instanceof AlterConfigs) {
             return drift instanceof TopicDrift.Config
                     || drift instanceof TopicDrift.Inherited

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Saves what a cluster knows. */
+/** The {@code backup} command: saves a cluster's topics, configs, offsets, ACLs, quotas and users to a file. */
 @Command(
         name = "backup",
         description = {

@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Brings back what a cluster knew. */
+/** The {@code restore} command: shows the plan to restore a backup file to a cluster, and applies it with {@code --yes}. */
 @Command(
         name = "restore",
         description = {

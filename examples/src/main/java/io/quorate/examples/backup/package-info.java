@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Saves what a cluster knows, and brings it back.
+ * Commands that back up and restore a cluster's metadata and committed offsets.
  */
 @NullMarked
 package io.quorate.examples.backup;

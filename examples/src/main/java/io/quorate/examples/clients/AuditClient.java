@@ -99,7 +99,7 @@ public final class AuditClient implements Callable<Integer> {
     public Integer call() throws Exception {
         ClientConfigFile settings = settings();
         List<ConfiguredClient> clients =
-                role == null ? settings.clients() : settings.clients(word(ClientRole.class, "--role", role));
+                role == null ? settings.clients() : settings.clients(parseEnumOption(ClientRole.class, "--role", role));
         if (clients.isEmpty()) {
             throw bad(
                     role == null
@@ -107,10 +107,10 @@ public final class AuditClient implements Callable<Integer> {
                                     + " match several client types: specify --role producer, consumer, admin or streams"
                             : "Cannot audit " + file + ": it configures no " + role);
         }
-        ClientGoal wanted = goal == null ? ClientGoal.UNSTATED : word(ClientGoal.class, "--goal", goal);
+        ClientGoal wanted = goal == null ? ClientGoal.UNSTATED : parseEnumOption(ClientGoal.class, "--goal", goal);
         ClusterState cluster = connection.isGiven() ? observe() : null;
         boolean errors = false;
-        Set<String> told = new HashSet<>();
+        Set<String> printedLines = new HashSet<>();
         for (ConfiguredClient client : clients) {
             ClientAudit.Builder audit =
                     ClientAudit.builder(client.role()).goal(wanted).onAnotherClassPath();
@@ -121,20 +121,20 @@ public final class AuditClient implements Callable<Integer> {
                 audit.cluster(cluster);
             }
             AuditReport report = audit.build().audit(client);
-            System.out.print((clients.size() > 1 ? client.name() + "\n" : "") + news(report.describe(), told));
+            System.out.print((clients.size() > 1 ? client.name() + "\n" : "") + omitRepeatedLines(report.describe(), printedLines));
             errors |= report.hasErrors();
         }
         return errors ? 1 : 0;
     }
 
-    /** What several clients have in common stands once. */
-    private static String news(String report, Set<String> told) {
+    /** Omits the indented lines of a report that were printed before, and adds the others to {@code printedLines}. */
+    private static String omitRepeatedLines(String report, Set<String> printedLines) {
         List<String> lines = report.lines().toList();
-        List<String> news = lines.stream()
-                .filter(line -> !line.startsWith(" ") || told.add(line))
+        List<String> newLines = lines.stream()
+                .filter(line -> !line.startsWith(" ") || printedLines.add(line))
                 .toList();
-        int repeated = lines.size() - news.size();
-        return String.join("\n", news) + "\n" + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
+        int repeated = lines.size() - newLines.size();
+        return String.join("\n", newLines) + "\n" + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
     }
 
     private ClusterState observe() {
@@ -152,7 +152,7 @@ public final class AuditClient implements Callable<Integer> {
         }
     }
 
-    private <E extends Enum<E>> E word(Class<E> type, String option, String word) {
+    private <E extends Enum<E>> E parseEnumOption(Class<E> type, String option, String word) {
         return Arrays.stream(type.getEnumConstants())
                 .filter(one ->
                         one.name().replace('_', '-').toLowerCase(Locale.ROOT).equals(word))

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Looks after consumer groups. */
+/** The {@code groups} command, which only holds the subcommands for consumer groups. */
 @Command(
         name = "groups",
         description = "Lists, describes, resets and deletes groups, and shows transactions that block them.",

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows what groups of committed records wait for, and ends it. */
+/** Shows the open transactions that block {@code read_committed} consumers, and aborts the hanging ones with {@code --yes}. */
 @Command(
         name = "transactions",
         description = "Shows transactions that block consumer groups, and aborts hanging ones with --yes.",

@@ -63,7 +63,7 @@ public final class LocalCluster implements Callable<Integer> {
         return 0;
     }
 
-    /** What runs in the background has no input: it continues until it is killed. */
+    /** Waits for Enter. If the input ends, as it does for a background process, waits until the process is killed. */
     private static void awaitEnter() throws IOException, InterruptedException {
         int typed = System.in.read();
         while (typed >= 0 && typed != '\n') {

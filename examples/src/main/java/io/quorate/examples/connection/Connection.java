@@ -26,7 +26,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Options that say which cluster. What is wrong with them is a {@link ParameterException}. */
+/**
+ * The command-line options that name a cluster and its client settings, shared by the commands as a picocli mixin. An invalid option causes
+ * a {@link ParameterException}.
+ */
 public final class Connection {
     private static final String CLIENT_ID = "quorate-examples";
     private static final String API_TIMEOUT = "default.api.timeout.ms";
@@ -47,7 +50,7 @@ public final class Connection {
     private @Nullable Path commandConfig;
 
     private @Nullable Map<String, String> file;
-    private @Nullable Map<String, ?> used;
+    private @Nullable Map<String, ?> attemptedSettings;
 
     /** Made by picocli. */
     public Connection() {}
@@ -66,9 +69,9 @@ public final class Connection {
     }
 
     /**
-     * Returns the settings of a client that looks, and gives up soon.
+     * Returns the settings of an Admin client for monitoring, with short timeouts.
      *
-     * @return with the properties of the file, which win
+     * @return the monitoring preset, overridden by the properties of {@code --command-config}
      */
     public Map<String, Object> settings() {
         return settings(AdminPreset.monitoring(servers(), CLIENT_ID));
@@ -93,7 +96,7 @@ public final class Connection {
         Map<String, String> settings = new HashMap<>(file());
         settings.putIfAbsent("client.id", CLIENT_ID);
         settings.put(ClientSettings.BOOTSTRAP, servers());
-        used = settings;
+        attemptedSettings = settings;
         try {
             return connector.connect(settings);
         } catch (IllegalArgumentException e) {
@@ -110,7 +113,7 @@ public final class Connection {
     public static Optional<ConnectionDiagnosis> diagnose(CommandLine command) {
         return Stream.concat(
                         command.getMixins().values().stream()
-                                .flatMap(mixin -> Stream.ofNullable(mixin instanceof Connection one ? one.used : null))
+                                .flatMap(mixin -> Stream.ofNullable(mixin instanceof Connection one ? one.attemptedSettings : null))
                                 .map(ConnectionDiagnosis::of)
                                 .filter(diagnosis -> !diagnosis.isSuccess()),
                         command.getSubcommands().values().stream().flatMap(sub -> diagnose(sub).stream()))

@@ -9,18 +9,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Looks at a cluster in which something was done a moment ago: not every broker knows it yet, and any of them may answer. */
+/** Polls a cluster that was changed a moment ago. Any broker may answer a read, and not every broker knows of the change yet. */
 public final class Looks {
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
     private Looks() {}
 
     /**
-     * Looks until what is seen is as expected, for some seconds.
+     * Polls until the state is as expected, for up to ten seconds.
      *
-     * @param observer how to look
-     * @param expected what is expected
-     * @return what was seen, as expected or not
+     * @param observer reads the cluster
+     * @param expected tests a state
+     * @return the expected state, or after the timeout the current one
      */
     public static ClusterState until(ClusterObserver observer, Predicate<ClusterState> expected) {
         try {

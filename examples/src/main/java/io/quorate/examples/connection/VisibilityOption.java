@@ -21,7 +21,7 @@ public final class VisibilityOption {
         return assumed;
     }
 
-    /** {@return a connector that has the acknowledgement if it was given} */
+    /** {@return a connector that assumes all topics to be visible if the option was given} */
     public QuorateConnector connector() {
         return assumed ? Quorate.connector().assumeAllTopicsVisible() : Quorate.connector();
     }

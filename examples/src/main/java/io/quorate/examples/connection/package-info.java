@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How scenarios get at a cluster that exists.
+ * Options and helpers with which the commands connect to an existing cluster.
  */
 @NullMarked
 package io.quorate.examples.connection;

@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Questions that all must be answered with yes. */
+/** Collects the checks of a scenario, and prints them at its end. The scenario passes only if all are met. */
 public final class Checklist {
     private record Line(String question, boolean met, String seen) {}
 

@@ -6,16 +6,13 @@ import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityListener;
 import java.io.PrintStream;
 
-/**
- * Draws the progress of a run: a bar that moves where somebody looks at a terminal, a line for each finished step where
- * the output goes to a file.
- */
+/** Prints a line for each finished step of a durability run. On a terminal, it also redraws a progress bar while a step runs. */
 public final class ProgressBar implements DurabilityListener {
     private static final int WIDTH = 30;
 
     private final PrintStream out;
-    private final boolean moving;
-    private int drawn;
+    private final boolean isTerminal;
+    private int drawnLength;
 
     /**
      * Makes a bar.
@@ -25,7 +22,7 @@ public final class ProgressBar implements DurabilityListener {
     @SuppressWarnings("SystemConsoleNull") // Main sets jdk.console=java.base, which keeps it null where nobody looks
     public ProgressBar(PrintStream out) {
         this.out = out;
-        this.moving = System.console() != null;
+        this.isTerminal = System.console() != null;
     }
 
     @Override
@@ -47,7 +44,7 @@ public final class ProgressBar implements DurabilityListener {
     }
 
     private void draw(DurabilityEvent.Position at, double ofStep) {
-        if (moving) {
+        if (isTerminal) {
             erase();
             double overall = overall(at, ofStep);
             String line = String.format(
@@ -55,14 +52,14 @@ public final class ProgressBar implements DurabilityListener {
                     bar(overall), Math.round(100 * overall), at.step().describe());
             out.print(line);
             out.flush();
-            drawn = line.length();
+            drawnLength = line.length();
         }
     }
 
     private void erase() {
-        if (drawn > 0) {
-            out.print("\r" + " ".repeat(drawn) + "\r");
-            drawn = 0;
+        if (drawnLength > 0) {
+            out.print("\r" + " ".repeat(drawnLength) + "\r");
+            drawnLength = 0;
         }
     }
 

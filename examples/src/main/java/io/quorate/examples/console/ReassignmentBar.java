@@ -10,17 +10,14 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 
-/**
- * Draws how far a reassignment is: a bar that moves where somebody looks at a terminal, a line for each tenth where the
- * output goes to a file.
- */
+/** Shows the progress of a reassignment: a bar that is redrawn on a terminal, or a line for every 10 % if the output is redirected. */
 public final class ReassignmentBar implements ReassignmentListener {
     private static final int WIDTH = 30;
     private static final double MEBIBYTE = 1 << 20;
 
     private final PrintStream out;
-    private final boolean moving;
-    private int drawn;
+    private final boolean isTerminal;
+    private int drawnLength;
     private int tenths = -1;
 
     /**
@@ -31,7 +28,7 @@ public final class ReassignmentBar implements ReassignmentListener {
     @SuppressWarnings("SystemConsoleNull") // Main sets jdk.console=java.base, which keeps it null where nobody looks
     public ReassignmentBar(PrintStream out) {
         this.out = out;
-        this.moving = System.console() != null;
+        this.isTerminal = System.console() != null;
     }
 
     @Override
@@ -52,12 +49,12 @@ public final class ReassignmentBar implements ReassignmentListener {
 
     private void draw(ReassignmentProgress progress) {
         int now = (int) Math.floor(progress.fraction() * 10);
-        if (moving) {
+        if (isTerminal) {
             erase();
             String line = line(progress);
             out.print(line);
             out.flush();
-            drawn = line.length();
+            drawnLength = line.length();
         } else if (now > tenths) {
             tenths = now;
             out.println(line(progress));
@@ -65,9 +62,9 @@ public final class ReassignmentBar implements ReassignmentListener {
     }
 
     private void erase() {
-        if (drawn > 0) {
-            out.print("\r" + " ".repeat(drawn) + "\r");
-            drawn = 0;
+        if (drawnLength > 0) {
+            out.print("\r" + " ".repeat(drawnLength) + "\r");
+            drawnLength = 0;
         }
     }
 

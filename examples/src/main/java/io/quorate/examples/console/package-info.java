@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the scenarios share to speak with a person: a progress bar, a checklist, a question.
+ * Console output that the scenarios share: progress bars, a checklist, and the outages of a workload.
  */
 @NullMarked
 package io.quorate.examples.console;

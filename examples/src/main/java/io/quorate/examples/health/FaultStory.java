@@ -11,11 +11,11 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** A broker is killed and comes back, and what the monitor says meanwhile. */
+/** Runs {@code health --fault}: kills a broker of the embedded cluster, restarts it, and checks that the monitor reports each state. */
 final class FaultStory {
     private static final int VICTIM = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final PrintStream out;
     private final Time time;
@@ -27,10 +27,10 @@ final class FaultStory {
         this.monitor = monitor;
     }
 
-    /** Returns whether all was seen as it should be. */
-    boolean tell(TestCluster cluster, Duration each) throws InterruptedException {
+    /** Returns whether the monitor reported every expected state in time. */
+    boolean tell(TestCluster cluster, Duration pause) throws InterruptedException {
         boolean good = await("The cluster is healthy", health -> health.status() == HealthStatus.HEALTHY);
-        time.sleep(each);
+        time.sleep(pause);
         out.println("\n== Broker " + VICTIM + " is killed");
         cluster.kill(VICTIM);
         good &= await("The quorum is reported as degraded", health -> health.findingIds()
@@ -40,11 +40,11 @@ final class FaultStory {
         monitor.latest()
                 .ifPresent(snapshot ->
                         out.println(snapshot.health().describe().indent(2).stripTrailing()));
-        time.sleep(each);
+        time.sleep(pause);
         out.println("\n== Broker " + VICTIM + " is restarted");
         cluster.start(VICTIM);
         good &= await("The cluster is healthy again", health -> health.status() == HealthStatus.HEALTHY);
-        time.sleep(each);
+        time.sleep(pause);
         return good;
     }
 
@@ -61,7 +61,7 @@ final class FaultStory {
                 out.printf("[x] %s, after %d ms%n", what, (time.nanos() - begin) / 1_000_000);
                 return true;
             }
-            time.sleep(LOOK);
+            time.sleep(POLL_INTERVAL);
         }
         out.printf(
                 "[ ] %s: not observed within %d s. Last: %s%n",

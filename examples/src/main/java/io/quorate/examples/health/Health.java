@@ -110,7 +110,8 @@ public final class Health implements Callable<Integer> {
             if (fault) {
                 throw bad("--fault kills brokers of the embedded cluster only: omit --bootstrap-servers");
             }
-            // The monitor makes its client later, and continues where it cannot: here a typing mistake is told at once.
+            // The monitor creates its client later, and keeps running if that fails. Connect once here, so that a
+            // wrong setting is reported at once.
             connection.connect().close();
             return serve(connection.settings(), policy().build(), null);
         }

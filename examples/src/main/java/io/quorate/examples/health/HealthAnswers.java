@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is answered about the last snapshot, as JSON. It never asks the cluster. */
+/** Builds the JSON responses of {@link HealthServer} from the monitor's latest snapshot. It never asks the cluster. */
 final class HealthAnswers {
-    /** The page draws this many; a cluster may have more. */
-    private static final int MOST = 400;
+    /** The most topics, groups, and partitions of a topic that the page draws; a cluster may have more. */
+    private static final int MAX_SHOWN = 400;
 
-    private static final int LOOKS = 5;
+    private static final int MAX_AGE_IN_POLLS = 5;
     private static final Comparator<Topic> UNHEALTHY_FIRST = Comparator.comparing(
                     (Topic topic) -> topic.partitions().stream().noneMatch(Partition::isOffline))
             .thenComparing(topic -> topic.partitions().stream().allMatch(Partition::isFullyInSync))
@@ -43,7 +43,7 @@ final class HealthAnswers {
         this.events = events;
     }
 
-    /** Whether somebody who asks for the cluster's health gets a good answer: what is old or unknown is none. */
+    /** Whether {@code /health} answers with 200: the latest snapshot is recent, and says healthy or degraded. */
     boolean isGood() {
         return monitor.latest()
                 .filter(snapshot -> !isTooOld())
@@ -55,7 +55,7 @@ final class HealthAnswers {
     }
 
     private boolean isTooOld() {
-        Duration limit = monitor.pollInterval().multipliedBy(LOOKS).plusSeconds(LOOKS);
+        Duration limit = monitor.pollInterval().multipliedBy(MAX_AGE_IN_POLLS).plusSeconds(MAX_AGE_IN_POLLS);
         return monitor.age().filter(age -> age.compareTo(limit) <= 0).isEmpty();
     }
 
@@ -94,20 +94,20 @@ final class HealthAnswers {
     JsonObject page() {
         JsonObject json = health().put("events", events.lines());
         monitor.latest().ifPresent(snapshot -> {
-            snapshot.state().ifPresent(state -> cluster(json, state));
+            snapshot.state().ifPresent(state -> addCluster(json, state));
             json.put("groupCount", snapshot.groups().orElse(Map.of()).size());
             json.put(
                     "groups",
                     snapshot.groups().orElse(Map.of()).values().stream()
                             .sorted(RUNNING_AND_ALARMING_FIRST)
-                            .limit(MOST)
+                            .limit(MAX_SHOWN)
                             .map(HealthAnswers::group)
                             .toList());
         });
         return json;
     }
 
-    private static void cluster(JsonObject json, ClusterState state) {
+    private static void addCluster(JsonObject json, ClusterState state) {
         int leader = state.quorum()
                 .value()
                 .map(MetadataQuorum::leadership)
@@ -125,7 +125,7 @@ final class HealthAnswers {
                         "topics",
                         state.topics().orElse(Map.of()).values().stream()
                                 .sorted(UNHEALTHY_FIRST)
-                                .limit(MOST)
+                                .limit(MAX_SHOWN)
                                 .map(HealthAnswers::topic)
                                 .toList());
     }
@@ -142,7 +142,7 @@ final class HealthAnswers {
                 .put(
                         "partitions",
                         topic.partitions().stream()
-                                .limit(MOST)
+                                .limit(MAX_SHOWN)
                                 .map(HealthAnswers::partition)
                                 .toList());
     }

@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as three files describe it: who has which replica, where the brokers stand, and how big partitions are. Brokers
- * are those of the racks file; one that only the assignment names counts as offline.
+ * Reads a cluster from three files: the replica assignment, the racks of the brokers, and optionally the partition sizes. The racks file
+ * lists the brokers; one that only the assignment names counts as offline.
  */
 final class ClusterFiles {
     private final Path assignment;

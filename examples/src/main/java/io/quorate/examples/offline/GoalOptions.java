@@ -62,16 +62,16 @@ final class GoalOptions {
         if (brokerList != null && topicsToMove != null) {
             return new ReassignmentGoal.MoveTopics(
                     ClusterFiles.parse("--topics-to-move-json-file", topicsToMove, ReassignmentJson::readTopicsToMove),
-                    known("--broker-list", brokerList, cluster));
+                    parseKnownBrokers("--broker-list", brokerList, cluster));
         }
         if (brokerList != null || topicsToMove != null) {
             throw new BadInput("--broker-list and --topics-to-move-json-file must be given together");
         }
         if (add != null) {
-            return new ReassignmentGoal.AddBrokers(known("--add", add, cluster));
+            return new ReassignmentGoal.AddBrokers(parseKnownBrokers("--add", add, cluster));
         }
         if (remove != null) {
-            return new ReassignmentGoal.Decommission(known("--remove", remove, cluster));
+            return new ReassignmentGoal.Decommission(parseKnownBrokers("--remove", remove, cluster));
         }
         if (replace != null) {
             return replacement(replace, cluster);
@@ -100,8 +100,8 @@ final class GoalOptions {
         if (!matcher.matches()) {
             throw new BadInput("--replace " + text + ": expected two broker ids as OLD:NEW, such as 3:7");
         }
-        known("--replace", matcher.group(1), cluster);
-        known("--replace", matcher.group(2), cluster);
+        parseKnownBrokers("--replace", matcher.group(1), cluster);
+        parseKnownBrokers("--replace", matcher.group(2), cluster);
         int goes = Integer.parseInt(matcher.group(1));
         int comes = Integer.parseInt(matcher.group(2));
         if (goes == comes) {
@@ -110,7 +110,7 @@ final class GoalOptions {
         return new ReassignmentGoal.ReplaceBroker(goes, comes);
     }
 
-    private static Set<Integer> known(String option, String text, ReplicaMap cluster) {
+    private static Set<Integer> parseKnownBrokers(String option, String text, ReplicaMap cluster) {
         Set<Integer> ids = NodeIds.parse(option, text);
         for (int id : ids) {
             if (cluster.brokerIndex(id) < 0) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** Node ids with ranges, such as {@code 0-29,31}. */
 final class NodeIds {
     private static final Pattern PART = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
-    private static final int MOST = 100_000;
+    private static final int MAX_RANGE_SIZE = 100_000;
 
     private NodeIds() {}
 
@@ -25,8 +25,8 @@ final class NodeIds {
             if (to < from) {
                 throw wrong(option, text, "the range " + part.trim() + " ends before it begins");
             }
-            if (to - from >= MOST) {
-                throw wrong(option, text, "the range " + part.trim() + " has more than " + MOST + " ids");
+            if (to - from >= MAX_RANGE_SIZE) {
+                throw wrong(option, text, "the range " + part.trim() + " has more than " + MAX_RANGE_SIZE + " ids");
             }
             for (int id = from; id <= to; id++) {
                 if (!ids.add(id)) {

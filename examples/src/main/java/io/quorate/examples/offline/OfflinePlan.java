@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Plans from files. */
+/** The {@code plan} command: plans a reassignment from files, without connecting to a cluster. */
 @Command(
         name = "plan",
         description = {
@@ -147,11 +147,11 @@ public final class OfflinePlan implements Callable<Integer> {
         double cpuMillis = (cpuNanos() - cpu) / 1e6;
         double wallMillis = (Time.system().nanos() - wall) / 1e6;
 
-        ReassignmentReport told = ReassignmentReport.of(plan);
-        console.print(told.describe());
+        ReassignmentReport planReport = ReassignmentReport.of(plan);
+        console.print(planReport.describe());
         console.printf(Locale.ROOT, "%nPlanned in %.0f ms of CPU time, %.0f ms elapsed%n", cpuMillis, wallMillis);
         if (report != null) {
-            Files.writeString(report, told.html());
+            Files.writeString(report, planReport.html());
             console.println("Report: " + report);
         }
         if (!plan.problems().isEmpty()) {

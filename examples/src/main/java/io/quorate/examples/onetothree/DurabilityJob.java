@@ -21,7 +21,7 @@ import java.time.Duration;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
-/** What both ways of the scenario do with a cluster: back up, plan, run, check. */
+/** The steps that {@link EmbeddedCluster} and {@link ExistingCluster} share to make a cluster durable: back up, plan, run and check. */
 final class DurabilityJob {
     private static final DurabilityPolicy POLICY = DurabilityPolicy.builder().build();
 

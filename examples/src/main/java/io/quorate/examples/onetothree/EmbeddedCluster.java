@@ -28,7 +28,10 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
-/** The job on real brokers that the scenario starts itself, with traffic, and with a broker killed afterwards. */
+/**
+ * Runs {@code one-to-three} on brokers that it starts itself: grows one broker to three under load, kills and restarts the active
+ * controller, and checks that no record was lost.
+ */
 final class EmbeddedCluster {
     private static final List<String> TOPICS = List.of(
             "reservation-commands", "reservation-requests", "reservation-completed", "section-init", "section-status");
@@ -42,8 +45,10 @@ final class EmbeddedCluster {
     /** How long traffic continues at the end, so that the last phase shows what is normal. */
     private static final Duration CALM = Duration.ofSeconds(5);
 
-    /** Any broker may answer, and one after the other hears of what has changed. */
-    private static final int LOOKS = 4;
+    /**
+     * The consecutive polls that must meet a condition, because any broker may answer, and brokers learn of a change at different times.
+     */
+    private static final int POLLS_IN_A_ROW = 4;
 
     /** What the group may be behind while records flow: about two seconds of both producers. */
     private static final long NORMAL_LAG = 2L * 2 * RECORDS_PER_SECOND;
@@ -58,7 +63,7 @@ final class EmbeddedCluster {
 
     /** Returns whether every line of the checklist is met. */
     boolean run() throws Exception {
-        say("Starting a single-broker cluster");
+        printHeading("Starting a single-broker cluster");
         // On a slow machine, the killed broker needs more than the default minute to recover its logs under load.
         try (TestCluster cluster =
                         TestCluster.builder().nodes(1).startTimeout(JOB_TIMEOUT).start();
@@ -67,7 +72,7 @@ final class EmbeddedCluster {
             out.printf(
                     "Broker 1 on %s; %d topics of %d partitions, replication factor 1%n",
                     cluster.bootstrapServers(), TOPICS.size(), PARTITIONS);
-            try (Workload workload = load(cluster)) {
+            try (Workload workload = startWorkload(cluster)) {
                 return grow(cluster, quorate, workload);
             }
         }
@@ -77,29 +82,29 @@ final class EmbeddedCluster {
         DurabilityJob job = new DurabilityJob(out, quorate);
         job.backUp(backup);
 
-        say("Starting brokers 2 and 3");
+        printHeading("Starting brokers 2 and 3");
         beginPhase(workload, "brokers 2 and 3 start");
         cluster.addNode(NodeSpec.combined(2));
         cluster.addNode(NodeSpec.combined(3));
         awaitFullIsr(cluster);
 
-        say("Dry run");
+        printHeading("Dry run");
         DurabilityPlan plan = job.plan();
         out.print(plan.describe());
 
-        say("Applying the plan");
+        printHeading("Applying the plan");
         beginPhase(workload, "one becomes three");
         DurabilityResult result = job.run(plan, JOB_TIMEOUT);
         out.printf(Locale.ROOT, "Done in %.1f s%n", result.took().toMillis() / 1e3);
 
         int victim = activeController(cluster);
-        say("Killing broker " + victim + ", the active controller, with SIGKILL");
+        printHeading("Killing broker " + victim + ", the active controller, with SIGKILL");
         beginPhase(workload, "broker " + victim + " is killed");
         cluster.kill(victim);
         awaitAnotherController(cluster, victim);
         out.println("The others took over; " + workload.snapshot().describe());
 
-        say("Broker " + victim + " comes back");
+        printHeading("Broker " + victim + " comes back");
         beginPhase(workload, "broker " + victim + " comes back");
         cluster.start(victim);
         awaitFullIsr(cluster);
@@ -140,7 +145,7 @@ final class EmbeddedCluster {
                                 report.isComplete() ? "" : ", incomplete: " + report.incompleteBecause()));
         DurabilityPlan again = DurabilityJob.plan(settled);
         list.add("planning again", again.isEmpty(), again.isEmpty() ? "nothing to do" : again.describe());
-        say("Longest time without an acknowledgement, by phase");
+        printHeading("Longest time without an acknowledgement, by phase");
         PhaseLines.print(out, report);
         out.println();
         return list.print(out);
@@ -155,7 +160,7 @@ final class EmbeddedCluster {
                 .get();
     }
 
-    private static Workload load(TestCluster cluster) {
+    private static Workload startWorkload(TestCluster cluster) {
         return Workload.builder(cluster.clientConfig())
                 .topics(TOPICS.toArray(String[]::new))
                 .producer(ProducerSpec.idempotent("reservations").with("linger.ms", 100))
@@ -205,14 +210,14 @@ final class EmbeddedCluster {
                 .sections(Set.of(Section.QUORUM, Section.TOPICS))
                 .build();
         ClusterWatch.using(observer)
-                .inARow(LOOKS)
+                .inARow(POLLS_IN_A_ROW)
                 .await(
                         ClusterConditions.everyIsrFull(name -> true)
                                 .and(ClusterConditions.brokersOnline(Set.of(1, 2, 3))),
                         PATIENCE);
     }
 
-    private void say(String what) {
+    private void printHeading(String what) {
         out.printf("%n== %s%n", what);
     }
 }

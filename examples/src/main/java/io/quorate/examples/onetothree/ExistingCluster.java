@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The job on a cluster that runs already: shows the dry run, asks, does it, reads it back. */
+/**
+ * Runs {@code one-to-three} on a running cluster: shows the plan, asks for confirmation, backs up, applies the plan and checks the result.
+ */
 final class ExistingCluster {
-    private static final Duration MOST = Duration.ofDays(7);
+    private static final Duration JOB_TIMEOUT = Duration.ofDays(7);
 
     private final PrintStream out;
     private final Quorate quorate;
@@ -42,7 +44,7 @@ final class ExistingCluster {
                 return false;
             }
             job.backUp(backup);
-            job.run(plan, MOST);
+            job.run(plan, JOB_TIMEOUT);
         }
         Checklist list = new Checklist();
         job.check(list);

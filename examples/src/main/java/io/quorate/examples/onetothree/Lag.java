@@ -22,11 +22,11 @@ final class Lag {
         this.admin = admin;
     }
 
-    /** Looks until the lag is small enough or the time is over, and returns the last one seen, or -1. */
+    /** Polls until the lag is at most {@code normal} or the time is over. Returns the last lag observed, or -1 if it could not be read. */
     long awaitAtMost(long normal, Duration patience) {
         Time time = Time.system();
         long deadline = time.nanos() + patience.toNanos();
-        long lag = now();
+        long lag = readTotalLag();
         while ((lag == UNKNOWN || lag > normal) && time.nanos() < deadline) {
             try {
                 time.sleep(Duration.ofMillis(500));
@@ -34,12 +34,12 @@ final class Lag {
                 Thread.currentThread().interrupt();
                 return lag;
             }
-            lag = now();
+            lag = readTotalLag();
         }
         return lag;
     }
 
-    private long now() {
+    private long readTotalLag() {
         Observed<Map<String, ConsumerGroup>> groups =
                 ConsumerGroups.using(admin).observe();
         if (!groups.isComplete()) {

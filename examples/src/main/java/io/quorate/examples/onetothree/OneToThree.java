@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The scenario's options. */
+/** The {@code one-to-three} command: parses the options, and runs {@link EmbeddedCluster} or {@link ExistingCluster}. */
 @Command(
         name = "one-to-three",
         description = {

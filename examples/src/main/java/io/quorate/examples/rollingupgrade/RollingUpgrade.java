@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The scenario's options. */
+/** The {@code rolling-upgrade} command: parses the options, and runs {@link UpgradeUnderLoad}. */
 @Command(
         name = "rolling-upgrade",
         description = {

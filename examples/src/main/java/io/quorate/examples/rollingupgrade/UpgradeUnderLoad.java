@@ -50,9 +50,9 @@ final class UpgradeUnderLoad {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 12;
     private static final int RECORDS_PER_SECOND = 50;
-    private static final Duration LONGEST = Duration.ofMinutes(15);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(15);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final int LOOKS = 4;
+    private static final int RECOVERY_CHECKS = 4;
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
 
@@ -70,14 +70,15 @@ final class UpgradeUnderLoad {
 
     /** Returns whether every line of the checklist is met. */
     boolean run(KafkaVersion from, KafkaVersion to) throws Exception {
-        say("Starting a cluster on Kafka " + from);
+        printHeading("Starting a cluster on Kafka " + from);
         TestClusterBuilder builder = TestCluster.builder().layout(layout).version(from.toString());
         builder = layout == Layout.SEPARATE ? builder.brokers(3).controllers(3) : builder.nodes(3);
         try (TestCluster cluster = builder.start()) {
             createTopic(cluster);
-            try (Workload load = load(cluster)) {
-                // Any broker may answer, and one after the other hears of the topics that the traffic has made.
-                for (int look = 0; look < LOOKS; look++) {
+            try (Workload load = startWorkload(cluster)) {
+                // Wait several times: any broker may answer, and brokers learn at different times of the topics that
+                // the workload has created.
+                for (int attempt = 0; attempt < RECOVERY_CHECKS; attempt++) {
                     Recovery.of(cluster).await(PATIENCE);
                 }
                 TestClusterLifecycle lifecycle = new TestClusterLifecycle(cluster);
@@ -90,7 +91,7 @@ final class UpgradeUnderLoad {
         }
     }
 
-    /** All of the way in one call: to the last release that knows ZooKeeper, to three controllers, to the target. */
+    /** Upgrades to the last release that supports ZooKeeper, migrates to three KRaft controllers, and upgrades to the target. */
     private boolean leaveZooKeeper(
             TestCluster cluster, Quorate quorate, Workload load, TestClusterLifecycle lifecycle, KafkaVersion target)
             throws IOException {
@@ -100,17 +101,17 @@ final class UpgradeUnderLoad {
         results.addAll(migration.upgradeAndFinalize(
                 target,
                 way -> {
-                    say("Dry run");
+                    printHeading("Dry run");
                     out.println(way.describe());
                     way.upgrade().ifPresent(upgrades::add);
-                    say(way.isExecutable() ? "Applying the plan" : "Refused: the plan cannot be executed.");
+                    printHeading(way.isExecutable() ? "Applying the plan" : "Refused: the plan cannot be executed.");
                     return way.isExecutable();
                 },
-                LONGEST));
+                RUN_TIMEOUT));
         results.forEach(result -> out.println(result.describe()));
         boolean met = !results.isEmpty()
                 && check(cluster, load, target, results.get(results.size() - 1).outcome());
-        write(upgrades.get(upgrades.size() - 1));
+        writeReport(upgrades.get(upgrades.size() - 1));
         return met;
     }
 
@@ -123,26 +124,26 @@ final class UpgradeUnderLoad {
                 .build();
         UpgradePlan plan =
                 UpgradePlanner.targeting(UpgradeRequest.to(target).build()).plan(observer.observe());
-        say("Dry run");
+        printHeading("Dry run");
         out.println(plan.describe());
         if (!plan.isExecutable()) {
             out.println("Refused: the plan cannot be executed.");
             return false;
         }
         RollingUpgradeCoordinator coordinator = coordinator(cluster, quorate, load, lifecycle);
-        say("Rolling the nodes");
-        Outcome outcome = end(coordinator.start(plan));
+        printHeading("Rolling the nodes");
+        Outcome outcome = awaitAndRecordResult(coordinator.start(plan));
         if (outcome == Outcome.ROLLED) {
-            say("Finalizing");
+            printHeading("Finalizing");
             mark(load, "finalization");
-            outcome = end(coordinator.finalizeUpgrade(plan));
+            outcome = awaitAndRecordResult(coordinator.finalizeUpgrade(plan));
         }
         boolean met = check(cluster, load, target, outcome);
-        write(plan);
+        writeReport(plan);
         return met;
     }
 
-    private void write(UpgradePlan plan) throws IOException {
+    private void writeReport(UpgradePlan plan) throws IOException {
         if (report != null) {
             Files.writeString(report, UpgradeRunReport.of(plan, results).html());
             out.println("Report: " + report);
@@ -157,20 +158,20 @@ final class UpgradeUnderLoad {
                         FileUpgradeJournal.in(cluster.directory().resolve("upgrade-journal")))
                 .canarySoak(Duration.ofSeconds(3))
                 .canary("upgrade-canary", cluster.clientConfig())
-                .listener(event -> heard(event, load))
+                .listener(event -> printEventAndMarkPhase(event, load))
                 .build();
     }
 
-    private Outcome end(UpgradeExecution execution) {
+    private Outcome awaitAndRecordResult(UpgradeExecution execution) {
         try (execution) {
-            UpgradeResult result = execution.await(LONGEST);
+            UpgradeResult result = execution.await(RUN_TIMEOUT);
             results.add(result);
             out.println(result.describe());
             return result.outcome();
         }
     }
 
-    /** A node may have its turn more than once. */
+    /** Starts a phase of the workload. A repeated name gets a number, because a node may be restarted more than once. */
     private void mark(Workload load, String phase) {
         String name = phase;
         for (int time = 2; !phases.add(name); time++) {
@@ -179,7 +180,7 @@ final class UpgradeUnderLoad {
         load.mark(name);
     }
 
-    private void heard(UpgradeEvent event, Workload load) {
+    private void printEventAndMarkPhase(UpgradeEvent event, Workload load) {
         out.println(CLOCK.format(event.at()) + " " + event.describe());
         if (event instanceof UpgradeEvent.NodeChanged changed) {
             int node = changed.state().nodeId();
@@ -212,7 +213,7 @@ final class UpgradeUnderLoad {
                                 judged.duplicated(),
                                 judged.reordered(),
                                 judged.isComplete() ? "" : ", incomplete: " + judged.incompleteBecause()));
-        say("Longest time without an acknowledgement, by phase");
+        printHeading("Longest time without an acknowledgement, by phase");
         PhaseLines.print(out, judged);
         out.println();
         out.printf(
@@ -233,7 +234,7 @@ final class UpgradeUnderLoad {
                 .get();
     }
 
-    private static Workload load(TestCluster cluster) {
+    private static Workload startWorkload(TestCluster cluster) {
         return Workload.builder(cluster.clientConfig())
                 .topics(TOPIC)
                 .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", 100))
@@ -244,7 +245,7 @@ final class UpgradeUnderLoad {
                 .start();
     }
 
-    private void say(String what) {
+    private void printHeading(String what) {
         out.printf("%n== %s%n", what);
     }
 }

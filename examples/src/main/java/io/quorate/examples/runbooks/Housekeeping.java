@@ -62,7 +62,7 @@ final class Housekeeping implements Callable<Integer> {
                     .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                     .limit(10)
                     .forEach(size -> System.out.println("Topic " + size.getKey() + ": " + size.getValue() + " bytes"));
-            boolean success = isComplete(sizes);
+            boolean success = printGapsAndCheckComplete(sizes);
 
             RecordDeletionPlan trim = null;
             if (topic != null && age != null) {
@@ -77,7 +77,7 @@ final class Housekeeping implements Callable<Integer> {
             List<String> leftovers = List.of();
             if (prefix != null) {
                 Observed<Map<String, ListedGroup>> groups = quorate.groups().list();
-                success &= isComplete(groups);
+                success &= printGapsAndCheckComplete(groups);
                 leftovers = withoutMembers(groups, prefix);
                 System.out.println("Will delete these groups and their committed offsets: " + leftovers);
             }
@@ -108,7 +108,7 @@ final class Housekeeping implements Callable<Integer> {
                 .toList();
     }
 
-    private static boolean isComplete(Observed<?> observed) {
+    private static boolean printGapsAndCheckComplete(Observed<?> observed) {
         observed.gaps().forEach(gap -> System.out.println("Could not read " + gap.describe()));
         return observed.isComplete();
     }

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Data, so that moving takes a moment. */
+/** Writes filler records to topics, so that moving their replicas takes a noticeable time. */
 final class Filler {
     private static final int RECORD = 100_000;
 

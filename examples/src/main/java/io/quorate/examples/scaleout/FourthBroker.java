@@ -44,7 +44,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** The job on real brokers that the scenario starts itself. */
+/**
+ * Runs {@code scale-out} on brokers that it starts itself: adds a fourth broker under load, moves replicas to it, and checks that it
+ * carries its share of the traffic and that no record was lost.
+ */
 final class FourthBroker {
     private static final String HOT = "orders";
     private static final String WARM = "payments";
@@ -61,8 +64,10 @@ final class FourthBroker {
     /** Hundreds of records for each broker, so that a batch more or less hardly changes its share. */
     private static final Duration WINDOW = Duration.ofSeconds(6);
 
-    /** Any broker may answer, and one after the other hears of what has changed. */
-    private static final int LOOKS = 4;
+    /**
+     * The consecutive polls that must meet a condition, because any broker may answer, and brokers learn of a change at different times.
+     */
+    private static final int POLLS_IN_A_ROW = 4;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -78,7 +83,7 @@ final class FourthBroker {
 
     /** Returns whether every line of the checklist is met. */
     boolean run() throws Exception {
-        say("Starting three brokers");
+        printHeading("Starting three brokers");
         try (TestCluster cluster = TestCluster.builder().nodes(3).start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             createTopics(cluster);
@@ -87,8 +92,8 @@ final class FourthBroker {
                     "%s; topics of %d partitions and 3 replicas: one with 90 %% of the traffic, one with 10 %%,"
                             + " %d idle with %d MB each, and %d empty%n",
                     cluster.bootstrapServers(), PARTITIONS, ARCHIVES.size(), MEGABYTES_PER_ARCHIVE, EMPTY.size());
-            try (Workload hot = load(cluster, HOT, HOT_RECORD_BYTES);
-                    Workload warm = load(cluster, WARM, WARM_RECORD_BYTES)) {
+            try (Workload hot = startWorkload(cluster, HOT, HOT_RECORD_BYTES);
+                    Workload warm = startWorkload(cluster, WARM, WARM_RECORD_BYTES)) {
                 return grow(cluster, quorate, List.of(hot, warm));
             }
         }
@@ -96,22 +101,22 @@ final class FourthBroker {
 
     private boolean grow(TestCluster cluster, Quorate quorate, List<Workload> workloads)
             throws IOException, InterruptedException {
-        say("Starting broker 4");
+        printHeading("Starting broker 4");
         cluster.addNode(NodeSpec.combined(NEW_BROKER));
         ClusterObserver observer = ClusterObserver.using(cluster.admin());
         ClusterWatch.using(observer)
-                .inARow(LOOKS)
+                .inARow(POLLS_IN_A_ROW)
                 .await(
                         ClusterConditions.brokersOnline(Set.of(1, 2, 3, NEW_BROKER))
                                 .and(ClusterConditions.everyIsrFull(name -> true)),
                         PATIENCE);
 
-        say("Sampling the traffic");
+        printHeading("Sampling the traffic");
         TrafficMeter meter = new TrafficMeter(cluster);
         TrafficRates rates = TrafficSampler.of(quorate).sample(WINDOW);
         List<BrokerTraffic> before = meter.read();
 
-        say("Plan");
+        printHeading("Plan");
         ReassignmentPlan plan = ReassignmentPlanner.plan(
                 observer.observe(),
                 ReassignmentRequest.builder(ReassignmentGoal.addBrokers(NEW_BROKER))
@@ -120,7 +125,7 @@ final class FourthBroker {
         out.print(ReassignmentReport.of(plan).describe());
         ReassignmentResult result = move(cluster, quorate, plan);
 
-        say("Traffic from the brokers' own counters, including replication");
+        printHeading("Traffic from the brokers' own counters, including replication");
         List<BrokerTraffic> after = measure(cluster, workloads);
         TrafficMeter.print(out, before, after);
 
@@ -138,7 +143,7 @@ final class FourthBroker {
     }
 
     private ReassignmentResult move(TestCluster cluster, Quorate quorate, ReassignmentPlan plan) throws IOException {
-        say("Moving, with a throttle of " + throttle.describe());
+        printHeading("Moving, with a throttle of " + throttle.describe());
         Reassignments moves = Reassignments.of(quorate)
                 .throttle(throttle)
                 .journal(FileJournal.in(cluster.directory().resolve("reassignment-journal")))
@@ -215,7 +220,7 @@ final class FourthBroker {
                 .get();
     }
 
-    private static Workload load(TestCluster cluster, String topic, int recordBytes) {
+    private static Workload startWorkload(TestCluster cluster, String topic, int recordBytes) {
         return Workload.builder(cluster.clientConfig())
                 .topics(topic)
                 .producer(ProducerSpec.idempotent("shop-" + topic).with("linger.ms", 100))
@@ -225,7 +230,7 @@ final class FourthBroker {
                 .start();
     }
 
-    private void say(String what) {
+    private void printHeading(String what) {
         out.printf("%n== %s%n", what);
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The scenario's options. */
+/** The {@code scale-out} command: parses the options, and runs {@link FourthBroker}. */
 @Command(
         name = "scale-out",
         description = {

@@ -22,9 +22,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The whole path on three embedded brokers: validate, create, drift, repair what is safe, consent to what is not. */
+/**
+ * Demonstrates {@code validate-topics} on three embedded brokers: validates and creates the topics, changes two configs so that they drift,
+ * repairs what is safe, and then repairs the rest with a consent.
+ */
 final class EmbeddedPath {
-    private static final int LOOKS = 6;
+    private static final int POLLS_IN_A_ROW = 6;
 
     private EmbeddedPath() {}
 
@@ -45,8 +48,8 @@ final class EmbeddedPath {
         try (TestCluster cluster = TestCluster.builder().nodes(3).start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             TopicReconciler reconciler = quorate.topics();
-            say("1. Validate: nothing is changed", reconciler.apply(policies, Mode.VALIDATE));
-            ReconcileResult created = say("2. Create what is missing", reconciler.apply(policies, Mode.CREATE_MISSING));
+            printResult("1. Validate: nothing is changed", reconciler.apply(policies, Mode.VALIDATE));
+            ReconcileResult created = printResult("2. Create what is missing", reconciler.apply(policies, Mode.CREATE_MISSING));
             if (!created.isAsDeclared()) {
                 return 1;
             }
@@ -60,8 +63,8 @@ final class EmbeddedPath {
             configs.apply(configs.plan(update), Risk.values()).requireSuccess();
             System.out.println("\n(Changing topic " + topic + " manually: " + tampered + ")");
             awaitSeenByAll(cluster, topic, tampered);
-            say("3. Reconcile what is safe", reconciler.apply(policies, Mode.RECONCILE_SAFE));
-            ReconcileResult last = say(
+            printResult("3. Reconcile what is safe", reconciler.apply(policies, Mode.RECONCILE_SAFE));
+            ReconcileResult last = printResult(
                     "4. Reconcile with consent to DATA_LOSS for this topic",
                     reconciler.apply(policies, Mode.RECONCILE, new TopicConsent(topic, Risk.DATA_LOSS)));
             return last.isAsDeclared() ? 0 : 1;
@@ -74,7 +77,7 @@ final class EmbeddedPath {
                 .topics(topic::equals)
                 .build();
         ClusterWatch.using(observer)
-                .inARow(LOOKS)
+                .inARow(POLLS_IN_A_ROW)
                 .await(
                         state -> isSeen(state.topicConfigs().orElse(Map.of()).get(topic), configs)
                                 ? List.of()
@@ -89,7 +92,7 @@ final class EmbeddedPath {
                         .isPresent());
     }
 
-    private static ReconcileResult say(String title, ReconcileResult result) {
+    private static ReconcileResult printResult(String title, ReconcileResult result) {
         System.out.println("\n" + title);
         System.out.println(result.changes().describe().indent(2).stripTrailing());
         System.out.println(result.describe().indent(2).stripTrailing());

@@ -137,11 +137,11 @@ public final class ValidateTopics implements Callable<Integer> {
             PolicyReconciler reconciler = PolicyReconciler.of(topics(quorate), access(quorate.admin()));
             if (isPlan) {
                 PolicyReport report = reconciler.observe(declared);
-                return show(reconciler.check(report, chosen, taken), report.isAsDeclared());
+                return printAndGetExitCode(reconciler.check(report, chosen, taken), report.isAsDeclared());
             }
             PolicyResult result = reconciler.apply(declared, chosen, taken);
             if (isJson || isDetailed) {
-                return show(result.explain(), result.isAsDeclared());
+                return printAndGetExitCode(result.explain(), result.isAsDeclared());
             }
             System.out.println(result.describe());
             return result.isAsDeclared() ? 0 : 1;
@@ -153,7 +153,7 @@ public final class ValidateTopics implements Callable<Integer> {
         }
     }
 
-    private int show(PlanReport plan, boolean isAsDeclared) {
+    private int printAndGetExitCode(PlanReport plan, boolean isAsDeclared) {
         System.out.println(isJson ? plan.toJson().stripTrailing() : plan.describe());
         if (isDetailed) {
             return plan.exitCode();

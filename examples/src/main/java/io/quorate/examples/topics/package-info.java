@@ -1,4 +1,4 @@
-/** Compares the topics of a cluster with what is declared, and brings them nearer to it. */
+/** Commands that export a cluster's topics and ACLs as policies, and compare or reconcile a cluster with such policies. */
 @NullMarked
 package io.quorate.examples.topics;
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Looks at the files of a cluster that others wrote. */
+/** The {@code lint} command: finds errors in the Compose files, Kubernetes manifests and properties files of a cluster. */
 @Command(
         name = "lint",
         description = "Finds errors in the Compose files, Kubernetes manifests and properties files of one cluster.",

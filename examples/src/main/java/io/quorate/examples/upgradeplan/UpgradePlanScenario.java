@@ -137,18 +137,18 @@ public final class UpgradePlanScenario implements Callable<Integer> {
         try (Quorate quorate = connection.connect(visibility.connector())) {
             UpgradeObserver.Builder observer = UpgradeObserver.builder(quorate);
             request.target().ifPresent(observer::target);
-            controllers.forEach(text -> named(observer, text));
+            controllers.forEach(text -> addController(observer, text));
 
             UpgradePlan plan =
                     UpgradePlanner.targeting(request).plan(observer.build().observe());
 
-            UpgradePlanReport told = UpgradePlanReport.of(plan);
-            System.out.println(told.describe());
+            UpgradePlanReport planReport = UpgradePlanReport.of(plan);
+            System.out.println(planReport.describe());
             if (plan.era() == Era.ZOOKEEPER && !plan.path().isOpen()) {
-                System.out.println(wayOut(quorate.admin(), KafkaVersion.of(Objects.requireNonNull(to))));
+                System.out.println(describeMigration(quorate.admin(), KafkaVersion.of(Objects.requireNonNull(to))));
             }
             if (report != null) {
-                Files.writeString(report, told.html());
+                Files.writeString(report, planReport.html());
                 System.out.println("Report: " + report);
             }
             if (json != null) {
@@ -168,8 +168,8 @@ public final class UpgradePlanScenario implements Callable<Integer> {
         }
     }
 
-    /** What lies between a cluster with ZooKeeper and a release that has none. */
-    private String wayOut(Admin admin, KafkaVersion target) {
+    /** Plans and describes the way from a ZooKeeper cluster to the target, including the migration to KRaft. Needs {@code --controller}. */
+    private String describeMigration(Admin admin, KafkaVersion target) {
         if (controllers.isEmpty()) {
             return "To see the migration plan too, use --controller to name the controllers that will replace ZooKeeper.";
         }
@@ -213,7 +213,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
         throw new IllegalArgumentException("--override " + text + ": unknown check " + id);
     }
 
-    private void named(UpgradeObserver.Builder observer, String text) {
+    private void addController(UpgradeObserver.Builder observer, String text) {
         endpoint(text).forEach(observer::controller);
     }
 
