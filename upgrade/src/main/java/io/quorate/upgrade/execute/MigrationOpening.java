@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Decides from the journal whether a part of a migration may begin now, and records that it does. */
+/**
+ * Decides whether a call of {@link ZooKeeperMigration} (start, finalize or roll back) begins a new run, continues the unfinished one, or is
+ * refused. Records the new run and the call's mode in the journal, before the run's thread starts.
+ */
 final class MigrationOpening {
     private final MigrationPlan plan;
     private final RunJournal journal;
@@ -39,16 +42,16 @@ final class MigrationOpening {
 
     void open(Mode mode) {
         if (journal.isSettled()) {
-            refuseUnfit(mode);
-            begin(mode);
+            requireCanBegin(mode);
+            beginRun(mode);
         } else {
-            refuseOtherPlan(mode);
-            refuseOtherDirection(mode);
+            requireSamePlan(mode);
+            requireDirectionAllowed(mode);
         }
         journal.enterMode(mode, Map.of());
     }
 
-    private void refuseUnfit(Mode mode) {
+    private void requireCanBegin(Mode mode) {
         boolean isFinalized = plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED));
         List<String> reasons = new ArrayList<>();
         if (mode == Mode.ROLL) {
@@ -72,19 +75,22 @@ final class MigrationOpening {
         }
     }
 
-    private void refuseOtherPlan(Mode mode) {
+    private void requireSamePlan(Mode mode) {
         if (!isSamePlan()) {
             throw new UpgradeRefusedException(
                     describe(mode),
                     List.of("Run " + journal.runId() + " of another plan is unfinished: "
                             + PlanKeys.describe(journal.runValue("plan"))
-                            + ". Finish it, roll it back or abandon it first. This plan: " + PlanKeys.describe(key())
+                            + ". Finish it, roll it back or abandon it first. This plan: " + PlanKeys.describe(journalKey())
                             + "."));
         }
     }
 
-    /** The direction may change until the quorum is being removed, or a controller has lost its flag. */
-    private void refuseOtherDirection(Mode mode) {
+    /**
+     * An unfinished run may switch between going forward and rolling back until it commits to one of them: a rollback by beginning to
+     * remove the controllers, a finalization by beginning to restart them without ZooKeeper.
+     */
+    private void requireDirectionAllowed(Mode mode) {
         if (mode != Mode.ROLL_BACK && migration.isRollbackCommitted()) {
             throw new UpgradeRefusedException(
                     describe(mode),
@@ -100,10 +106,10 @@ final class MigrationOpening {
         }
     }
 
-    private void begin(Mode mode) {
+    private void beginRun(Mode mode) {
         Map<String, String> values = new TreeMap<>();
         values.put("runId", UUID.randomUUID().toString());
-        values.put("plan", key());
+        values.put("plan", journalKey());
         values.put("clusterId", plan.clusterId());
         values.put(RunJournal.FIRST_CHANGE, MigrationJournal.FIRST_CHANGE);
         values.put(
@@ -117,7 +123,10 @@ final class MigrationOpening {
                 .forEach((check, reason) -> journal.recordOverride(check.id(), reason));
     }
 
-    /** The configs that an abandoned run saved are current, unless the migration begins again from ZooKeeper mode. */
+    /**
+     * Whether the new run uses the configs that the journal's previous run of this plan saved. It does not if that run was rolled back, or
+     * if the migration starts again with every broker in ZooKeeper mode.
+     */
     private boolean continuesAbandonedRun(Mode mode) {
         boolean isFromScratch = mode == Mode.ROLL
                 && plan.survey().signs().in(BrokerMode.ZOOKEEPER).equals(plan.brokerIds());
@@ -125,10 +134,10 @@ final class MigrationOpening {
     }
 
     boolean isSamePlan() {
-        return journal.runValue("plan").equals(key());
+        return journal.runValue("plan").equals(journalKey());
     }
 
-    private String key() {
+    private String journalKey() {
         return plan.clusterId() + " from ZooKeeper to KRaft, controllers "
                 + plan.request().voters();
     }

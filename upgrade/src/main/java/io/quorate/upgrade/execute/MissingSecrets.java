@@ -14,21 +14,27 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Asks for the secrets of a plan. Finding them can take long, so the nodes that its run has left down are started first. */
+/**
+ * Builds the refusal for a plan that is started or resumed without the values of its secrets. The operator may need a long time to find
+ * them, so this class first starts the nodes that the unfinished run has left down, where that is safe.
+ */
 record MissingSecrets(RunContext context) {
     UpgradeRefusedException startAndRefuse(Set<Integer> interrupted) {
         List<String> reasons = new ArrayList<>();
         reasons.add("The plan needs values for the secrets "
                 + Changes.secrets(context.plan().request()).keysWithMissingValue()
                 + ". Pass them all to UpgradePlanJson.read(in, secrets) or resume(secrets), or plan again.");
-        interrupted.stream().filter(node -> context.status(node).isStopped()).forEach(node -> reasons.add(start(node)));
+        interrupted.stream().filter(node -> context.status(node).isStopped()).forEach(node -> reasons.add(tryStartAndDescribe(node)));
         return reasons.size() == 1
                 ? new UpgradeRefusedException("start the plan", reasons)
                 : new UpgradeRefusedException("resume the run", "no setting", reasons);
     }
 
-    /** Needs no record: a later call sees from the node's update and its process whether to restart it again. */
-    private String start(int nodeId) {
+    /**
+     * Starts a stopped node if that is safe, and returns a sentence about the result. The start is not journaled: a later call can tell
+     * from the node's recorded update and from its process whether to restart it again.
+     */
+    private String tryStartAndDescribe(int nodeId) {
         if (!isSafeToStart(nodeId)) {
             return "Node " + nodeId + " stays down, because its update was interrupted or has failed."
                     + " To restore it without the secrets, call rollBack(plan).";
@@ -45,7 +51,10 @@ record MissingSecrets(RunContext context) {
         }
     }
 
-    /** Unchanged, restored or completely updated. Half an update may be a new release without its pinned protocol. */
+    /**
+     * Whether no update of the node was begun, or one of its updates (an upgrade, restart or rollback) was completed and no revert of
+     * that update was begun. Half an update may be a new release without its pinned protocol version.
+     */
     private boolean isSafeToStart(int nodeId) {
         RunJournal journal = context.journal();
         List<String> restarts = Stream.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)

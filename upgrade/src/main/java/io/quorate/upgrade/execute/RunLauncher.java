@@ -31,7 +31,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the journal for the calls of a coordinator, and starts their runs. */
+/**
+ * Opens the journal for the calls of {@link RollingUpgradeCoordinator} and {@link ZooKeeperMigration}, and starts each run in its own
+ * thread. That thread takes over the journal session.
+ */
 record RunLauncher(
         Function<Optional<UpgradePlan>, ClusterGateway> gateways,
         BrokerLifecycle lifecycle,
@@ -42,7 +45,7 @@ record RunLauncher(
         Time time) {
     private static final Logger LOGGER = LoggerFactory.getLogger(RunLauncher.class);
 
-    /** Lets {@code opening} refuse or return the work, and runs that in a thread of its own. */
+    /** Calls {@code opening}, which either throws a refusal or returns the run's work, and starts that work in a new thread. */
     UpgradeExecution launch(UpgradePlan plan, Function<RunContext, UpgradeRun.Work> opening) {
         return launch(plan, context -> Optional.empty(), opening);
     }
@@ -97,7 +100,7 @@ record RunLauncher(
         return run.containsRun() ? Optional.of(new UpgradeStatus(run, lifecycle)) : Optional.empty();
     }
 
-    /** A run that waits for its finalization has no call to resume. */
+    /** The journal's run, if it is unfinished. A run that only waits for its finalization is left out, because it has no call to resume. */
     Optional<RunJournal> unfinished() {
         String clusterId = clusterId();
         return Optional.of(requireCluster(new RunJournal(journal.read(clusterId), time), clusterId))

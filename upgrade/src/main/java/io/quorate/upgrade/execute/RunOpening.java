@@ -41,13 +41,16 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Decides from the journal whether a call begins a new run, continues the unfinished one, or is refused. */
+/**
+ * Decides from the journal whether a call of {@link RollingUpgradeCoordinator} (start, finalize or roll back) begins a new run, continues
+ * the unfinished one, or is refused. Records the decision in the journal, before the run's thread starts.
+ */
 final class RunOpening {
     private static final String START = "start the plan";
     private static final String FINALIZE = "finalize the upgrade";
     private static final String ROLL_BACK = "roll back";
 
-    private static final Set<PreflightCheck> OF_SETTINGS =
+    private static final Set<PreflightCheck> SETTINGS_CHECKS =
             Set.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK);
 
     private final RunContext context;
@@ -91,16 +94,18 @@ final class RunOpening {
         if (isSamePlan && !journal.isSettled()) {
             return call == Mode.ROLL
                             && hasBegunFinalization()
-                            && withoutTarget().isEmpty()
+                            && nodesWithoutTarget().isEmpty()
                     ? Optional.of(Outcome.ROLLED)
                     : Optional.empty();
         }
         boolean isFinished = isSamePlan && journal.outcome().equals(Optional.of(Outcome.FINISHED));
+        // The same plan has finished before. It is not run again if nothing is left to finalize and every node runs the
+        // target. A start of a plan that changes settings always runs again.
         boolean isComplete = isFinished
                 && !plan.rolls().isEmpty()
                 && !UpgradeRun.needsFinalization(plan)
                 && (call == Mode.FINALIZE || !plan.request().changesSettings())
-                && withoutTarget().isEmpty()
+                && nodesWithoutTarget().isEmpty()
                 && plan.nodeIds().stream().allMatch(node -> context.status(node).isRunning());
         return isComplete ? Optional.of(Outcome.FINISHED) : Optional.empty();
     }
@@ -109,8 +114,11 @@ final class RunOpening {
         return mode() == Mode.FINALIZE && UpgradeRollback.hasBegunFinalization(journal);
     }
 
-    /** The nodes that are not known to have the target: from the lifecycle, or else because this run installed it. */
-    private List<Integer> withoutTarget() {
+    /**
+     * The nodes that are not known to have the target release. The lifecycle's answer counts; if it reports no release, a node has the
+     * target if the journal says that it may be updated.
+     */
+    private List<Integer> nodesWithoutTarget() {
         return plan.nodeIds().stream()
                 .filter(node -> !context.status(node)
                         .version()
@@ -125,7 +133,7 @@ final class RunOpening {
             case FINALIZE -> openFinalization();
             case ROLL_BACK -> openRollback();
         }
-        journal.enterMode(mode, Map.of(PlanKeys.SAVED_PLAN, saved()));
+        journal.enterMode(mode, Map.of(PlanKeys.SAVED_PLAN, planAsJson()));
     }
 
     private void openRoll() {
@@ -133,21 +141,24 @@ final class RunOpening {
             boolean continuesRun = isSamePlan && !journal.isSettled() && mode() == Mode.ROLL;
             throw new MissingSecrets(context).startAndRefuse(continuesRun ? journal.interruptedNodes() : Set.of());
         }
+        // A call to finalize that has not changed anything yet leaves the run in its rolling part.
         boolean isRolling =
                 mode() == Mode.ROLL || (mode() == Mode.FINALIZE && !UpgradeRollback.hasBegunFinalization(journal));
+        // Begin a new run if none is unfinished. An unfinished run that has changed nothing is replaced too, unless
+        // this call simply continues it.
         if (journal.isSettled() || (!(isSamePlan && isRolling) && changedNothing())) {
             requireExecutable(START);
-            begin();
+            beginRun();
             return;
         }
         if (!isSamePlan && !correctsSettings()) {
-            throw otherPlan(START);
+            throw otherPlanRefusal(START);
         }
         if (hasBegunFinalization()) {
             throw refusal(
                     START,
                     "Run " + journal.runId() + " has begun its finalization, but the lifecycle does not report the"
-                            + " target release for " + Text.named("node", withoutTarget()) + ". Check the hosts and"
+                            + " target release for " + Text.named("node", nodesWithoutTarget()) + ". Check the hosts and"
                             + " call finalizeUpgrade, or call abandon(reason) and start a new plan.");
         }
         if (!isRolling) {
@@ -156,16 +167,18 @@ final class RunOpening {
                     "Run " + journal.runId() + " of the same plan has begun its rollback. State: " + state() + ". "
                             + remedy(journal));
         }
-        requireInterruptedNodes(START);
-        // Nodes that are down or upgraded already fail the preflight of a plan that was made again.
+        requireInterruptedNodesKnown(START);
+        // Once the run has begun to stop nodes, the preflight of a plan with rolls is not enforced: nodes that are down
+        // or upgraded already would fail it if the plan was made again.
         if (plan.rolls().isEmpty() || journal.nodesWithStopIntent().isEmpty()) {
             requireExecutable(START);
         }
         if (!isSamePlan) {
+            // The plan corrects the run's settings and takes the run over. The checks of settings must still pass.
             refuseIfAny(
                     START,
                     plan.preflight().blocking().stream()
-                            .filter(finding -> OF_SETTINGS.contains(finding.check()))
+                            .filter(finding -> SETTINGS_CHECKS.contains(finding.check()))
                             .map(PreflightFinding::describe)
                             .toList());
             journal.recordIntent(
@@ -177,7 +190,7 @@ final class RunOpening {
                             PlanKeys.SECRETS_DIGEST,
                             PlanDigestCache.of(plan).digest(secrets, journal.runId()),
                             PlanKeys.SAVED_PLAN,
-                            saved()));
+                            planAsJson()));
         }
     }
 
@@ -188,11 +201,11 @@ final class RunOpening {
             }
             requireExecutable(FINALIZE);
             // The journal is lost, or the nodes were upgraded by hand. Every node's release is checked first.
-            begin();
+            beginRun();
             return;
         }
         if (!isSamePlan) {
-            throw otherPlan(FINALIZE);
+            throw otherPlanRefusal(FINALIZE);
         }
         if (mode() != Mode.FINALIZE && !journal.outcome().equals(Optional.of(Outcome.ROLLED))) {
             throw refusal(
@@ -203,28 +216,31 @@ final class RunOpening {
         if (plan.rolls().isEmpty()) {
             throw refusal(FINALIZE, plan.path().describe());
         }
-        requireInterruptedNodes(FINALIZE);
+        requireInterruptedNodesKnown(FINALIZE);
     }
 
     private void openRollback() {
         if (!isSamePlan && !journal.isSettled() && !changedNothing()) {
-            throw otherPlan(ROLL_BACK);
+            throw otherPlanRefusal(ROLL_BACK);
         }
-        // A finished run of the same target is the one to roll back. Another run says nothing about this plan.
-        RunJournal own = isSamePlan ? journal : new RunJournal(List.of(), context.time());
+        // The journal's run, even a finished one, is the one to roll back if it has the same plan. A run of another
+        // plan says nothing about this one, so an empty journal stands in for it.
+        RunJournal journalOfPlan = isSamePlan ? journal : new RunJournal(List.of(), context.time());
         Optional<ClusterState> state = RequiredReads.tryOnce(
                         () -> Observed.present(context.gateway().observe()))
                 .value();
-        Rollback rollback = UpgradeRollback.availableRollback(plan, own, state);
+        Rollback rollback = UpgradeRollback.availableRollback(plan, journalOfPlan, state);
         if (rollback instanceof Rollback.Refused refused) {
             List<String> reasons = new ArrayList<>(refused.reasons());
-            if (!own.isSettled()) {
+            if (!journalOfPlan.isSettled()) {
                 reasons.add("Complete the run, or call abandon(reason).");
             }
             throw new UpgradeRefusedException(ROLL_BACK, reasons);
         }
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         previous.ifPresent(this::requireOnlyThisPlansReleases);
+        // If the release stays the same, the rollback consists only of restoring settings, so they must be known for
+        // every node that the run has changed.
         if (previous.equals(plan.request().target())) {
             requirePreviousSettings(journal.nodesWithStopIntent());
         } else if (isSamePlan) {
@@ -232,13 +248,13 @@ final class RunOpening {
             // cluster.
             Set<Integer> offline = journal.interruptedNodes();
             offline.retainAll(plan.brokerIds());
-            state.ifPresent(seen -> offline.removeAll(seen.onlineBrokers()));
+            state.ifPresent(observed -> offline.removeAll(observed.onlineBrokers()));
             requirePreviousSettings(offline);
         }
         if (isSamePlan) {
-            requireInterruptedNodes(ROLL_BACK);
+            requireInterruptedNodesKnown(ROLL_BACK);
         } else {
-            begin();
+            beginRun();
         }
     }
 
@@ -290,13 +306,19 @@ final class RunOpening {
                                 && context.status(node).isRunning());
     }
 
-    /** A plan for the same target that names every setting of the unfinished one overwrites all that this has written. */
+    /**
+     * Whether this plan may take the unfinished run over to correct its settings. It must set or remove every key that the run's plan
+     * changes, so that it overwrites everything that the run has written.
+     */
     private boolean correctsSettings() {
-        Set<String> first = PlanKeys.changedSettingNames(journal.runValue(PlanKeys.PLAN_KEY));
-        return isCorrectable() && PlanKeys.changedSettingNames(key).containsAll(first);
+        Set<String> changedByRun = PlanKeys.changedSettingNames(journal.runValue(PlanKeys.PLAN_KEY));
+        return isCorrectable() && PlanKeys.changedSettingNames(key).containsAll(changedByRun);
     }
 
-    /** A run that was only interrupted is not taken over: its owner may mean to continue it. */
+    /**
+     * Whether the unfinished run has the same goal, is still rolling, and is blocked or has a node down. A run that was only interrupted is
+     * not taken over, because its owner may mean to continue it.
+     */
     private boolean isCorrectable() {
         return hasSameGoal()
                 && mode() == Mode.ROLL
@@ -308,15 +330,18 @@ final class RunOpening {
         return PlanKeys.goal(key).equals(PlanKeys.goal(journal.runValue(PlanKeys.PLAN_KEY)));
     }
 
-    /** Kafka may not list a broker that is down, so a plan that was made meanwhile would leave it down. */
-    private void requireInterruptedNodes(String what) {
+    /**
+     * Refuses the call if a node whose restart was interrupted is neither in the plan nor known to the lifecycle. Kafka may not list a
+     * broker that is down, so a plan that was made meanwhile can lack it, and would leave it down.
+     */
+    private void requireInterruptedNodesKnown(String operation) {
         Set<Integer> missing = journal.interruptedNodes();
         missing.removeAll(plan.nodeIds());
-        // The run takes in those that the lifecycle has.
+        // The run adds an interrupted node to its rolls if the lifecycle knows the node (see Membership).
         missing.removeIf(node -> context.status(node).state() != ProcessState.UNKNOWN);
         if (!missing.isEmpty()) {
             throw refusal(
-                    what,
+                    operation,
                     "The restart of " + Text.named("node", missing)
                             + " was interrupted, and this plan does not include "
                             + Text.plural(missing.size(), "it", "them")
@@ -325,7 +350,7 @@ final class RunOpening {
         }
     }
 
-    private void requireExecutable(String what) {
+    private void requireExecutable(String operation) {
         List<String> reasons = new ArrayList<>();
         plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
         if (!plan.path().isOpen()) {
@@ -334,16 +359,16 @@ final class RunOpening {
         if (plan.rolls().isEmpty()) {
             reasons.add("The plan has nothing to do.");
         }
-        refuseIfAny(what, reasons);
+        refuseIfAny(operation, reasons);
     }
 
-    private static void refuseIfAny(String what, List<String> reasons) {
+    private static void refuseIfAny(String operation, List<String> reasons) {
         if (!reasons.isEmpty()) {
-            throw new UpgradeRefusedException(what, reasons);
+            throw new UpgradeRefusedException(operation, reasons);
         }
     }
 
-    private void begin() {
+    private void beginRun() {
         String runId = UUID.randomUUID().toString();
         Map<String, String> values = new TreeMap<>();
         values.put("runId", runId);
@@ -382,7 +407,7 @@ final class RunOpening {
                 .forEach((check, reason) -> journal.recordOverride(check.id(), reason));
     }
 
-    private String saved() {
+    private String planAsJson() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             UpgradePlanJson.write(plan, out);
@@ -392,7 +417,10 @@ final class RunOpening {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /** Without all its secrets, the plan can be finalized and rolled back, and its start asks for them. */
+    /**
+     * Reads the plan that the journal has saved. If {@code secrets} lacks a value, the plan is returned without any secrets: it can then be
+     * finalized and rolled back, but starting it is refused with a request for them.
+     */
     static UpgradePlan savedPlan(RunJournal run, Map<String, String> secrets) {
         String saved = run.runValue(PlanKeys.SAVED_PLAN);
         if (saved.isEmpty()) {
@@ -404,21 +432,21 @@ final class RunOpening {
         }
         byte[] json = saved.getBytes(StandardCharsets.UTF_8);
         try {
-            UpgradePlan bare = UpgradePlanJson.read(new ByteArrayInputStream(json));
-            return secrets.keySet().containsAll(Changes.secrets(bare.request()).keysWithMissingValue())
+            UpgradePlan withoutSecrets = UpgradePlanJson.read(new ByteArrayInputStream(json));
+            return secrets.keySet().containsAll(Changes.secrets(withoutSecrets.request()).keysWithMissingValue())
                     ? UpgradePlanJson.read(new ByteArrayInputStream(json), secrets)
-                    : bare;
+                    : withoutSecrets;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private UpgradeRefusedException otherPlan(String what) {
+    private UpgradeRefusedException otherPlanRefusal(String operation) {
         String other = journal.runValue(PlanKeys.PLAN_KEY);
         Set<String> omitted = PlanKeys.changedSettingNames(other);
         omitted.removeAll(PlanKeys.changedSettingNames(key));
         return refusal(
-                what,
+                operation,
                 "Run " + journal.runId() + " of another plan is unfinished: " + PlanKeys.describe(other) + ". State: "
                         + state() + ". "
                         + remedy(journal) + " This plan: " + PlanKeys.describe(key)
@@ -428,7 +456,7 @@ final class RunOpening {
                                 : ""));
     }
 
-    /** The calls that lead on from an unfinished run. */
+    /** A sentence that tells the operator which calls can continue or end the unfinished run. */
     static String remedy(RunJournal journal) {
         String next =
                 switch (journal.mode().orElse(Mode.ROLL)) {
@@ -453,7 +481,7 @@ final class RunOpening {
         return UpgradeStatus.state(journal);
     }
 
-    private static UpgradeRefusedException refusal(String what, String reason) {
-        return new UpgradeRefusedException(what, List.of(reason));
+    private static UpgradeRefusedException refusal(String operation, String reason) {
+        return new UpgradeRefusedException(operation, List.of(reason));
     }
 }

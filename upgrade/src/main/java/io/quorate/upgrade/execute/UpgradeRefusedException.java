@@ -19,7 +19,7 @@ import java.util.List;
 public final class UpgradeRefusedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
-    /** Sentences. */
+    /** One or more whole sentences for each reason. */
     private final ArrayList<String> reasons;
 
     UpgradeRefusedException(String what, List<String> reasons) {

@@ -33,8 +33,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Runs the three parts from ZooKeeper to Kafka 4. Each part is recorded with its plan before it starts: a cluster with a node down, or
- * in the middle of a finalization, does not show which part it is in, and a new plan for it would lack the steps that are in progress.
+ * Implements {@link ZooKeeperMigration#upgradeAndFinalize}: runs and finalizes the upgrade to 3.9, the migration to KRaft, and the upgrade
+ * to Kafka 4, one part after the other.
+ *
+ * <p>Each of the two upgrades is recorded in the journal with its plan before it starts, so that a later call can resume it. A cluster with
+ * a node down, or in the middle of a finalization, does not show which part it is in, and a new plan for it would lack the steps that are
+ * in progress.
  */
 final class UpgradeToKafka4 {
     private static final String PART = "part";
@@ -59,7 +63,7 @@ final class UpgradeToKafka4 {
         List<UpgradeResult> results = new ArrayList<>();
         Optional<Part> previous = Optional.empty();
         while (!previous.equals(Optional.of(Part.UPGRADE))) {
-            Next next = next(planner.apply(target)).orElse(null);
+            Next next = findNextPart(planner.apply(target)).orElse(null);
             if (next == null) {
                 break;
             }
@@ -69,7 +73,7 @@ final class UpgradeToKafka4 {
                         List.of("The previous part completed, but the cluster's state does not reflect that: "
                                 + next.way().describe()));
             }
-            if (!proceed.test(next.way()) || !complete(next, timeout, results)) {
+            if (!proceed.test(next.way()) || !runAndFinalizePart(next, timeout, results)) {
                 break;
             }
             previous = Optional.of(next.way().part());
@@ -78,7 +82,7 @@ final class UpgradeToKafka4 {
     }
 
     /** The part that the journal shows in progress, or else the planned one. Empty if the last part has finished. */
-    private Optional<Next> next(WayToKafka4 planned) {
+    private Optional<Next> findNextPart(WayToKafka4 planned) {
         try (JournalSession session =
                 coordinator.launcher().journal().open(planned.migration().clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
@@ -86,13 +90,13 @@ final class UpgradeToKafka4 {
                     .filter(record -> !record.value(PART).equals(Part.UPGRADE.name())
                             || record.value("target").equals(planned.target().toString()));
             if (journal.isSettled()) {
-                boolean isThere = journal.outcome().equals(Optional.of(Outcome.FINISHED))
+                boolean hasReachedTarget = journal.outcome().equals(Optional.of(Outcome.FINISHED))
                         && saved.filter(record -> record.value(PART).equals(Part.UPGRADE.name()))
                                 .isPresent()
                         && planned.migration().survey().cluster().versions().values().stream()
                                 .allMatch(version -> version.line()
                                         .equals(Optional.of(planned.target().line())));
-                return isThere ? Optional.empty() : Optional.of(new Next(planned, firstCall(planned)));
+                return hasReachedTarget ? Optional.empty() : Optional.of(new Next(planned, firstCall(planned)));
             }
             // An unfinished rollback is not continued here: the start of the part is refused, and says what to call.
             Mode mode = journal.mode().filter(Mode.FINALIZE::equals).orElse(Mode.ROLL);
@@ -103,6 +107,8 @@ final class UpgradeToKafka4 {
                 return Optional.of(new Next(
                         way, new MigrationJournal(journal).isFinalizationCommitted() ? Mode.FINALIZE : firstCall(way)));
             }
+            // The unfinished run is not this migration. Resume it with its saved plan, unless it is still rolling and
+            // the new plan has more nodes. Without a saved plan, use the new one.
             return Optional.of(new Next(
                     saved.map(record -> new WayToKafka4(
                                     planned.target(),
@@ -115,7 +121,10 @@ final class UpgradeToKafka4 {
         }
     }
 
-    /** A finalization that was abandoned, or begun by hand, can only be completed. */
+    /**
+     * The call with which a part begins. If some controllers already run without the migration flag, a finalization was abandoned or begun
+     * by hand, and can only be completed.
+     */
     private static Mode firstCall(WayToKafka4 way) {
         MigrationSigns signs = way.migration().survey().signs();
         boolean isFinalizing = signs.phase().equals(Optional.of(MigrationPhase.DUAL_WRITE))
@@ -132,7 +141,7 @@ final class UpgradeToKafka4 {
                         .isPresent();
     }
 
-    /** The record that directly precedes the beginning of the last run. */
+    /** The record that {@link #recordPart} wrote for the latest run, if any. It directly precedes the record that begins that run. */
     private static Optional<UpgradeRecord> savedPart(List<UpgradeRecord> records) {
         for (int index = records.size() - 1; index > 0; index--) {
             if (records.get(index).kind() == Kind.RUN_BEGUN) {
@@ -144,12 +153,15 @@ final class UpgradeToKafka4 {
         return Optional.empty();
     }
 
-    /** Returns whether the part has finished. */
-    private boolean complete(Next next, Duration timeout, List<UpgradeResult> results) {
+    /**
+     * Runs the part's restarts (unless it resumes at its finalization), then finalizes it. Adds each call's result to {@code results}, and
+     * returns whether the part has finished.
+     */
+    private boolean runAndFinalizePart(Next next, Duration timeout, List<UpgradeResult> results) {
         WayToKafka4 way = next.way();
         Optional<UpgradePlan> upgrade = way.upgrade();
         if (next.mode() == Mode.ROLL) {
-            upgrade.filter(UpgradePlan::isExecutable).ifPresent(plan -> save(way, plan));
+            upgrade.filter(UpgradePlan::isExecutable).ifPresent(plan -> recordPart(way, plan));
             UpgradeResult result = upgrade.map(coordinator::start)
                     .orElseGet(() -> migration.apply(way.migration(), Mode.ROLL))
                     .await(timeout);
@@ -165,8 +177,11 @@ final class UpgradeToKafka4 {
         return result.outcome() == Outcome.FINISHED;
     }
 
-    /** These plans change no setting but the protocol version, so they hold no secret. */
-    private void save(WayToKafka4 way, UpgradePlan plan) {
+    /**
+     * Records the part and its plan, unless a run is unfinished. These plans change no setting but the protocol version, so they hold no
+     * secret.
+     */
+    private void recordPart(WayToKafka4 way, UpgradePlan plan) {
         try (JournalSession session = coordinator.launcher().journal().open(plan.clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
             if (journal.isSettled()) {

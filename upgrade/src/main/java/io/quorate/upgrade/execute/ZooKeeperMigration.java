@@ -53,7 +53,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * cluster, the run ends as {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
-    private static final Duration CALL = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     private final RollingUpgradeCoordinator coordinator;
     private final MigrationObserver observer;
@@ -219,7 +219,7 @@ public final class ZooKeeperMigration {
                     List.of("The plan is for controllers " + plan.request().voters() + ", but the observer is for "
                             + observer.request().voters() + ". Use the same request for both."));
         }
-        QuorumClient quorum = new QuorumClient(controllers, CALL);
+        QuorumClient quorum = new QuorumClient(controllers, CALL_TIMEOUT);
         MigrationAccess.Details details = new MigrationAccess.Details() {
             @Override
             public Optional<MigrationSurvey> survey() {

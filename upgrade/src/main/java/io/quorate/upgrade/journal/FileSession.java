@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The file of one cluster, in the hands of its owner. */
+/**
+ * The open, locked journal file of one cluster, for {@link FileUpgradeJournal}. Each opening raises the fencing token in the file
+ * {@code token} beside the journal, and an append fails once that file holds another token.
+ */
 final class FileSession implements JournalSession {
     private static final String FILE = "upgrade.journal";
 
@@ -41,7 +44,7 @@ final class FileSession implements JournalSession {
         Path path = cluster.resolve(FILE);
         JournalFile file = JournalFile.open(path, "upgrade", JournalException::new);
         try {
-            List<RecordLine> lines = lines(path);
+            List<RecordLine> lines = readLines(path);
             List<RecordLine> migrated = withoutSecrets(lines);
             if (!migrated.equals(lines)) {
                 file.replace(migrated.stream().map(RecordLine::write).toList());
@@ -49,10 +52,10 @@ final class FileSession implements JournalSession {
             hideFromOthers(path);
             Path tokenFile = cluster.resolve("token");
             // The lines still know the token if only its file was lost.
-            long used = lines.stream().mapToLong(RecordLine::token).max().orElse(0);
-            FileSession session = new FileSession(file, tokenFile, Math.max(owners(tokenFile), used) + 1);
+            long highestTokenInLines = lines.stream().mapToLong(RecordLine::token).max().orElse(0);
+            FileSession session = new FileSession(file, tokenFile, Math.max(readToken(tokenFile), highestTokenInLines) + 1);
             migrated.forEach(line -> session.records.add(line.record()));
-            replace(tokenFile, String.valueOf(session.token));
+            replaceAtomically(tokenFile, String.valueOf(session.token));
             return session;
         } catch (IOException | RuntimeException e) {
             file.close();
@@ -60,14 +63,14 @@ final class FileSession implements JournalSession {
         }
     }
 
-    /** Needs no lock: a line that is being written is not a record yet. */
+    /** Reads the records without taking the lock. That is safe because a line that is still being written does not count as a record. */
     static List<UpgradeRecord> peek(Path cluster) {
-        return withoutSecrets(lines(cluster.resolve(FILE))).stream()
+        return withoutSecrets(readLines(cluster.resolve(FILE))).stream()
                 .map(RecordLine::record)
                 .toList();
     }
 
-    private static List<RecordLine> lines(Path file) {
+    private static List<RecordLine> readLines(Path file) {
         List<RecordLine> lines = new ArrayList<>();
         JournalFile.read(file, JournalException::new, (text, where) -> {
             RecordLine line = RecordLine.read(text, where);
@@ -82,7 +85,10 @@ final class FileSession implements JournalSession {
         return lines;
     }
 
-    /** Earlier releases wrote the values of a config change into the first record of a run, and could quote them in its last. */
+    /**
+     * Hides the secrets in a journal of an earlier Quorate release, which wrote the values of a config change into the first record of a
+     * run, and could quote them in its last.
+     */
     private static List<RecordLine> withoutSecrets(List<RecordLine> lines) {
         List<RecordLine> migrated = new ArrayList<>();
         Secrets exposed = new Secrets(Map.of());
@@ -118,7 +124,7 @@ final class FileSession implements JournalSession {
         }
     }
 
-    private static long owners(Path file) throws IOException {
+    private static long readToken(Path file) throws IOException {
         try {
             return Long.parseLong(Files.readString(file).strip());
         } catch (NoSuchFileException e) {
@@ -132,8 +138,8 @@ final class FileSession implements JournalSession {
         }
     }
 
-    /** Whole or not at all, whatever happens to the machine meanwhile. */
-    private static void replace(Path file, String text) throws IOException {
+    /** Replaces the file through a synced temporary file, so that a crash leaves either the old or the new text. */
+    private static void replaceAtomically(Path file, String text) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         try (FileChannel written = FileChannel.open(
                 next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -158,19 +164,19 @@ final class FileSession implements JournalSession {
 
     @Override
     public synchronized void append(UpgradeRecord record) {
-        long owner;
+        long currentToken;
         try {
-            owner = owners(tokenFile);
+            currentToken = readToken(tokenFile);
         } catch (IOException e) {
             throw new JournalException(
                     "Could not write to the journal: " + tokenFile + ", which holds the fencing token, is unreadable: "
                             + e + ". The next step was not started.",
                     e);
         }
-        if (owner != token) {
+        if (currentToken != token) {
             throw new JournalOwnershipException(
                     "Could not write to the journal next to " + tokenFile + ": this coordinator has fencing token "
-                            + token + ", but another one has taken over with " + owner + ". Stop this coordinator.",
+                            + token + ", but another one has taken over with " + currentToken + ". Stop this coordinator.",
                     null);
         }
         file.append(List.of(new RecordLine(records.size() + 1, token, record).write()));

@@ -14,22 +14,22 @@ import java.util.Map;
  */
 public final class MemoryUpgradeJournal implements UpgradeJournal {
     private final Map<String, List<UpgradeRecord>> records = new HashMap<>();
-    private final Map<String, Long> owners = new HashMap<>();
-    private final Map<String, Session> held = new HashMap<>();
+    private final Map<String, Long> latestTokens = new HashMap<>();
+    private final Map<String, Session> openSessions = new HashMap<>();
 
     /** Creates an empty journal. */
     public MemoryUpgradeJournal() {}
 
     @Override
     public synchronized JournalSession open(String clusterId) {
-        if (held.containsKey(clusterId)) {
+        if (openSessions.containsKey(clusterId)) {
             throw new JournalOwnershipException(
                     "Could not open the journal of cluster " + clusterId
                             + ": another run in this process holds it. Wait for that run to finish, or close it.",
                     null);
         }
-        Session session = new Session(clusterId, owners.merge(clusterId, 1L, Long::sum));
-        held.put(clusterId, session);
+        Session session = new Session(clusterId, latestTokens.merge(clusterId, 1L, Long::sum));
+        openSessions.put(clusterId, session);
         return session;
     }
 
@@ -39,7 +39,7 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
     }
 
     private synchronized void add(Session session, UpgradeRecord record) {
-        if (held.get(session.clusterId) != session) {
+        if (openSessions.get(session.clusterId) != session) {
             throw new JournalOwnershipException(
                     "Could not write to the journal of cluster " + session.clusterId
                             + ": the session is closed. Stop this coordinator.",
@@ -49,7 +49,7 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
     }
 
     private synchronized void release(Session session) {
-        held.remove(session.clusterId, session);
+        openSessions.remove(session.clusterId, session);
     }
 
     private final class Session implements JournalSession {

@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.time.Instant;
 
 /**
- * A record as a line of a file, of which {@code JournalFile} makes sure that it is whole.
+ * One record as a JSON line of the journal file. {@code JournalFile} makes sure that a line is complete.
  *
  * @param sequence its number in the file, from 1
- * @param token of the owner who wrote it
- * @param record what it says
+ * @param token the fencing token of the session that wrote it
+ * @param record the content
  */
 record RecordLine(long sequence, long token, UpgradeRecord record) {
     private static final JsonFactory JSON = JsonTree.parsers().build();

@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What {@link PlanWriter} wrote, as a plan again. */
+/** Builds a plan from the JSON that {@link PlanWriter} produced, for {@link UpgradePlanJson}. */
 final class PlanReader {
     private PlanReader() {}
 
@@ -46,7 +46,7 @@ final class PlanReader {
         Map<Integer, NodeRole> roles = Map.of();
         if (json.get("format").integer() == UpgradePlanJson.SCOPED) {
             roles = json.get("roles").fields(Integer::valueOf, "a node id", role -> role.constant(NodeRole.class));
-            scopes(json, request, secrets);
+            addScopesToRequest(json, request, secrets);
         }
         return UpgradePlan.builder(json.get("clusterId").text(), json.get("era").constant(Era.class), request.build())
                 .versions(versions)
@@ -73,7 +73,7 @@ final class PlanReader {
                         .orElse(Map.of()));
     }
 
-    private static void scopes(JsonTree json, UpgradeRequest.Builder request, Map<String, String> secrets) {
+    private static void addScopesToRequest(JsonTree json, UpgradeRequest.Builder request, Map<String, String> secrets) {
         JsonTree chosen = json.get("chosenNodes");
         Set<Integer> ids = new TreeSet<>(chosen.list(JsonTree::integer));
         if (!ids.isEmpty()) {

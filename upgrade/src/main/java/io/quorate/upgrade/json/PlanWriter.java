@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** A plan as maps, lists, numbers and texts, in a fixed order. */
+/** Converts a plan to maps, lists, numbers and strings in a fixed order, which {@link UpgradePlanJson} writes as JSON. */
 final class PlanWriter {
     static final String TYPE = "type";
 
@@ -206,7 +206,7 @@ final class PlanWriter {
                 : fields(TYPE, "awaitSnapshots");
     }
 
-    /** Names and values in turns. */
+    /** Builds an ordered map from alternating names and values. */
     private static Map<String, Object> fields(Object... namesAndValues) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {

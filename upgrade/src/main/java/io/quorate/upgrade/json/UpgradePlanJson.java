@@ -26,7 +26,7 @@ import java.util.Map;
  * preconditions of a saved plan again before it stops the first node.
  */
 public final class UpgradePlanJson {
-    /** Rises when a reader of the older form could not read the newer one. */
+    /** The first format. A new format number is needed whenever a reader of the older format could not read the newer one. */
     static final int FORMAT = 1;
     /** Format 1 with secrets left out. An earlier release must refuse it, because it would configure the placeholder. */
     static final int WITHOUT_SECRETS = 2;

@@ -98,7 +98,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                     + " is not checked: install the script from the jar of quorate-upgrade";
 
     /** The settings that a migration from ZooKeeper adds or removes on every broker. */
-    private static final List<String> MIGRATED = List.of(
+    private static final List<String> MIGRATION_KEYS = List.of(
             "broker.id",
             "node.id",
             "process.roles",
@@ -154,10 +154,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public NodeStatus status(int nodeId) {
-        return ask(nodeId).status(nodeId);
+        return runStatusCommand(nodeId).status(nodeId);
     }
 
-    private NodeAnswer ask(int nodeId) {
+    private NodeAnswer runStatusCommand(int nodeId) {
         try {
             Finished status = commands.run(nodeId, Step.STATUS, Map.of(), "");
             return status.exitCode() == 0
@@ -171,12 +171,12 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public void stop(Fence fence, int nodeId, StopRequest request) {
         guard.check(fence, nodeId);
-        if (isGone(nodeId, request)) {
+        if (hasProcessEnded(nodeId, request)) {
             return;
         }
         Step step = request.mode() == StopMode.KILL ? Step.KILL : Step.STOP;
         commands.change(fence, nodeId, step, Map.of("startId", request.startId()));
-        if (!awaitGone(nodeId, request)) {
+        if (!awaitProcessEnd(nodeId, request)) {
             throw new LifecycleException(
                     nodeId,
                     "Node " + nodeId + " did not stop within " + Text.duration(request.timeout()) + ": "
@@ -185,19 +185,22 @@ public final class CommandLifecycle implements BrokerLifecycle {
         }
     }
 
-    /** An unknown state proves nothing. */
-    private boolean isGone(int nodeId, StopRequest request) {
-        NodeAnswer answer = ask(nodeId);
+    /**
+     * Whether the process that the request names has ended: the node is stopped and no supervisor is about to restart it, or it runs with
+     * another start id. An unknown state proves neither.
+     */
+    private boolean hasProcessEnded(int nodeId, StopRequest request) {
+        NodeAnswer answer = runStatusCommand(nodeId);
         NodeStatus status = answer.status(nodeId);
         return (status.isStopped() && !answer.isRestartPending())
                 || (status.isRunning() && !status.startId().equals(Optional.of(request.startId())));
     }
 
-    private boolean awaitGone(int nodeId, StopRequest request) {
+    private boolean awaitProcessEnd(int nodeId, StopRequest request) {
         try {
             return Poller.every(POLL, time)
                     .timeout(request.timeout())
-                    .until("node " + nodeId + " to stop", () -> isGone(nodeId, request), gone -> gone)
+                    .until("node " + nodeId + " to stop", () -> hasProcessEnded(nodeId, request), gone -> gone)
                     .isMet();
         } catch (OperationInterruptedException e) {
             throw new LifecycleException(nodeId, "Interrupted while waiting for node " + nodeId + " to stop.", e);
@@ -219,14 +222,14 @@ public final class CommandLifecycle implements BrokerLifecycle {
                     nodeId, "Could not configure node " + nodeId + ": a key is empty or contains '='.", null);
         }
         StringBuilder input = new StringBuilder();
-        change.set().forEach((key, value) -> input.append(line(nodeId, "set " + key + "=" + value)));
-        change.unset().forEach(key -> input.append(line(nodeId, "unset " + key)));
+        change.set().forEach((key, value) -> input.append(inputLine(nodeId, "set " + key + "=" + value)));
+        change.unset().forEach(key -> input.append(inputLine(nodeId, "unset " + key)));
         if (!change.isEmpty()) {
             commands.configure(fence, nodeId, input.toString(), change.set().values());
         }
     }
 
-    private static String line(int nodeId, String text) {
+    private static String inputLine(int nodeId, String text) {
         if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
             throw new LifecycleException(
                     nodeId,
@@ -272,7 +275,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     private Stream<String> migrationObstacles(int nodeId) {
         HostLimits limits = hostLimits(nodeId).orElse(HostLimits.NONE);
-        Stream<String> fixed = MIGRATED.stream().flatMap(key -> limits.settingObstacle(key).stream());
+        Stream<String> fixed = MIGRATION_KEYS.stream().flatMap(key -> limits.settingObstacle(key).stream());
         return Stream.concat(limits.obstacles().stream(), fixed)
                 .distinct()
                 .map(why -> "Node " + nodeId + ": " + why + ".");
@@ -337,7 +340,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
         return found.value().orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
     }
 
-    /** These come with the status, so that a set-up of earlier releases gets them by updating only the script. */
+    /**
+     * Runs the status command and extracts one fact from its output. Such facts have no command of their own, so that a set-up made for an
+     * earlier Quorate release gets them by updating only the script.
+     */
     private <T> Observed<T> fromStatus(int nodeId, String what, Function<NodeAnswer, Optional<T>> part) {
         String subject = what + " of node " + nodeId;
         Observed<NodeAnswer> answer = commands.read(nodeId, Step.STATUS, printed -> new NodeAnswer(printed.lines()));
@@ -350,7 +356,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
-        String input = keys.stream().sorted().map(key -> line(nodeId, key)).collect(Collectors.joining());
+        String input = keys.stream().sorted().map(key -> inputLine(nodeId, key)).collect(Collectors.joining());
         Observed<NextStart> next = commands.read(
                 nodeId, Step.NEXT_START, input, printed -> new NodeAnswer(printed.lines()).nextStart(keys));
         if (next.value().isPresent()) {
@@ -420,7 +426,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
-        String input = line(nodeId, pattern) + line(nodeId, attribute);
+        String input = inputLine(nodeId, pattern) + inputLine(nodeId, attribute);
         if (commands.callsScript(Step.METRICS)) {
             Observed<Boolean> isSafe = fromStatus(nodeId, "metrics", answer -> Optional.of(answer.hasScriptVersion()));
             if (!isSafe.orElse(false)) {

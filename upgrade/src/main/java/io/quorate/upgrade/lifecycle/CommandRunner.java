@@ -15,17 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one command to its end. Its output goes to a file, not to a pipe: a daemon that it starts may keep a pipe open for
- * ever.
+ * Runs a local command and waits for it to exit, killing it at the timeout. Its output goes to a file, not to a pipe, because a daemon that
+ * the command starts may keep a pipe open for ever.
  */
 final class CommandRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(CommandRunner.class);
-    private static final int OUTPUT = 64 * 1024;
+    private static final int MAX_OUTPUT_BYTES = 64 * 1024;
 
     private CommandRunner() {}
 
     /**
-     * What a command came to.
+     * The result of a command that has exited.
      *
      * @param exitCode its exit code
      * @param output what it printed, at most the last 64 KiB unless it ran a script
@@ -63,7 +63,7 @@ final class CommandRunner {
                 discard(output);
             }
         } catch (IOException e) {
-            throw new LifecycleException(nodeId, "Could not run " + command + whom(nodeId) + ": " + e.getMessage(), e);
+            throw new LifecycleException(nodeId, "Could not run " + command + forNodeSuffix(nodeId) + ": " + e.getMessage(), e);
         }
     }
 
@@ -102,39 +102,39 @@ final class CommandRunner {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            write(process, input);
+            writeInput(process, input);
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new LifecycleException(
                         nodeId,
-                        command + whom(nodeId) + " timed out after " + Text.duration(timeout)
+                        command + forNodeSuffix(nodeId) + " timed out after " + Text.duration(timeout)
                                 + " and was killed; its effect is unknown. Output: " + tail(output),
                         null);
             }
             return process.exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LifecycleException(nodeId, "Interrupted while running " + command + whom(nodeId) + ".", e);
+            throw new LifecycleException(nodeId, "Interrupted while running " + command + forNodeSuffix(nodeId) + ".", e);
         } finally {
             process.destroyForcibly();
         }
     }
 
-    /** A command that is about no node has a negative one. */
-    private static String whom(int nodeId) {
+    /** A command that concerns no node, such as the ZooKeeper shell, has a negative node id. */
+    private static String forNodeSuffix(int nodeId) {
         return nodeId < 0 ? "" : " for node " + nodeId;
     }
 
-    private static void write(Process process, String input) {
+    private static void writeInput(Process process, String input) {
         try (OutputStream stream = process.getOutputStream()) {
             stream.write(input.getBytes(UTF_8));
         } catch (IOException e) {
-            // It does not read its input. That is its own affair; how it ends says whether it did its work.
+            // The command does not read its input. That is no failure: its exit code says whether it did its work.
         }
     }
 
     private static String tail(Path output) throws IOException {
         byte[] all = Files.readAllBytes(output);
-        int from = Math.max(0, all.length - OUTPUT);
+        int from = Math.max(0, all.length - MAX_OUTPUT_BYTES);
         return new String(all, from, all.length - from, UTF_8);
     }
 }

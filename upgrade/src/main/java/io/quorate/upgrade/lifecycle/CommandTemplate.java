@@ -9,12 +9,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A command as an argument list, with names in braces that are filled in for each call. No shell reads it here. */
+/**
+ * A command as an argument list, with placeholders such as {@code {host}} that are filled in for each call. It is run without a local
+ * shell.
+ */
 record CommandTemplate(List<String> arguments) {
-    private static final Pattern NAME = Pattern.compile("\\{([A-Za-z]+)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([A-Za-z]+)}");
 
-    /** What no shell takes for anything but itself: one may be at the other end of {@code ssh}. */
-    private static final Pattern HARMLESS = Pattern.compile("[A-Za-z0-9._:@/+=-]+");
+    /** Characters that have no special meaning in a shell. With {@code ssh}, a shell on the host reads the arguments. */
+    private static final Pattern SHELL_SAFE = Pattern.compile("[A-Za-z0-9._:@/+=-]+");
 
     CommandTemplate {
         arguments = List.copyOf(arguments);
@@ -23,11 +26,11 @@ record CommandTemplate(List<String> arguments) {
         }
     }
 
-    /** Fails if a name is used that is never filled in. */
+    /** Fails if the command uses a placeholder that is not filled in for this kind of command. */
     void check(Step step) {
         Set<String> unknown = new TreeSet<>();
         for (String argument : arguments) {
-            Matcher names = NAME.matcher(argument);
+            Matcher names = PLACEHOLDER.matcher(argument);
             while (names.find()) {
                 if (!step.knows(names.group(1))) {
                     unknown.add("{" + names.group(1) + "}");
@@ -40,23 +43,23 @@ record CommandTemplate(List<String> arguments) {
         }
     }
 
-    /** Returns the arguments with names replaced. */
+    /** Returns the arguments with their placeholders replaced. */
     List<String> fill(Map<String, String> values) {
         List<String> filled = new ArrayList<>();
         for (String argument : arguments) {
-            Matcher names = NAME.matcher(argument);
+            Matcher names = PLACEHOLDER.matcher(argument);
             StringBuilder text = new StringBuilder();
             while (names.find()) {
-                names.appendReplacement(text, Matcher.quoteReplacement(value(values, names.group(1))));
+                names.appendReplacement(text, Matcher.quoteReplacement(requireSafeValue(values, names.group(1))));
             }
             filled.add(names.appendTail(text).toString());
         }
         return filled;
     }
 
-    private String value(Map<String, String> values, String name) {
+    private String requireSafeValue(Map<String, String> values, String name) {
         String value = values.getOrDefault(name, "");
-        if (!HARMLESS.matcher(value).matches()) {
+        if (!SHELL_SAFE.matcher(value).matches()) {
             throw new IllegalArgumentException("Could not run " + arguments.get(0) + ": {" + name + "} is '" + value
                     + "', which is not safe to pass to a remote shell.");
         }

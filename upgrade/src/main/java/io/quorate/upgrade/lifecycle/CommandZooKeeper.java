@@ -69,7 +69,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 finished.lines().stream().filter(line -> line.matches(wanted)).reduce((first, second) -> second);
         if (text.isEmpty() && place != Place.MIGRATION) {
             throw new ZooKeeperException(
-                    "Could not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '" + said(finished)
+                    "Could not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '" + outputExcerpt(finished)
                             + "'. Run the command manually to diagnose it.",
                     null);
         }
@@ -90,12 +90,12 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 .findFirst()
                 .orElseThrow(() -> new ZooKeeperException(
                         "Could not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '"
-                                + said(finished) + "'. Run the command manually to diagnose it.",
+                                + outputExcerpt(finished) + "'. Run the command manually to diagnose it.",
                         null)));
     }
 
     /** Omits the shell's log, and the JVM's echo of its options, which may hold passwords. */
-    private static String said(Finished finished) {
+    private static String outputExcerpt(Finished finished) {
         return finished.lines().stream()
                 .filter(line -> !line.contains(" INFO ") && !line.startsWith("at ") && !line.contains("Picked up "))
                 .limit(5)
@@ -152,7 +152,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         if (finished.exitCode() != 0) {
             throw new ZooKeeperException(
                     "Could not " + what + " " + path + " in ZooKeeper: " + shell.get(0) + " failed with exit code "
-                            + finished.exitCode() + " and output '" + said(finished)
+                            + finished.exitCode() + " and output '" + outputExcerpt(finished)
                             + "'. Check that ZooKeeper is up and grants access.",
                     null);
         }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a metrics command printed, as Kafka's {@code JmxTool} does: {@code name:attribute=value}, where names have such signs, too. */
+/**
+ * Parses the output of a metrics command, in the format of Kafka's {@code JmxTool}: {@code name:attribute=value}. The MBean's name contains
+ * colons and equals signs too, so each line is split from its end.
+ */
 final class MetricLines {
     private MetricLines() {}
 

@@ -16,7 +16,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What a status or next-start command printed: lines of {@code key=value}. Whatever it leaves open stays unknown. */
+/** Parses the {@code key=value} lines that a status or next-start command printed. A fact that the output omits counts as unknown. */
 final class NodeAnswer {
     private final Map<String, String> values = new HashMap<>();
     private final List<String> lines;
@@ -62,7 +62,10 @@ final class NodeAnswer {
         }
     }
 
-    /** Empty if the releases are not listed. An empty list means that the host has none. */
+    /**
+     * Why the host cannot install a release. The outer value is empty if the output does not list the releases, and the inner one if the
+     * release is available. An empty list means that the host has no release.
+     */
     Optional<Optional<String>> installObstacle(KafkaVersion version) {
         String releases = values.get("releases");
         if (releases == null) {

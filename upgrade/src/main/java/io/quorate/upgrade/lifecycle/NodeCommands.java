@@ -35,12 +35,15 @@ final class NodeCommands {
         return settings.nodes();
     }
 
-    /** Only then does the status command have the same rights as those that change the node. */
+    /**
+     * Whether {@link SshLifecycleBuilder} made all commands. Only then is the status command known to have the same rights as those that
+     * change the node.
+     */
     boolean hasOneLogin() {
         return !settings.nodesWithStandardScript().isEmpty();
     }
 
-    /** Commands of the user's own count if they name the script. */
+    /** Whether the command calls {@code quorate-node}. A command that the user wrote counts if one of its arguments names that script. */
     boolean callsScript(Step step) {
         return settings.command(step)
                 .filter(command -> !settings.nodesWithStandardScript().isEmpty()
@@ -49,13 +52,13 @@ final class NodeCommands {
     }
 
     void change(Fence fence, int nodeId, Step step, Map<String, String> values) {
-        requireDone(run(nodeId, step, with(fence, values), ""), fence, nodeId, step);
+        requireSuccess(run(nodeId, step, withFenceValues(fence, values), ""), fence, nodeId, step);
     }
 
     /** A command that fails may print its input, so the values are removed from the message. */
     void configure(Fence fence, int nodeId, String input, Collection<String> values) {
         try {
-            requireDone(run(nodeId, Step.CONFIGURE, with(fence, Map.of()), input), fence, nodeId, Step.CONFIGURE);
+            requireSuccess(run(nodeId, Step.CONFIGURE, withFenceValues(fence, Map.of()), input), fence, nodeId, Step.CONFIGURE);
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
@@ -65,11 +68,11 @@ final class NodeCommands {
     }
 
     boolean restore(Fence fence, int nodeId, String name) {
-        Finished finished = run(nodeId, Step.RESTORE, with(fence, Map.of("name", name)), "");
+        Finished finished = run(nodeId, Step.RESTORE, withFenceValues(fence, Map.of("name", name)), "");
         if (finished.exitCode() == NOTHING_KEPT) {
             return false;
         }
-        requireDone(finished, fence, nodeId, Step.RESTORE);
+        requireSuccess(finished, fence, nodeId, Step.RESTORE);
         return true;
     }
 
@@ -91,7 +94,10 @@ final class NodeCommands {
         }
     }
 
-    /** The first release of the script lacks format, wipe, keep and restore. It also lacks {@code log}, which is safe to try. */
+    /**
+     * The nodes that have the first release of {@code quorate-node}, which lacks format, wipe, keep and restore. It also lacks {@code log},
+     * so that harmless command serves as the test.
+     */
     List<Integer> nodesWithFirstScript() {
         return settings.nodesWithStandardScript().stream()
                 .filter(node -> read(node, Step.LOG, Finished::exitCode).gaps().stream()
@@ -106,9 +112,9 @@ final class NodeCommands {
                         : new Gap(subject, Gap.Kind.FAILED, printed.describe()));
     }
 
-    private static void requireDone(Finished finished, Fence fence, int nodeId, Step step) {
+    private static void requireSuccess(Finished finished, Fence fence, int nodeId, Step step) {
         if (finished.exitCode() == FENCED) {
-            throw new FencedException(nodeId, fence, owner(finished, fence));
+            throw new FencedException(nodeId, fence, parseOwner(finished, fence));
         }
         if (finished.exitCode() != 0) {
             String why = finished.isUnknownCommand()
@@ -122,7 +128,7 @@ final class NodeCommands {
         }
     }
 
-    private static Fence owner(Finished finished, Fence caller) {
+    private static Fence parseOwner(Finished finished, Fence caller) {
         List<String> lines = finished.lines();
         Matcher owner = OWNER.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1));
         return owner.matches()
@@ -147,7 +153,7 @@ final class NodeCommands {
         }
     }
 
-    private static Map<String, String> with(Fence fence, Map<String, String> values) {
+    private static Map<String, String> withFenceValues(Fence fence, Map<String, String> values) {
         Map<String, String> all = new HashMap<>(values);
         all.put("runId", fence.runId());
         all.put("token", Long.toString(fence.token()));

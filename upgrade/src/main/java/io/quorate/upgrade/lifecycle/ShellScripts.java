@@ -20,7 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads and writes many znodes with scripts for the ZooKeeper shell, which takes a second or more to start. */
+/**
+ * Reads and writes many znodes for {@link CommandZooKeeper}. Sends the commands to the ZooKeeper shell as scripts, because the shell takes
+ * a second or more to start.
+ */
 final class ShellScripts {
     /** The shell sends one request at a time. This many fit into its timeout of a minute at up to 50 ms each. */
     private static final int BATCH = 1000;

@@ -26,7 +26,7 @@ public final class SshLifecycleBuilder {
     private static final Pattern OPTION = Pattern.compile("[A-Za-z][A-Za-z0-9]*");
     private static final Pattern ONE_LINE = Pattern.compile("\\P{Cntrl}+");
 
-    /** The shell on the host reads it. */
+    /** The script's path is restricted because the shell on the host interprets it. */
     private static final Pattern SCRIPT = Pattern.compile("(~/)?[\\w./][\\w./+@-]*");
 
     private static final String OWNER = "{runId}/{token}";
@@ -43,7 +43,7 @@ public final class SshLifecycleBuilder {
 
     SshLifecycleBuilder(Map<Integer, String> hosts) {
         this.hosts = new TreeMap<>(hosts);
-        this.hosts.forEach((node, host) -> valid("host of node " + node, host, HOST));
+        this.hosts.forEach((node, host) -> requireMatch("host of node " + node, host, HOST));
     }
 
     /**
@@ -54,7 +54,7 @@ public final class SshLifecycleBuilder {
      * @throws IllegalArgumentException if it is not a user name
      */
     public SshLifecycleBuilder user(String name) {
-        return option("User", valid("user", name, USER));
+        return option("User", requireMatch("user", name, USER));
     }
 
     /**
@@ -81,11 +81,11 @@ public final class SshLifecycleBuilder {
      * @throws IllegalArgumentException if the name or the value is invalid, or the option is {@code BatchMode}
      */
     public SshLifecycleBuilder option(String name, String value) {
-        String key = valid("ssh option", name, OPTION).toLowerCase(Locale.ROOT);
+        String key = requireMatch("ssh option", name, OPTION).toLowerCase(Locale.ROOT);
         if (key.equals("batchmode")) {
             throw new IllegalArgumentException("BatchMode is always on: a prompt would hang the upgrade.");
         }
-        options.put(key, name + "=" + valid("value of " + name, value, ONE_LINE));
+        options.put(key, name + "=" + requireMatch("value of " + name, value, ONE_LINE));
         return this;
     }
 
@@ -119,7 +119,7 @@ public final class SshLifecycleBuilder {
      * @throws IllegalArgumentException if the path contains such characters
      */
     public SshLifecycleBuilder script(String path) {
-        script = valid("script path", path, SCRIPT);
+        script = requireMatch("script path", path, SCRIPT);
         return this;
     }
 
@@ -175,7 +175,7 @@ public final class SshLifecycleBuilder {
         return command.toArray(String[]::new);
     }
 
-    private static String valid(String what, String value, Pattern form) {
+    private static String requireMatch(String what, String value, Pattern form) {
         if (!form.matcher(value).matches()) {
             throw new IllegalArgumentException("Invalid " + what + ": '" + value + "' does not match " + form + ".");
         }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** What a command is for, and what is filled in there beside node and host. */
+/** The kinds of command that a {@link CommandLifecycle} runs, each with the placeholders that it may use besides node and host. */
 enum Step {
     STATUS(""),
     STOP("runId token startId"),
@@ -24,16 +24,16 @@ enum Step {
     NEXT_START(""),
     METRICS("");
 
-    private static final Set<String> EVERYWHERE = Set.of("node", "host");
+    private static final Set<String> COMMON_PLACEHOLDERS = Set.of("node", "host");
 
-    private final String names;
+    private final String placeholders;
 
-    Step(String names) {
-        this.names = names;
+    Step(String placeholders) {
+        this.placeholders = placeholders;
     }
 
     boolean knows(String name) {
-        return EVERYWHERE.contains(name) || List.of(names.split(" ")).contains(name);
+        return COMMON_PLACEHOLDERS.contains(name) || List.of(placeholders.split(" ")).contains(name);
     }
 
     String describe() {

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Asks controllers whether they take part in a migration from ZooKeeper: at its end brokers know nothing of it any more. */
+/**
+ * Finds the controllers that take part in a migration from ZooKeeper, for {@link UpgradeObserver}. The controllers must be asked, because
+ * in the last phase the brokers no longer show that a migration is under way.
+ */
 final class MigrationReader {
     private static final String STATE = "kafka.controller:type=KafkaController,name=ZkMigrationState";
 
@@ -32,10 +35,10 @@ final class MigrationReader {
             if (brokers.contains(node)) {
                 continue;
             }
-            Observed<Boolean> told = probe.isMigratingFromZooKeeper(node);
-            Optional<Boolean> migrates = told.value().or(() -> byMetric(node));
+            Observed<Boolean> reported = probe.isMigratingFromZooKeeper(node);
+            Optional<Boolean> migrates = reported.value().or(() -> isMigratingByMetric(node));
             if (migrates.isEmpty()) {
-                Gap gap = told.gaps().get(0);
+                Gap gap = reported.gaps().get(0);
                 gaps.add(new Gap("migration of controller " + node, Gap.Kind.UNREACHABLE, gap.cause()));
             } else if (migrates.get()) {
                 migrating.add(node);
@@ -44,8 +47,11 @@ final class MigrationReader {
         return Observed.of(Set.copyOf(migrating), gaps);
     }
 
-    /** 1 and 2: under way, in either order (3.4 counts otherwise); 0: never; 3: finalized. */
-    private Optional<Boolean> byMetric(int node) {
+    /**
+     * Reads {@code ZkMigrationState}. 0 means never migrated and 3 finalized. 1 and 2 both mean under way, so it does not matter that Kafka
+     * 3.4 numbers them differently.
+     */
+    private Optional<Boolean> isMigratingByMetric(int node) {
         return lifecycle == null
                 ? Optional.empty()
                 : lifecycle.metric(node, STATE, "Value").value().map(state -> state == 1 || state == 2);

@@ -10,8 +10,8 @@ import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 
 /**
- * Finds the clients that Kafka 4.0 answers no more (KIP-896). Brokers from 3.7 on count their requests, by the name and version that
- * clients tell of themselves from 2.4 on (KIP-511).
+ * Finds the clients whose request versions Kafka 4.0 no longer supports (KIP-896). Brokers from 3.7 on count those requests by the software
+ * name and version that clients report from 2.4 on (KIP-511).
  */
 final class OldClientReader {
     private static final String REQUESTS = "kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*";

@@ -37,7 +37,7 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
             return gap(Gap.Kind.UNSUPPORTED, "the controller listener requires SASL");
         }
         try {
-            DescribeClusterResponseData response = ask(controller.get());
+            DescribeClusterResponseData response = describeCluster(controller.get());
             Errors error = Errors.forCode(response.errorCode());
             if (error != Errors.NONE) {
                 return error == Errors.CLUSTER_AUTHORIZATION_FAILED
@@ -60,7 +60,7 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
         });
     }
 
-    private DescribeClusterResponseData ask(Endpoint endpoint) throws IOException {
+    private DescribeClusterResponseData describeCluster(Endpoint endpoint) throws IOException {
         int millis = Math.toIntExact(timeout.toMillis());
         try (Socket socket = sockets.createSocket()) {
             socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), millis);

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where controllers listen by {@code controller.quorum.voters} of the brokers. Before 3.9 the quorum itself does not tell. */
+/** Reads the controllers' endpoints from the brokers' {@code controller.quorum.voters}. Before 3.9 the quorum does not report them. */
 final class StaticVoters {
     private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@\\[?([^,@\\]]+)]?:(\\d{1,5})");
 

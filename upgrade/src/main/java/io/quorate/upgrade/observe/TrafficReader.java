@@ -19,13 +19,14 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Tells how busy a cluster is without waiting: the offsets of two moments in the past, and the ends of the logs now. Looks at
- * a sample of the partitions; records that producers stamp with other times than now count where they say they belong.
+ * Estimates the rate of produced records without waiting, for {@link UpgradeObserver}. It compares the log end offsets with the offsets of
+ * 5 and 60 minutes ago, in a sample of the partitions. A record counts at the time of its timestamp, even if its producer set another time
+ * than the present.
  */
 final class TrafficReader {
-    private static final Duration NOW = Duration.ofMinutes(5);
-    private static final Duration BEFORE = Duration.ofMinutes(55);
-    private static final int SAMPLE = 1000;
+    private static final Duration RECENT_WINDOW = Duration.ofMinutes(5);
+    private static final Duration EARLIER_WINDOW = Duration.ofMinutes(55);
+    private static final int MAX_SAMPLE_SIZE = 1000;
 
     private final LeaderCalls leaders;
 
@@ -35,33 +36,34 @@ final class TrafficReader {
 
     Observed<Traffic> read(Set<TopicPartition> partitions, Instant now) {
         List<TopicPartition> sample = sample(partitions);
-        Instant recent = now.minus(NOW);
-        Instant past = recent.minus(BEFORE);
-        Observed<Map<TopicPartition, Long>> before =
-                ask("traffic", sample, OffsetSpec.forTimestamp(past.toEpochMilli()));
-        Observed<Map<TopicPartition, Long>> then =
-                ask("traffic", sample, OffsetSpec.forTimestamp(recent.toEpochMilli()));
-        Observed<Map<TopicPartition, Long>> ends = ask("traffic", sample, OffsetSpec.latest());
-        var starts = ask("traffic", sample, OffsetSpec.earliest());
-        var stamped = ask("traffic", sample, OffsetSpec.forTimestamp(0));
-        List<Observed<Map<TopicPartition, Long>>> answers = List.of(before, then, ends, starts, stamped);
+        Instant recent = now.minus(RECENT_WINDOW);
+        Instant past = recent.minus(EARLIER_WINDOW);
+        Observed<Map<TopicPartition, Long>> earlierWindowStarts =
+                listOffsets("traffic", sample, OffsetSpec.forTimestamp(past.toEpochMilli()));
+        Observed<Map<TopicPartition, Long>> recentWindowStarts =
+                listOffsets("traffic", sample, OffsetSpec.forTimestamp(recent.toEpochMilli()));
+        Observed<Map<TopicPartition, Long>> ends = listOffsets("traffic", sample, OffsetSpec.latest());
+        var starts = listOffsets("traffic", sample, OffsetSpec.earliest());
+        var firstWithTimestamp = listOffsets("traffic", sample, OffsetSpec.forTimestamp(0));
+        List<Observed<Map<TopicPartition, Long>>> answers = List.of(earlierWindowStarts, recentWindowStarts, ends, starts, firstWithTimestamp);
         Set<Gap> gaps = new LinkedHashSet<>();
         answers.forEach(answer -> gaps.addAll(answer.gaps()));
-        long last = 0;
-        long earlier = 0;
+        long recentRecords = 0;
+        long earlierRecords = 0;
         int counted = 0;
         for (TopicPartition partition : sample) {
             if (!answers.stream().allMatch(answer -> answer.orElse(Map.of()).containsKey(partition))) {
                 continue;
             }
             long end = offset(ends, partition, 0);
-            if (offset(stamped, partition, -1) < 0 && offset(starts, partition, 0) < end) {
+            // The log has records, but none with a timestamp, so offsets cannot be looked up by time.
+            if (offset(firstWithTimestamp, partition, -1) < 0 && offset(starts, partition, 0) < end) {
                 gaps.add(new Gap("traffic of " + partition.topic(), Gap.Kind.UNSUPPORTED, "no record has a timestamp"));
                 continue;
             }
-            long middle = offset(then, partition, end);
-            last += end - middle;
-            earlier += middle - offset(before, partition, middle);
+            long recentWindowStart = offset(recentWindowStarts, partition, end);
+            recentRecords += end - recentWindowStart;
+            earlierRecords += recentWindowStart - offset(earlierWindowStarts, partition, recentWindowStart);
             counted++;
         }
         if (counted == 0 && !gaps.isEmpty()) {
@@ -69,7 +71,7 @@ final class TrafficReader {
         }
         double scale = counted == 0 ? 0 : (double) partitions.size() / counted;
         return Observed.of(
-                new Traffic(scale * last / NOW.toSeconds(), scale * earlier / BEFORE.toSeconds(), NOW, BEFORE),
+                new Traffic(scale * recentRecords / RECENT_WINDOW.toSeconds(), scale * earlierRecords / EARLIER_WINDOW.toSeconds(), RECENT_WINDOW, EARLIER_WINDOW),
                 List.copyOf(gaps));
     }
 
@@ -77,7 +79,7 @@ final class TrafficReader {
     Observed<Set<String>> aheadOfTheClock(Set<TopicPartition> partitions, Instant now) {
         OffsetSpec inAnHour =
                 OffsetSpec.forTimestamp(now.plus(Duration.ofHours(1)).toEpochMilli());
-        Observed<Map<TopicPartition, Long>> found = ask("timestamps of records", List.copyOf(partitions), inAnHour);
+        Observed<Map<TopicPartition, Long>> found = listOffsets("timestamps of records", List.copyOf(partitions), inAnHour);
         return found.isComplete()
                 ? Observed.present(partitions.stream()
                         .filter(partition -> offset(found, partition, -1) >= 0)
@@ -86,7 +88,7 @@ final class TrafficReader {
                 : Observed.unavailable(found.gaps().get(0));
     }
 
-    /** No record since a time means that the log ended there already. */
+    /** The partition's offset in the answer, or {@code otherwise} if it has none, as when no record is at or after the requested time. */
     private static long offset(Observed<Map<TopicPartition, Long>> answer, TopicPartition partition, long otherwise) {
         long offset = answer.orElse(Map.of()).getOrDefault(partition, -1L);
         return offset < 0 ? otherwise : offset;
@@ -94,7 +96,7 @@ final class TrafficReader {
 
     private static List<TopicPartition> sample(Set<TopicPartition> partitions) {
         List<TopicPartition> all = new ArrayList<>(partitions);
-        int step = Math.max(1, (all.size() + SAMPLE - 1) / SAMPLE);
+        int step = Math.max(1, (all.size() + MAX_SAMPLE_SIZE - 1) / MAX_SAMPLE_SIZE);
         List<TopicPartition> sample = new ArrayList<>();
         for (int i = 0; i < all.size(); i += step) {
             sample.add(all.get(i));
@@ -102,7 +104,7 @@ final class TrafficReader {
         return sample;
     }
 
-    private Observed<Map<TopicPartition, Long>> ask(String subject, List<TopicPartition> partitions, OffsetSpec when) {
+    private Observed<Map<TopicPartition, Long>> listOffsets(String subject, List<TopicPartition> partitions, OffsetSpec when) {
         OffsetQuery query = new OffsetQuery(subject, partition -> when, IsolationLevel.READ_UNCOMMITTED);
         return leaders.offsets(query, partitions).observed(partition -> subject);
     }

@@ -43,8 +43,8 @@ final class TransactionReader {
                         .sorted()
                         .toList())
                 .observed("transactions");
-        boolean tooOld = found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
-        return tooOld
+        boolean isUnsupported = found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
+        return isUnsupported
                 ? Observed.unavailable(new Gap(
                         "transactions",
                         Gap.Kind.UNSUPPORTED,

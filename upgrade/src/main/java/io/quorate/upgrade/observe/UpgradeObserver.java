@@ -127,13 +127,13 @@ public final class UpgradeObserver {
         ClusterState state = (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
                 .observe();
-        Nodes nodes = nodes(state);
+        Nodes nodes = nodesToProbe(state);
         Map<Integer, NodeSoftware> software = nodes.software();
         Era era = era(state, software);
         HostReader hosts = new HostReader(lifecycle, target);
-        Map<Integer, DetectedVersion> versions = versions(state, software, hosts);
+        Map<Integer, DetectedVersion> versions = detectVersions(state, software, hosts);
         Map<Integer, InterBrokerProtocol> protocols = new TreeMap<>();
-        software.forEach((node, seen) -> seen.protocol().value().ifPresent(found -> protocols.put(node, found)));
+        software.forEach((node, observed) -> observed.protocol().value().ifPresent(found -> protocols.put(node, found)));
         TrafficReader traffic =
                 new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
         UpgradeSurvey.Builder survey = UpgradeSurvey.builder(withClaims.apply(state), era)
@@ -142,7 +142,7 @@ public final class UpgradeObserver {
                 .migratingControllers(
                         new MigrationReader(nodes.probe(), lifecycle).read(nodes.brokers(), nodes.voters()))
                 .hangingTransactions(new TransactionReader(calls).read(state.observedAt()))
-                .traffic(traffic.read(partitions(state), state.observedAt()));
+                .traffic(traffic.read(nonInternalPartitions(state), state.observedAt()));
         hosts.addTo(survey);
         int level = state.features()
                 .value()
@@ -162,7 +162,7 @@ public final class UpgradeObserver {
         } else if (versions.values().stream()
                 .flatMap(version -> version.line().stream())
                 .anyMatch(line -> line.major() < 4)) {
-            survey.topicsAheadOfTheClock(traffic.aheadOfTheClock(partitions(state), state.observedAt()));
+            survey.topicsAheadOfTheClock(traffic.aheadOfTheClock(nonInternalPartitions(state), state.observedAt()));
         }
         return survey.build();
     }
@@ -235,7 +235,7 @@ public final class UpgradeObserver {
     private UpgradeSurvey withSettings(UpgradeSurvey survey, UpgradeRequest request) {
         AdminCalls calls = new AdminCalls(admin, callTimeout);
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
-        // The state has a gap for each broker that does not tell its configs.
+        // The state has a gap for each broker that does not report its configs.
         calls.configs()
                 .describeBrokersWithSynonyms(
                         survey.state().brokerConfigs().orElse(Map.of()).keySet())
@@ -248,6 +248,8 @@ public final class UpgradeObserver {
                         || settings.values().stream()
                                 .map(BrokerSettings::new)
                                 .anyMatch(broker -> ThreadCounts.KEYS.stream().anyMatch(broker::isDynamic));
+        // Read the oldest records only if the restart may change what topics inherit: a broker may lose its dynamic
+        // defaults, would start with edits or another release, or gets a new default for topics.
         if (mayLoseDefaults
                 || settings.entrySet().stream()
                         .anyMatch(broker ->
@@ -261,7 +263,7 @@ public final class UpgradeObserver {
         return more.build();
     }
 
-    private static Set<TopicPartition> partitions(ClusterState state) {
+    private static Set<TopicPartition> nonInternalPartitions(ClusterState state) {
         Set<TopicPartition> all = new HashSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount() && !topic.isInternal(); index++) {
@@ -283,18 +285,21 @@ public final class UpgradeObserver {
                 .sections(EnumSet.noneOf(Section.class))
                 .build()
                 .observe();
-        Nodes nodes = nodes(state);
-        return versions(state, nodes.probe().observe(nodes.brokers(), Set.of()), new HostReader(lifecycle, target));
+        Nodes nodes = nodesToProbe(state);
+        return detectVersions(state, nodes.probe().observe(nodes.brokers(), Set.of()), new HostReader(lifecycle, target));
     }
 
-    /** Who can be asked through {@code Admin}, and who on a connection of its own. */
+    /**
+     * The nodes to probe: the online brokers, and the controllers. {@code voters} also holds the quorum's observers that are not brokers,
+     * and the controllers that the builder was given.
+     */
     private record Nodes(KafkaVersionProbe probe, Set<Integer> brokers, Set<Integer> voters) {
         Map<Integer, NodeSoftware> software() {
             return probe.observe(brokers, voters);
         }
     }
 
-    private Nodes nodes(ClusterState state) {
+    private Nodes nodesToProbe(ClusterState state) {
         KafkaVersionProbe.Builder probe =
                 KafkaVersionProbe.builder(admin).callTimeout(callTimeout).sockets(sockets);
         Set<Integer> brokers = new TreeSet<>();
@@ -355,11 +360,11 @@ public final class UpgradeObserver {
                 .map(VersionDetection::era)
                 .flatMap(Optional::stream)
                 .anyMatch(era -> era == Era.ZOOKEEPER);
-        // Where nobody says anything the stricter rules hold: a quorum that cannot be seen is never safe.
+        // Without evidence, assume KRaft, whose rules are stricter: a quorum that cannot be observed is never safe.
         return zookeeper && !kraft ? Era.ZOOKEEPER : Era.KRAFT;
     }
 
-    private Map<Integer, DetectedVersion> versions(
+    private Map<Integer, DetectedVersion> detectVersions(
             ClusterState state, Map<Integer, NodeSoftware> software, HostReader hosts) {
         VersionDetection detection = VersionDetection.using(table);
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
@@ -368,28 +373,31 @@ public final class UpgradeObserver {
                     broker.nodeId(),
                     DetectedVersion.unknown(broker.nodeId(), "it is down, and no lifecycle reports it"));
         }
-        software.forEach((node, seen) -> versions.put(node, detection.detect(seen)));
-        // The lifecycle knows the patch number, which no protocol tells.
-        versions.replaceAll((node, seen) -> hosts.readStatus(node)
+        software.forEach((node, observed) -> versions.put(node, detection.detect(observed)));
+        // The lifecycle knows the patch number, which Kafka's protocol does not report.
+        versions.replaceAll((node, observed) -> hosts.readStatus(node)
                 .flatMap(NodeStatus::version)
-                .map(told -> both(seen, told, software.containsKey(node)))
-                .orElse(seen));
+                .map(installed -> reconcileVersions(observed, installed, software.containsKey(node)))
+                .orElse(observed));
         return versions;
     }
 
-    /** What a node says of itself and what is installed must agree, or nobody knows what it runs. */
-    private static DetectedVersion both(DetectedVersion seen, KafkaVersion told, boolean isUp) {
-        boolean agree = seen.line().map(line -> line.equals(told.line())).orElse(true);
+    /**
+     * Combines the release detected through Kafka with the one that the lifecycle reports. If their minor releases differ, the result is
+     * unknown.
+     */
+    private static DetectedVersion reconcileVersions(DetectedVersion detected, KafkaVersion installed, boolean isUp) {
+        boolean agree = detected.line().map(line -> line.equals(installed.line())).orElse(true);
         return agree
                 ? DetectedVersion.ofExact(
-                        seen.nodeId(), told, "its lifecycle reports it" + (isUp ? "; " + seen.evidence() : ""))
+                        detected.nodeId(), installed, "its lifecycle reports it" + (isUp ? "; " + detected.evidence() : ""))
                 : DetectedVersion.unknown(
-                        seen.nodeId(),
-                        "Kafka reports " + seen.describe() + " (" + seen.evidence() + "), but the lifecycle reports "
-                                + told);
+                        detected.nodeId(),
+                        "Kafka reports " + detected.describe() + " (" + detected.evidence() + "), but the lifecycle reports "
+                                + installed);
     }
 
-    /** It is only kept for the end: where it is not told, it goes when its turn comes. */
+    /** The broker that is the ZooKeeper controller, which a roll restarts last. If it cannot be read, it restarts in its ordinary turn. */
     private static Optional<Integer> zookeeperController(AdminCalls calls) {
         return calls.cluster().controller().observed("controller").orElse(Optional.empty());
     }

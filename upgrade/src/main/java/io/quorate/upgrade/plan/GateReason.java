@@ -50,7 +50,7 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
             UnsafeReason.UnknownNode.class, Kind.UNKNOWN_NODE,
             UnsafeReason.NotObserved.class, Kind.NOT_OBSERVED);
 
-    /** The same reason as everybody gets, in the words of a gate. */
+    /** Converts a reason of core's restart safety check to a reason of the gate. */
     static GateReason of(UnsafeReason reason) {
         Kind kind = reason instanceof UnsafeReason.UnderMinIsr under
                 ? under.isr().size() < under.minIsr() ? Kind.ALREADY_UNDER_MIN_ISR : Kind.UNDER_MIN_ISR

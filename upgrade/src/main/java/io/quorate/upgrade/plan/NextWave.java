@@ -39,56 +39,63 @@ public record NextWave(Optional<Wave> wave, GateVerdict verdict) {
         if (proposed.isEmpty()) {
             return new NextWave(Optional.empty(), SAFE);
         }
-        List<NodeStep> ofRole = inOrder(roll, state, proposed.get().role(), done);
+        List<NodeStep> ofRole = remainingInRestartOrder(roll, state, proposed.get().role(), done);
         Wave.Kind kind = proposed.get().kind();
         if (kind == Wave.Kind.REGULAR && proposed.get().role() == NodeRole.BROKER && areAllUp(ofRole, state)) {
             List<NodeStep> together = proposed.get().steps().stream()
                     .filter(step -> !done.contains(step.nodeId()))
                     .toList();
-            List<NodeStep> safe = largestSafe(gate, state, List.of(), together);
+            List<NodeStep> safe = extendWhileSafe(gate, state, List.of(), together);
             if (!safe.isEmpty()) {
                 return new NextWave(Optional.of(new Wave(NodeRole.BROKER, kind, safe)), SAFE);
             }
         }
-        return oneOf(gate, state, kind, ofRole);
+        return firstSafeNode(gate, state, kind, ofRole);
     }
 
-    /** The first node that may go alone. A controller never overtakes another one. */
-    private static NextWave oneOf(RestartGate gate, ClusterState state, Wave.Kind kind, List<NodeStep> ofRole) {
-        GateVerdict first = SAFE;
+    /**
+     * A wave of the first node that is safe to stop alone, or else the reasons against the first node. For controllers only the first is
+     * tried, so that they keep their order.
+     */
+    private static NextWave firstSafeNode(RestartGate gate, ClusterState state, Wave.Kind kind, List<NodeStep> ofRole) {
+        GateVerdict firstRefusal = SAFE;
         for (NodeStep step : ofRole) {
             GateVerdict verdict = gate.check(state, Set.of(step.nodeId()), Set.of());
             if (verdict.isSafe()) {
                 return new NextWave(Optional.of(new Wave(step.role(), kind, List.of(step))), SAFE);
             }
-            first = first.isSafe() ? verdict : first;
+            firstRefusal = firstRefusal.isSafe() ? verdict : firstRefusal;
             if (step.role().isController()) {
                 break;
             }
         }
-        return new NextWave(Optional.empty(), first);
+        return new NextWave(Optional.empty(), firstRefusal);
     }
 
-    /** What is safe is closed under subsets, so a set that is not safe is tried in halves. */
-    private static List<NodeStep> largestSafe(
-            RestartGate gate, ClusterState state, List<NodeStep> chosen, List<NodeStep> more) {
-        if (more.isEmpty()) {
+    /**
+     * Adds to {@code chosen} the candidates that can stop with it, earlier ones first. Every subset of a safe set is safe, so all
+     * candidates are tried at once, and split in halves only if that fails.
+     */
+    private static List<NodeStep> extendWhileSafe(
+            RestartGate gate, ClusterState state, List<NodeStep> chosen, List<NodeStep> candidates) {
+        if (candidates.isEmpty()) {
             return chosen;
         }
         List<NodeStep> all = new ArrayList<>(chosen);
-        all.addAll(more);
+        all.addAll(candidates);
         if (gate.check(state, ids(all), Set.of()).isSafe()) {
             return all;
         }
-        if (more.size() == 1) {
+        if (candidates.size() == 1) {
             return chosen;
         }
-        int half = more.size() / 2;
-        List<NodeStep> first = largestSafe(gate, state, chosen, more.subList(0, half));
-        return largestSafe(gate, state, first, more.subList(half, more.size()));
+        int half = candidates.size() / 2;
+        List<NodeStep> first = extendWhileSafe(gate, state, chosen, candidates.subList(0, half));
+        return extendWhileSafe(gate, state, first, candidates.subList(half, candidates.size()));
     }
 
-    private static List<NodeStep> inOrder(Roll roll, ClusterState state, NodeRole role, Set<Integer> done) {
+    /** The nodes of a role that are not done: those that are down come first, and the active controller last. */
+    private static List<NodeStep> remainingInRestartOrder(Roll roll, ClusterState state, NodeRole role, Set<Integer> done) {
         int active = state.quorum()
                 .value()
                 .map(quorum -> quorum.leadership().leaderId())

@@ -56,7 +56,8 @@ public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
                 .build();
         return new GateVerdict(
                 RestartSafety.check(whole, toStop, alreadyDown, policy.availability(era)).reasons().stream()
-                        // Likewise for a lost broker that still has replicas, but is not expected.
+                        // The plan has also judged a lost broker that still has replicas but is not among those
+                        // expected.
                         .filter(reason -> !(reason instanceof UnsafeReason.NodeDown down)
                                 || whole.broker(down.nodeId()).isPresent())
                         .map(GateReason::of)

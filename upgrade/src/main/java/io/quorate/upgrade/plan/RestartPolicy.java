@@ -55,7 +55,7 @@ public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumR
         }
     }
 
-    /** The same for the rule that everybody asks; who has {@link SafetyLevel#NONE} does not ask. */
+    /** This policy as core's restart safety check takes it. The gate skips that check for a stop with {@link SafetyLevel#NONE}. */
     AvailabilityPolicy availability(Era era) {
         AvailabilityPolicy.QuorumRule quorum = era == Era.ZOOKEEPER
                 ? AvailabilityPolicy.QuorumRule.ABSENT

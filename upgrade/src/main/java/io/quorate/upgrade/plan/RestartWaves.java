@@ -50,14 +50,16 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
                     new TreeSet<>(brokers).stream().map(List::of).toList();
             return new RestartWaves(single, new RoundCount(single.size(), single.size(), "one node at a time"));
         }
-        WaveConstraints table = WaveConstraints.of(state, ids, policy);
+        WaveConstraints constraints = WaveConstraints.of(state, ids, policy);
         Function<Integer, Optional<String>> rackAt = position -> Optional.ofNullable(racks.get(ids[position]));
-        List<Integer> byRack = positions(
+        List<Integer> byRack = sortedPositions(
                 ids, Comparator.comparing(position -> rackAt.apply(position).orElse("")));
         List<Integer> byDegree =
-                positions(ids, Comparator.comparing((Integer position) -> -table.conflictCount(position)));
-        List<List<Integer>> best = fill(table, byRack, parallelism, rackAt);
-        List<List<Integer>> other = fill(table, byDegree, parallelism, rackAt);
+                sortedPositions(ids, Comparator.comparing((Integer position) -> -constraints.conflictCount(position)));
+        // Fill the waves greedily in two orders, by rack and with the most conflicts first, and keep the order that
+        // needs fewer waves. A position is an index into ids.
+        List<List<Integer>> best = fillWavesGreedily(constraints, byRack, parallelism, rackAt);
+        List<List<Integer>> other = fillWavesGreedily(constraints, byDegree, parallelism, rackAt);
         List<List<Integer>> waves = (other.size() < best.size() ? other : best)
                 .stream()
                         .map(wave -> wave.stream()
@@ -65,10 +67,10 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
                                 .sorted()
                                 .toList())
                         .toList();
-        return new RestartWaves(waves, count(waves.size(), table, ids, racks, parallelism));
+        return new RestartWaves(waves, countWithLowerBound(waves.size(), constraints, ids, racks, parallelism));
     }
 
-    private static List<Integer> positions(int[] ids, Comparator<Integer> order) {
+    private static List<Integer> sortedPositions(int[] ids, Comparator<Integer> order) {
         List<Integer> positions = new ArrayList<>();
         for (int i = 0; i < ids.length; i++) {
             positions.add(i);
@@ -77,14 +79,14 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
         return positions;
     }
 
-    private static List<List<Integer>> fill(
-            WaveConstraints table,
+    private static List<List<Integer>> fillWavesGreedily(
+            WaveConstraints constraints,
             List<Integer> order,
             Parallelism parallelism,
             Function<Integer, Optional<String>> rackAt) {
         List<List<Integer>> waves = new ArrayList<>();
         List<Integer> left = order;
-        WaveConstraints.WaveCandidate together = table.newWaveCandidate();
+        WaveConstraints.WaveCandidate together = constraints.newWaveCandidate();
         while (!left.isEmpty()) {
             together.clear();
             List<Integer> wave = new ArrayList<>();
@@ -110,8 +112,8 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
                 || (rackAt.apply(first).isPresent() && rackAt.apply(first).equals(rackAt.apply(second)));
     }
 
-    private static RoundCount count(
-            int found, WaveConstraints table, int[] ids, Map<Integer, String> racks, Parallelism parallelism) {
+    private static RoundCount countWithLowerBound(
+            int found, WaveConstraints constraints, int[] ids, Map<Integer, String> racks, Parallelism parallelism) {
         int max = parallelism.maxNodes();
         int byCap = (ids.length + max - 1) / max;
         String cap = ids.length + " brokers, at most " + max + " at a time";
@@ -127,9 +129,9 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
                     .sum();
             cap += ", " + Text.count(sizes.size(), "rack") + " in sequence";
         }
-        return byCap > table.minWaves()
+        return byCap > constraints.minWaves()
                 ? new RoundCount(found, byCap, cap)
-                : new RoundCount(found, table.minWaves(), table.minWavesReason());
+                : new RoundCount(found, constraints.minWaves(), constraints.minWavesReason());
     }
 
     private static Map<Integer, String> racks(ClusterState state) {

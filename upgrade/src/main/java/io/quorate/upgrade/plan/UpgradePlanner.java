@@ -72,25 +72,25 @@ public final class UpgradePlanner {
         ClusterNodes nodes = ClusterNodes.of(survey, request.controllers());
         Map<Integer, DetectedVersion> versions =
                 NodeChecks.withRequestedSource(RollOrder.versionOfEachNode(nodes, survey.versions()), request.source());
-        UpgradeSurvey named = survey.toBuilder().versions(versions).build();
-        UpgradePlanner informed =
-                new UpgradePlanner(request, NewerRelease.withAssumedReleases(table, named, request.target()));
-        UpgradePath path = NewerRelease.withAssumptionNote(table, informed.path(named));
-        List<FinalizationStep> finalization = informed.finalization(named, path);
-        RollOrder.OrderedWaves order = new RollOrder(named, request, nodes).planWaves();
-        List<Roll> rolls = path.isOpen() ? rolls(named, order.waves()) : List.of();
-        PreflightReport preflight = Preflight.check(named, request, path, finalization, table);
+        UpgradeSurvey withVersions = survey.toBuilder().versions(versions).build();
+        UpgradePlanner withAssumedReleases =
+                new UpgradePlanner(request, NewerRelease.withAssumedReleases(table, withVersions, request.target()));
+        UpgradePath path = NewerRelease.withAssumptionNote(table, withAssumedReleases.path(withVersions));
+        List<FinalizationStep> finalization = withAssumedReleases.finalization(withVersions, path);
+        RollOrder.OrderedWaves order = new RollOrder(withVersions, request, nodes).planWaves();
+        List<Roll> rolls = path.isOpen() ? rolls(withVersions, order.waves()) : List.of();
+        PreflightReport preflight = Preflight.check(withVersions, request, path, finalization, table);
         return UpgradePlan.builder(survey.state().clusterId(), survey.era(), request)
                 .versions(versions)
                 .roles(rolls.isEmpty() ? Map.of() : nodes.roles())
                 .path(path)
                 .rolls(rolls)
                 .finalization(finalization)
-                .pointOfNoReturn(withLosses(pointOfNoReturn(rolls, finalization), preflight))
+                .pointOfNoReturn(withDataLossNote(pointOfNoReturn(rolls, finalization), preflight))
                 .preflight(preflight)
-                .pinChanges(PinChange.toStoredForm(new RestartedSettings(named, request).pinChanges()))
+                .pinChanges(PinChange.toStoredForm(new RestartedSettings(withVersions, request).pinChanges()))
                 .rounds(order.rounds())
-                .rollback(informed.before(named, rolls), informed.after(named, rolls, finalization))
+                .rollback(withAssumedReleases.rollbackBeforeFinalization(withVersions, rolls), withAssumedReleases.rollbackAfter(withVersions, rolls, finalization))
                 .build();
     }
 
@@ -120,11 +120,11 @@ public final class UpgradePlanner {
             return List.of();
         }
         KafkaVersion target = request.target().get();
-        boolean isBack = survey.versions().values().stream()
+        boolean isDowngrade = survey.versions().values().stream()
                 .map(DetectedVersion::line)
                 .flatMap(Optional::stream)
                 .anyMatch(line -> !target.line().isAtLeast(line));
-        return isBack
+        return isDowngrade
                 ? List.of()
                 : new FinalizationRules(table).planSteps(finalized(survey), target, request.optionalFeatures());
     }
@@ -144,20 +144,20 @@ public final class UpgradePlanner {
     }
 
     private List<Roll> zookeeperRolls(UpgradeSurvey survey, List<Wave> waves, KafkaVersion target) {
-        ReleaseLine spoken = spoken(survey);
-        boolean raises = !spoken.isAtLeast(target.line());
+        ReleaseLine protocolInUse = oldestProtocolInUse(survey);
+        boolean raisesProtocol = !protocolInUse.isAtLeast(target.line());
         List<Roll> rolls = new ArrayList<>();
         rolls.add(new Roll(
-                Purpose.BINARIES, request.target(), raises ? with(request.change(), spoken) : request.change(), waves));
-        if (!raises) {
+                Purpose.BINARIES, request.target(), raisesProtocol ? withProtocolVersion(request.change(), protocolInUse) : request.change(), waves));
+        if (!raisesProtocol) {
             return rolls;
         }
         rolls.add(new Roll(
                 Purpose.PROTOCOL, Optional.empty(), ConfigChange.unsetting("inter.broker.protocol.version"), waves));
-        boolean formatted = survey.state().brokerConfigs().orElse(Map.of()).values().stream()
+        boolean hasStaticMessageFormat = survey.state().brokerConfigs().orElse(Map.of()).values().stream()
                 .anyMatch(UpgradePlanner::setsMessageFormat);
         // From protocol 3.0 on brokers ignore it.
-        if (formatted && !target.line().isAtLeast(new ReleaseLine(3, 0))) {
+        if (hasStaticMessageFormat && !target.line().isAtLeast(new ReleaseLine(3, 0))) {
             rolls.add(new Roll(
                     Purpose.MESSAGE_FORMAT,
                     Optional.empty(),
@@ -172,8 +172,8 @@ public final class UpgradePlanner {
         return format != null && format.source() == ConfigValue.Source.STATIC_BROKER;
     }
 
-    /** The oldest protocol that a broker speaks; without one that is known, that of the oldest release. */
-    private static ReleaseLine spoken(UpgradeSurvey survey) {
+    /** The oldest inter-broker protocol that a broker uses or, if none is known, that of the oldest release. */
+    private static ReleaseLine oldestProtocolInUse(UpgradeSurvey survey) {
         Optional<ReleaseLine> oldest = survey.protocols().values().stream()
                 .map(InterBrokerProtocol::value)
                 .map(PathQuery::protocolLine)
@@ -186,7 +186,7 @@ public final class UpgradePlanner {
                 .orElseThrow();
     }
 
-    private static ConfigChange with(ConfigChange change, ReleaseLine protocol) {
+    private static ConfigChange withProtocolVersion(ConfigChange change, ReleaseLine protocol) {
         Map<String, String> set = new TreeMap<>(change.set());
         set.put("inter.broker.protocol.version", protocol.toString());
         return ConfigChange.of(set, change.unset());
@@ -211,7 +211,7 @@ public final class UpgradePlanner {
                         PointOfNoReturn.Where.NOWHERE, "none; every step of this plan can be rolled back."));
     }
 
-    private static PointOfNoReturn withLosses(PointOfNoReturn point, PreflightReport preflight) {
+    private static PointOfNoReturn withDataLossNote(PointOfNoReturn point, PreflightReport preflight) {
         if (preflight.findings().stream().noneMatch(finding -> finding.check() == PreflightCheck.DATA_LOSS)) {
             return point;
         }
@@ -221,15 +221,15 @@ public final class UpgradePlanner {
                         + " A rollback does not bring back the records that the new settings delete.");
     }
 
-    private Rollback before(UpgradeSurvey survey, List<Roll> rolls) {
+    private Rollback rollbackBeforeFinalization(UpgradeSurvey survey, List<Roll> rolls) {
         return survey.era() == Era.ZOOKEEPER
                         && !rolls.isEmpty()
                         && request.target().isPresent()
-                ? RollbackRules.planRollbackWithOldProtocol(back(survey, rolls))
-                : after(survey, rolls, List.of());
+                ? RollbackRules.planRollbackWithOldProtocol(undoRoll(survey, rolls))
+                : rollbackAfter(survey, rolls, List.of());
     }
 
-    private Rollback after(UpgradeSurvey survey, List<Roll> rolls, List<FinalizationStep> done) {
+    private Rollback rollbackAfter(UpgradeSurvey survey, List<Roll> rolls, List<FinalizationStep> finalizedSteps) {
         if (request.target().isEmpty() && request.changesSettings()) {
             return new Rollback.Possible(List.of(new RollbackStep.RollBack(new Roll(
                     Purpose.BACK,
@@ -242,27 +242,30 @@ public final class UpgradePlanner {
         }
         if (survey.era() == Era.ZOOKEEPER) {
             return rolls.size() == 1
-                    ? RollbackRules.planRollbackWithOldProtocol(back(survey, rolls))
+                    ? RollbackRules.planRollbackWithOldProtocol(undoRoll(survey, rolls))
                     : RollbackRules.refuseAfterProtocolChange();
         }
         Map<String, Integer> levels = new HashMap<>(finalized(survey));
-        done.forEach(step -> levels.put(step.feature(), step.toLevel()));
+        finalizedSteps.forEach(step -> levels.put(step.feature(), step.toLevel()));
         return new RollbackRules(table)
                 .planKraftRollback(
-                        back(survey, rolls),
+                        undoRoll(survey, rolls),
                         request.target().get(),
                         ConfigChecks.maxLogDirs(survey).orElse(2),
                         levels);
     }
 
-    /** The pin of the ZooKeeper era stays while binaries go back. */
-    private static Roll back(UpgradeSurvey survey, List<Roll> rolls) {
+    /**
+     * The roll that reinstalls the previous release. It has no config change of its own: with ZooKeeper,
+     * {@code inter.broker.protocol.version} stays at the old version.
+     */
+    private static Roll undoRoll(UpgradeSurvey survey, List<Roll> rolls) {
         return new Roll(
-                Purpose.BACK, source(survey), ConfigChange.NONE, rolls.get(0).waves());
+                Purpose.BACK, commonRelease(survey), ConfigChange.NONE, rolls.get(0).waves());
     }
 
     /** The release to go back to, if all nodes are known to run the same. */
-    private static Optional<KafkaVersion> source(UpgradeSurvey survey) {
+    private static Optional<KafkaVersion> commonRelease(UpgradeSurvey survey) {
         Set<KafkaVersion> sources = survey.versions().values().stream()
                 .map(DetectedVersion::exact)
                 .flatMap(Optional::stream)

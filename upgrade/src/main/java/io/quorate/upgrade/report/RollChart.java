@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** A roll as a picture: a column for each wave, a line for each rack, a box for each node. */
+/** Draws a roll as SVG: a column for each wave, a lane for each rack and one for the controllers, and a box for each node. */
 final class RollChart {
-    private static final int LABELS = 150;
+    private static final int LABEL_WIDTH = 150;
     private static final int BOX = 34;
     private static final int BOX_HEIGHT = 20;
     private static final int GAP = 4;
     private static final int HEAD = 24;
 
-    /** More nodes of a rack than this in one wave are a number. */
-    private static final int MOST_BOXES = 12;
+    /** If a wave has more nodes than this in one lane, they are drawn as one box with their count. */
+    private static final int MAX_BOXES = 12;
 
     private final Roll roll;
     private final List<String> lanes;
@@ -53,46 +53,46 @@ final class RollChart {
 
     DomContent draw(String label) {
         List<DomContent> shapes = new ArrayList<>();
-        int[] tops = tops();
+        int[] tops = laneTops();
         int bottom = tops[lanes.size()];
-        int right = LABELS + roll.waves().size() * (BOX + 2 * GAP) + GAP;
+        int right = LABEL_WIDTH + roll.waves().size() * (BOX + 2 * GAP) + GAP;
         for (int i = 0; i < lanes.size(); i++) {
             shapes.add(Svg.text("soft", 0, tops[i] + 15, lanes.get(i)));
             shapes.add(Svg.line("rule", 0, tops[i] - GAP, right, tops[i] - GAP));
         }
         for (int number = 0; number < roll.waves().size(); number++) {
-            int x = LABELS + number * (BOX + 2 * GAP);
+            int x = LABEL_WIDTH + number * (BOX + 2 * GAP);
             shapes.add(Svg.text("soft", x + 10, 14, String.valueOf(number + 1)));
             shapes.addAll(boxes(roll.waves().get(number), x, tops));
         }
         return Svg.fixedPicture(right, bottom, label).with(shapes);
     }
 
-    /** Where each lane begins: as high as its fullest wave needs, and the end of the last. */
-    private int[] tops() {
+    /** The y coordinate of each lane's top, followed by that of the last lane's bottom. A lane is as high as its fullest wave needs. */
+    private int[] laneTops() {
         int[] tops = new int[lanes.size() + 1];
         tops[0] = HEAD;
         for (int i = 0; i < lanes.size(); i++) {
             String lane = lanes.get(i);
             int most = roll.waves().stream()
-                    .mapToInt(wave -> of(wave, lane).size())
+                    .mapToInt(wave -> stepsInLane(wave, lane).size())
                     .max()
                     .orElse(1);
-            int boxes = most > MOST_BOXES ? 1 : Math.max(1, most);
+            int boxes = most > MAX_BOXES ? 1 : Math.max(1, most);
             tops[i + 1] = tops[i] + boxes * (BOX_HEIGHT + GAP) + GAP;
         }
         return tops;
     }
 
-    private static List<NodeStep> of(Wave wave, String lane) {
+    private static List<NodeStep> stepsInLane(Wave wave, String lane) {
         return wave.steps().stream().filter(step -> lane(step).equals(lane)).toList();
     }
 
     private List<DomContent> boxes(Wave wave, int x, int[] tops) {
         List<DomContent> boxes = new ArrayList<>();
         for (int i = 0; i < lanes.size(); i++) {
-            List<NodeStep> here = of(wave, lanes.get(i));
-            if (here.size() > MOST_BOXES) {
+            List<NodeStep> here = stepsInLane(wave, lanes.get(i));
+            if (here.size() > MAX_BOXES) {
                 boxes.add(box(wave, x, tops[i], here.size() + "×", wave.describe()));
                 continue;
             }

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** When each node was out: a line for each turn, time from left to right. */
+/** Draws the timeline of a run as SVG: a row for each restart, with bars for stopping, catching up and settling. */
 final class TurnChart {
     private static final int LABELS = 260;
     private static final int WIDTH = 900;

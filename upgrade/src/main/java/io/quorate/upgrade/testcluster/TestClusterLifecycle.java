@@ -56,7 +56,7 @@ import java.util.stream.Stream;
 public final class TestClusterLifecycle implements BrokerLifecycle {
     private static final Pattern SNAPSHOT = Pattern.compile("(\\d{20})-\\d{10}\\.checkpoint");
     private static final Pattern ERROR = Pattern.compile("\\b(ERROR|FATAL)\\b");
-    private static final int LINES = 100;
+    private static final int MAX_ERROR_LINES = 100;
 
     private final TestCluster cluster;
     private final FenceGuard guard = new FenceGuard();
@@ -181,7 +181,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
 
     @Override
     public void formatStorage(Fence fence, int nodeId, String clusterId) {
-        guard.check(fence, nodeId); // the testkit formats what is not formatted when it starts it
+        guard.check(fence, nodeId); // the testkit formats a node's storage at its start, if needed
     }
 
     @Override
@@ -239,9 +239,9 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Double> metric(int nodeId, String objectName, String attribute) {
-        OptionalDouble told = cluster.node(nodeId).metric(objectName, attribute);
-        return told.isPresent()
-                ? Observed.present(told.getAsDouble())
+        OptionalDouble value = cluster.node(nodeId).metric(objectName, attribute);
+        return value.isPresent()
+                ? Observed.present(value.getAsDouble())
                 : Observed.unavailable(
                         new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "the node does not report it"));
     }
@@ -285,7 +285,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         try (Stream<String> lines = Files.lines(log)) {
             List<String> errors =
                     lines.filter(line -> ERROR.matcher(line).find()).toList();
-            return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - LINES), errors.size())));
+            return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
         } catch (IOException | UncheckedIOException e) {
             return Observed.unavailable(new Gap(log.toString(), Gap.Kind.FAILED, e.toString()));
         }

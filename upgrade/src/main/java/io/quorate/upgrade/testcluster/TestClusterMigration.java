@@ -45,7 +45,7 @@ import org.apache.kafka.common.config.types.Password;
  * class for each cluster. Not thread-safe.
  */
 public final class TestClusterMigration {
-    private static final int FIRST = 101;
+    private static final int FIRST_CONTROLLER_ID = 101;
     private static final String BRIDGE = "3.9.2";
     private static final String PROTOCOL = "security.protocol";
     private static final String MECHANISM = "sasl.mechanism";
@@ -79,14 +79,14 @@ public final class TestClusterMigration {
         this.brokers =
                 cluster.nodes().stream().map(node -> node.nodeId()).collect(Collectors.toCollection(TreeSet::new));
         Map<Integer, Endpoint> endpoints = new TreeMap<>();
-        for (int node = FIRST; node < FIRST + controllers; node++) {
+        for (int node = FIRST_CONTROLLER_ID; node < FIRST_CONTROLLER_ID + controllers; node++) {
             var endpoint = cluster.placeNode(NodeSpec.controller(node).withVersion(BRIDGE))
                     .controllerEndpoint()
                     .orElseThrow();
             endpoints.put(node, new Endpoint(endpoint.host(), endpoint.port()));
         }
         MigrationRequest.Builder wanted = MigrationRequest.to(endpoints);
-        secure(wanted);
+        addSecuritySettings(wanted);
         if (controllers < 3) {
             wanted.override(PreflightCheck.QUORUM, "a test need not survive its controller")
                     .policy(new RestartPolicy(
@@ -97,10 +97,10 @@ public final class TestClusterMigration {
     }
 
     /** The testkit gives the nodes these settings anyway. They are in the request so that the plan checks and lists them. */
-    private void secure(MigrationRequest.Builder wanted) {
+    private void addSecuritySettings(MigrationRequest.Builder wanted) {
         Map<String, String> broker = cluster.properties(brokers.iterator().next());
         wanted.listener("CONTROLLER", (String) cluster.clientConfig().getOrDefault(PROTOCOL, "PLAINTEXT"));
-        cluster.properties(FIRST).forEach((key, value) -> {
+        cluster.properties(FIRST_CONTROLLER_ID).forEach((key, value) -> {
             if (key.matches("(listener\\.name\\..*\\.)?(sasl|ssl)\\..*")) {
                 wanted.controllerSetting(key, value);
             }

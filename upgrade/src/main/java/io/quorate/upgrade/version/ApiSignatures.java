@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells the release of a broker by the requests that it answers. Only requests that a broker does not forward count: the
- * others shrink to what the active controller knows. The newest release whose tests all hold wins.
+ * Detects a broker's minor release from the API versions that it supports. Only requests that a broker does not forward count, because the
+ * versions of the others are limited to what the active controller supports. The newest release whose tests in {@code signatures.csv} all
+ * hold wins.
  */
 final class ApiSignatures {
     private static final List<Signature> NEWEST_FIRST = read();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The data in the jar. */
+/** Reads the built-in {@link ReleaseTable} from the CSV resources beside this class. */
 final class ReleaseData {
     private ReleaseData() {}
 

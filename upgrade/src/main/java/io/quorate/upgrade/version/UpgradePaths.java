@@ -63,11 +63,11 @@ public final class UpgradePaths {
                     oldest + " is older than " + OLDEST + ", the oldest release that current clients support.");
         }
         return from.era() == Era.ZOOKEEPER
-                ? zookeeper(from, oldest, newest, to)
-                : kraft(from, oldest, newest, to, target.get());
+                ? findZooKeeperPath(from, oldest, newest, to)
+                : findKraftPath(from, oldest, newest, to, target.get());
     }
 
-    private UpgradePath zookeeper(PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
+    private UpgradePath findZooKeeperPath(PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
         if (!LAST_WITH_ZOOKEEPER.isAtLeast(to.line())) {
             return new Bridge(
                     oldest,
@@ -79,12 +79,12 @@ public final class UpgradePaths {
                     "Kafka 4.0 and newer do not support ZooKeeper.");
         }
         if (!to.line().isAtLeast(newest)) {
-            return backWithZookeeper(from, oldest, to);
+            return findZooKeeperDowngrade(from, oldest, to);
         }
         return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote(from, to)) : List.of());
     }
 
-    private UpgradePath backWithZookeeper(PathQuery from, ReleaseLine oldest, KafkaVersion to) {
+    private UpgradePath findZooKeeperDowngrade(PathQuery from, ReleaseLine oldest, KafkaVersion to) {
         List<String> tooNew = new ArrayList<>();
         new TreeMap<>(from.nodes()).forEach((node, version) -> {
             String protocol = from.protocols().get(node);
@@ -104,7 +104,7 @@ public final class UpgradePaths {
                         + "). Once a broker has used the newer protocol, it cannot be downgraded.");
     }
 
-    private UpgradePath kraft(
+    private UpgradePath findKraftPath(
             PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to, ReleaseFacts target) {
         if (target.maxMetadataVersion().isEmpty() || target.minMetadataVersion().isEmpty()) {
             return new Forbidden(
@@ -133,14 +133,14 @@ public final class UpgradePaths {
                     "metadata.version " + metadataVersion + " is finalized, but " + to + " requires at least " + lowest
                             + "; a node that finds an older level in its metadata log fails to start.");
         }
-        List<String> tooHigh = tooHigh(finalized, target);
+        List<String> tooHigh = unsupportedFeatureLevels(finalized, target);
         if (!tooHigh.isEmpty()) {
             return new Forbidden(to + " cannot start with " + String.join(" and ", tooHigh)
                     + ". Downgrade these features if possible, wait for a"
                     + " metadata snapshot on every node, then plan again.");
         }
         if (!to.line().isAtLeast(newest)) {
-            return backInKraft(from, oldest, newest, to);
+            return findKraftDowngrade(from, oldest, newest, to);
         }
         if (!oldest.isAtLeast(KRAFT_READY)) {
             return new Direct(oldest, to, List.of("KRaft was a preview in " + oldest + "."));
@@ -148,7 +148,7 @@ public final class UpgradePaths {
         return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote(from, to)) : List.of());
     }
 
-    private static UpgradePath backInKraft(PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
+    private static UpgradePath findKraftDowngrade(PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
         boolean hasDirectoryIds = newest.isAtLeast(DIRECTORY_IDS) && KRAFT_READY.isAtLeast(to.line());
         if (hasDirectoryIds && from.maxLogDirs().orElse(2) > 1) {
             return new Forbidden(newest + " wrote directory ids into meta.properties, with which " + to
@@ -161,7 +161,7 @@ public final class UpgradePaths {
                         + " node needs a metadata snapshot taken after that."));
     }
 
-    private static List<String> tooHigh(Map<String, Integer> finalized, ReleaseFacts target) {
+    private static List<String> unsupportedFeatureLevels(Map<String, Integer> finalized, ReleaseFacts target) {
         List<String> tooHigh = new ArrayList<>();
         new TreeMap<>(finalized).forEach((feature, level) -> {
             int max = target.maxLevel(feature);

@@ -14,7 +14,10 @@ import java.util.Optional;
  * {@linkplain ReleaseTable table of known releases}, the result is unknown; the nearest release is never assumed.
  */
 public final class VersionDetection {
-    /** JoinGroup: 4.0.0 dropped its oldest versions, 4.0.1 took them up again. The one patch that can be seen. */
+    /**
+     * The API key of JoinGroup. 4.0.0 dropped its oldest versions and 4.0.1 restored them, so 4.0.0 is the one patch release that can be
+     * detected.
+     */
     private static final int JOIN_GROUP = 11;
 
     private final ReleaseTable table;
@@ -40,11 +43,11 @@ public final class VersionDetection {
      * @return the minor release, or an unknown version with the reason
      */
     public DetectedVersion detect(NodeSoftware node) {
-        List<String> unknown = new ArrayList<>();
-        Optional<DetectedVersion> byFeature = byFeature(node, unknown);
-        Optional<DetectedVersion> byProtocol = byProtocol(node, unknown);
+        List<String> reasonsUnknown = new ArrayList<>();
+        Optional<DetectedVersion> byFeature = byFeature(node, reasonsUnknown);
+        Optional<DetectedVersion> byProtocol = byProtocol(node, reasonsUnknown);
         Optional<DetectedVersion> byApis =
-                byFeature.isPresent() || byProtocol.isPresent() ? Optional.empty() : byApis(node, unknown);
+                byFeature.isPresent() || byProtocol.isPresent() ? Optional.empty() : byApis(node, reasonsUnknown);
         if (byFeature.isPresent()
                 && byProtocol.isPresent()
                 && !byFeature.get().line().equals(byProtocol.get().line())) {
@@ -56,7 +59,7 @@ public final class VersionDetection {
         return byFeature
                 .or(() -> byProtocol)
                 .or(() -> byApis)
-                .orElseGet(() -> DetectedVersion.unknown(node.nodeId(), String.join("; ", unknown)));
+                .orElseGet(() -> DetectedVersion.unknown(node.nodeId(), String.join("; ", reasonsUnknown)));
     }
 
     /**
@@ -69,20 +72,20 @@ public final class VersionDetection {
         if (node.supportedFeatures().orElse(Map.of()).containsKey(ReleaseTable.METADATA_VERSION)) {
             return Optional.of(Era.KRAFT);
         }
-        boolean told = node.protocol().value().isPresent()
+        boolean hasAnswered = node.protocol().value().isPresent()
                 || node.apis().value().filter(apis -> !apis.isEmpty()).isPresent();
-        return told ? Optional.of(Era.ZOOKEEPER) : Optional.empty();
+        return hasAnswered ? Optional.of(Era.ZOOKEEPER) : Optional.empty();
     }
 
-    private Optional<DetectedVersion> byFeature(NodeSoftware node, List<String> unknown) {
+    private Optional<DetectedVersion> byFeature(NodeSoftware node, List<String> reasonsUnknown) {
         VersionRange range = node.supportedFeatures().orElse(Map.of()).get(ReleaseTable.METADATA_VERSION);
         if (range == null) {
-            node.supportedFeatures().gaps().forEach(gap -> unknown.add(gap.describe()));
+            node.supportedFeatures().gaps().forEach(gap -> reasonsUnknown.add(gap.describe()));
             return Optional.empty();
         }
         String evidence = "it supports metadata.version " + range;
         Optional<DetectedVersion> found = table.lineOfMaxMetadataVersion(range.max())
-                // A release with unstable features switched on looks like a later one at the top, never at the bottom.
+                // Unstable features raise a release's maximum level but not its minimum, so both must match.
                 .filter(line -> table.release(line)
                         .flatMap(facts ->
                                 facts.minMetadataVersion().stream().boxed().findFirst())
@@ -90,35 +93,36 @@ public final class VersionDetection {
                         .isPresent())
                 .map(line -> DetectedVersion.ofLine(node.nodeId(), line, evidence));
         if (found.isEmpty()) {
-            unknown.add(evidence + ", which matches no known release");
+            reasonsUnknown.add(evidence + ", which matches no known release");
         }
         return found;
     }
 
-    private Optional<DetectedVersion> byProtocol(NodeSoftware node, List<String> unknown) {
+    private Optional<DetectedVersion> byProtocol(NodeSoftware node, List<String> reasonsUnknown) {
         Optional<String> newest = node.protocol().value().flatMap(InterBrokerProtocol::softwareDefault);
         Optional<DetectedVersion> found = newest.flatMap(table::lineOfNewestProtocol)
                 .map(line -> DetectedVersion.ofLine(
                         node.nodeId(), line, "its newest inter.broker.protocol.version is " + newest.get()));
         if (found.isEmpty()) {
             newest.ifPresentOrElse(
-                    protocol -> unknown.add("its newest inter.broker.protocol.version is " + protocol
+                    protocol -> reasonsUnknown.add("its newest inter.broker.protocol.version is " + protocol
                             + ", which matches no known release"),
-                    () -> node.protocol().gaps().forEach(gap -> unknown.add(gap.describe())));
+                    () -> node.protocol().gaps().forEach(gap -> reasonsUnknown.add(gap.describe())));
         }
         return found;
     }
 
-    private static Optional<DetectedVersion> byApis(NodeSoftware node, List<String> unknown) {
+    private static Optional<DetectedVersion> byApis(NodeSoftware node, List<String> reasonsUnknown) {
         if (node.supportedFeatures().orElse(Map.of()).containsKey(ReleaseTable.METADATA_VERSION)) {
-            // It has told already, something the table does not know: a guess by requests would be the nearest release.
+            // The node reports a metadata.version range that the table lacks. A guess from its API versions would only
+            // name the nearest known release.
             return Optional.empty();
         }
         Map<Integer, VersionRange> apis = node.apis().orElse(Map.of());
-        node.apis().gaps().forEach(gap -> unknown.add(gap.describe()));
+        node.apis().gaps().forEach(gap -> reasonsUnknown.add(gap.describe()));
         Optional<ReleaseLine> line = ApiSignatures.line(apis);
         if (line.isEmpty() && !apis.isEmpty()) {
-            unknown.add("its API versions match no known release");
+            reasonsUnknown.add("its API versions match no known release");
         }
         return line.map(found -> {
             String evidence = "its API versions match " + found;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Replaces the image of a StatefulSet, and keeps in its annotations what the way back needs. */
+/** Replaces the image of a StatefulSet, and records the former image in its annotations for a revert or a rollback. */
 final class ImageHistory {
     private static final String FORMER_IMAGE = "quorate.io/former-image";
 
@@ -33,26 +33,27 @@ final class ImageHistory {
 
     /** Makes the template run a release. A new image is asked for only if neither the present nor the former one is that release. */
     void install(Template template, KafkaVersion version, Supplier<String> newImage) {
-        String now = template.image();
-        Optional<KafkaVersion> running = release(now);
+        String currentImage = template.image();
+        Optional<KafkaVersion> running = release(currentImage);
         if (running.equals(Optional.of(version))) {
             return;
         }
-        boolean older = running.filter(release -> release.isAtLeast(version)).isPresent();
+        boolean isDowngrade = running.filter(release -> release.isAtLeast(version)).isPresent();
+        // Return to the former image if it has the wanted release or, when its release is unknown, for a downgrade.
         Optional<String> former = Optional.ofNullable(annotations.get(FORMER_IMAGE))
-                .filter(image -> release(image).map(version::equals).orElse(older));
+                .filter(image -> release(image).map(version::equals).orElse(isDowngrade));
         String next = former.orElseGet(newImage);
-        if (next.equals(now)) {
+        if (next.equals(currentImage)) {
             return;
         }
         List<String> containers = former.isPresent() ? list(CONTAINERS) : template.containersWithItsImage();
         template.image(next, containers);
-        annotations.put(FORMER_IMAGE, now);
+        annotations.put(FORMER_IMAGE, currentImage);
         annotations.put(CONTAINERS, String.join(",", containers));
         annotations.put(
                 RELEASES,
                 next + "=" + version
-                        + running.map(release -> "," + now + "=" + release).orElse(""));
+                        + running.map(release -> "," + currentImage + "=" + release).orElse(""));
     }
 
     private List<String> list(String annotation) {

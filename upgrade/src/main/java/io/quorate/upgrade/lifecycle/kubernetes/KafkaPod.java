@@ -26,7 +26,10 @@ record KafkaPod(Pod pod, String container) {
     /** What Kubernetes uses if the pod names none. */
     private static final long DEFAULT_GRACE_SECONDS = 30;
 
-    /** At least a second: zero would remove the pod by force, without waiting for the end of its process. */
+    /**
+     * The grace period for deleting the pod. It is at least a second: zero would remove the pod by force, without waiting for its process
+     * to end.
+     */
     Duration grace() {
         long own = Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS);
         long granted = Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
@@ -47,16 +50,19 @@ record KafkaPod(Pod pod, String container) {
         return Template.of(pod.getSpec(), container);
     }
 
-    /** Copies what webhooks put into this pod's {@code env}. Not {@code envFrom}: an injected Secret would hide real edits. */
-    void addInjectedVariables(Template next, Optional<String> revision) {
-        String own = pod.getMetadata().getLabels().get("controller-revision-hash");
+    /**
+     * Adds to {@code next} the variables that admission webhooks put into this pod's {@code env}. A pod of the template's current revision
+     * gives its whole {@code env}. {@code envFrom} is not copied, because an injected Secret would hide real edits.
+     */
+    void addInjectedVariables(Template next, Optional<String> templateRevision) {
+        String podRevision = pod.getMetadata().getLabels().get("controller-revision-hash");
         Template present = template().orElse(next);
-        if (revision.isPresent() && revision.get().equals(own)) {
+        if (templateRevision.isPresent() && templateRevision.get().equals(podRevision)) {
             next.environment(present.environment());
         } else if (isManaged("f:name")) {
             // The API server records the fields of a new pod before webhooks run, so what they add has no manager.
             Stream<EnvVar> added =
-                    present.environment().stream().filter(one -> !isManaged("f:env", named(one.getName())));
+                    present.environment().stream().filter(one -> !isManaged("f:env", managedFieldsKey(one.getName())));
             next.environment(Stream.concat(added, next.environment().stream()).toList());
         }
     }
@@ -65,14 +71,14 @@ record KafkaPod(Pod pod, String container) {
     private boolean isManaged(String... field) {
         Stream<?> found = pod.getMetadata().getManagedFields().stream()
                 .flatMap(entry -> Stream.ofNullable(entry.getFieldsV1()).map(FieldsV1::getAdditionalProperties));
-        for (String step : Stream.concat(Stream.of("f:spec", "f:containers", named(container)), Stream.of(field))
+        for (String step : Stream.concat(Stream.of("f:spec", "f:containers", managedFieldsKey(container)), Stream.of(field))
                 .toList()) {
             found = found.map(fields -> fields instanceof Map<?, ?> map ? map.get(step) : null);
         }
         return found.anyMatch(Objects::nonNull);
     }
 
-    private static String named(String name) {
+    private static String managedFieldsKey(String name) {
         return "k:{\"name\":\"" + name + "\"}";
     }
 
@@ -81,22 +87,22 @@ record KafkaPod(Pod pod, String container) {
     }
 
     boolean isRunning() {
-        return kafka().map(ContainerStatus::getState)
+        return kafkaContainerStatus().map(ContainerStatus::getState)
                 .map(ContainerState::getRunning)
                 .isPresent();
     }
 
     /** Kafka or an init container has exited, and the kubelet has not started it again yet. */
     boolean hasCrashed() {
-        return relevant()
+        return decisiveContainerStatus()
                 .filter(status -> status.getState().getRunning() == null)
-                .flatMap(KafkaPod::lastExit)
+                .flatMap(KafkaPod::lastExitCode)
                 .isPresent();
     }
 
     /** The container whose log explains the state of the pod. */
     String containerToRead() {
-        return relevant().map(ContainerStatus::getName).orElse(container);
+        return decisiveContainerStatus().map(ContainerStatus::getName).orElse(container);
     }
 
     NodeStatus status(int nodeId, Optional<KafkaVersion> version) {
@@ -105,12 +111,12 @@ record KafkaPod(Pod pod, String container) {
                 isRunning() ? ProcessState.RUNNING : ProcessState.STOPPED,
                 Optional.of(uid()),
                 version,
-                relevant().flatMap(KafkaPod::lastExit).map(OptionalInt::of).orElseGet(OptionalInt::empty),
+                decisiveContainerStatus().flatMap(KafkaPod::lastExitCode).map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 isRunning() ? Optional.empty() : Optional.of(whyNotRunning()));
     }
 
     private String whyNotRunning() {
-        return relevant()
+        return decisiveContainerStatus()
                 .map(ContainerStatus::getState)
                 .map(ContainerState::getWaiting)
                 .map(waiting -> waiting.getReason() + (waiting.getMessage() == null ? "" : ": " + waiting.getMessage()))
@@ -123,24 +129,24 @@ record KafkaPod(Pod pod, String container) {
     }
 
     /** Kafka's container, or the init container that keeps it from starting. */
-    private Optional<ContainerStatus> relevant() {
-        return kafka().filter(status -> isRunning() || lastExit(status).isPresent())
+    private Optional<ContainerStatus> decisiveContainerStatus() {
+        return kafkaContainerStatus().filter(status -> isRunning() || lastExitCode(status).isPresent())
                 .or(() -> Stream.ofNullable(pod.getStatus())
                         .flatMap(status -> status.getInitContainerStatuses().stream())
                         .filter(status -> status.getState().getRunning() == null
-                                && !lastExit(status).equals(Optional.of(0)))
+                                && !lastExitCode(status).equals(Optional.of(0)))
                         .findFirst())
-                .or(this::kafka);
+                .or(this::kafkaContainerStatus);
     }
 
-    private Optional<ContainerStatus> kafka() {
+    private Optional<ContainerStatus> kafkaContainerStatus() {
         return Stream.ofNullable(pod.getStatus())
                 .flatMap(status -> status.getContainerStatuses().stream())
                 .filter(status -> container.equals(status.getName()))
                 .findFirst();
     }
 
-    private static Optional<Integer> lastExit(ContainerStatus status) {
+    private static Optional<Integer> lastExitCode(ContainerStatus status) {
         return Optional.ofNullable(status.getState())
                 .map(ContainerState::getTerminated)
                 .or(() -> Optional.ofNullable(status.getLastState()).map(ContainerState::getTerminated))

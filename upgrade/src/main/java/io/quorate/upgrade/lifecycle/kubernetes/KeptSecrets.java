@@ -34,7 +34,10 @@ final class KeptSecrets {
                 .toList();
     }
 
-    /** Copies of earlier versions hold the values. Those are restored, unless the variable comes from a Secret by now. */
+    /**
+     * Returns the saved variables, with each hidden secret taken from the current ones. A copy that an earlier Quorate release saved holds
+     * the secrets themselves. Those are restored, unless the variable comes from a Secret by now.
+     */
     static List<EnvVar> restore(List<EnvVar> kept, List<EnvVar> current) {
         List<EnvVar> restored = new ArrayList<>();
         for (EnvVar one : kept) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Named copies of settings, stored as a JSON array of {@code [name, text]}, the oldest first. */
 final class KeptSettings {
     /** Annotations are limited to 256 KiB and a ConfigMap to 1 MiB. A run has at most three rolls and their rollback. */
-    private static final int MOST = 5;
+    private static final int MAX_COPIES = 5;
 
     private final KubernetesSerialization json;
     private final List<String[]> copies;
@@ -33,6 +33,6 @@ final class KeptSettings {
         if (get(name).isEmpty()) {
             all.add(new String[] {name, text});
         }
-        return json.asJson(all.subList(Math.max(0, all.size() - MOST), all.size()));
+        return json.asJson(all.subList(Math.max(0, all.size() - MAX_COPIES), all.size()));
     }
 }

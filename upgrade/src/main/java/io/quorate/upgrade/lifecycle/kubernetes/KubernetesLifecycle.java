@@ -63,11 +63,11 @@ import org.jspecify.annotations.Nullable;
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";
 
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Pattern ERROR = Pattern.compile("\\b(ERROR|FATAL)\\b");
-    private static final int LINES = 100;
+    private static final int MAX_ERROR_LINES = 100;
     /** A broker that ends by itself logs some 300 lines after the cause. */
-    private static final int TAIL = 2_000;
+    private static final int LOG_TAIL_LINES = 2_000;
 
     private final KubernetesClient client;
     private final KubernetesLifecycleBuilder settings;
@@ -110,7 +110,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public NodeStatus status(int nodeId) {
         try {
-            NodeSet set = set(nodeId);
+            NodeSet set = resolveNodeSet(nodeId);
             return pod(set, nodeId)
                     .map(pod ->
                             pod.status(nodeId, pod.template().flatMap(template -> sets.release(set, template.image()))))
@@ -128,8 +128,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
         try {
-            NodeSet set = set(nodeId);
-            sets.dryRun(set, nodeId, installing(nodeId, version));
+            NodeSet set = resolveNodeSet(nodeId);
+            sets.dryRun(set, nodeId, installEdit(nodeId, version));
             configs.requireNode(set, nodeId);
             return configs.read(set, nodeId)
                     .map(file -> Observed.present(problems(file, version)))
@@ -143,7 +143,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     /** Reports any reason why {@link #install} would refuse the release. This method cannot check whether the image exists. */
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
-        Optional<String> refusal = refusal(nodeId, set -> sets.dryRun(set, nodeId, installing(nodeId, version)));
+        Optional<String> refusal = findRefusal(nodeId, set -> sets.dryRun(set, nodeId, installEdit(nodeId, version)));
         return refusal.isPresent() ? Observed.present(refusal) : BrokerLifecycle.super.installObstacle(nodeId, version);
     }
 
@@ -155,7 +155,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public List<String> changeObstacles(Map<Integer, ConfigChange> changes) {
         List<String> obstacles = new ArrayList<>();
         Map<NodeSet, Integer> firstOfSet = new HashMap<>();
-        new TreeMap<>(changes).forEach((nodeId, change) -> refusal(nodeId, set -> {
+        new TreeMap<>(changes).forEach((nodeId, change) -> findRefusal(nodeId, set -> {
                     int first = firstOfSet.computeIfAbsent(set, any -> nodeId);
                     if (!change.equals(changes.get(first)) && configs.isShared(set, nodeId)) {
                         throw StatefulSets.refusal(
@@ -176,7 +176,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         Map<String, String> found = new TreeMap<>();
-        return refusal(nodeId, set -> found.putAll(configs.references(set, nodeId, keys)))
+        return findRefusal(nodeId, set -> found.putAll(configs.references(set, nodeId, keys)))
                 .map(why -> Observed.<Map<String, String>>unavailable(
                         new Gap("settings of node " + nodeId, Gap.Kind.FAILED, why)))
                 .orElseGet(() -> Observed.present(found));
@@ -190,7 +190,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
         try {
-            NodeSet set = set(nodeId);
+            NodeSet set = resolveNodeSet(nodeId);
             return Observed.present(configs.nextStart(set, nodeId, keys, pod(set, nodeId)));
         } catch (KubernetesClientException | LifecycleException e) {
             return Observed.unavailable(
@@ -198,9 +198,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         }
     }
 
-    private Optional<String> refusal(int nodeId, Consumer<NodeSet> check) {
+    private Optional<String> findRefusal(int nodeId, Consumer<NodeSet> check) {
         try {
-            asking(nodeId, "check", check);
+            withNodeSet(nodeId, "check", check);
             return Optional.empty();
         } catch (LifecycleException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -217,14 +217,14 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public void stop(Fence fence, int nodeId, StopRequest request) {
-        asking(nodeId, "stop", set -> {
+        withNodeSet(nodeId, "stop", set -> {
             sets.own(set, nodeId, fence);
-            Optional<KafkaPod> meant = pod(set, nodeId).filter(pod -> pod.uid().equals(request.startId()));
-            if (meant.isEmpty()) {
+            Optional<KafkaPod> podToStop = pod(set, nodeId).filter(pod -> pod.uid().equals(request.startId()));
+            if (podToStop.isEmpty()) {
                 return;
             }
-            Duration grace = meant.get().graceFor(request);
-            delete(set, nodeId, request.startId(), grace);
+            Duration grace = podToStop.get().graceFor(request);
+            deletePod(set, nodeId, request.startId(), grace);
             Duration atMost = Collections.max(List.of(grace, request.timeout())).plus(settings.startTimeout);
             if (!await(nodeId, atMost, () -> isGone(set, nodeId, request.startId()))) {
                 throw new LifecycleException(
@@ -238,8 +238,11 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         });
     }
 
-    /** Only the pod that is meant, whatever happened since it was looked at. */
-    private void delete(NodeSet set, int nodeId, String uid, Duration grace) {
+    /**
+     * Deletes the pod with that uid, and never one that has replaced it since it was read. First waits until the StatefulSet controller has
+     * observed the latest template.
+     */
+    private void deletePod(NodeSet set, int nodeId, String uid, Duration grace) {
         configs.requireNode(set, nodeId);
         if (!await(nodeId, settings.startTimeout, () -> sets.isObserved(set, nodeId))) {
             throw StatefulSets.refusal(
@@ -250,7 +253,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         }
         try {
             client.raw(
-                    path(set, nodeId),
+                    podPath(set, nodeId),
                     "DELETE",
                     new DeleteOptionsBuilder()
                             .withGracePeriodSeconds(grace.toSeconds())
@@ -271,15 +274,15 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
-        asking(nodeId, "install " + version + " on", set -> sets.edit(set, nodeId, fence, installing(nodeId, version)));
+        withNodeSet(nodeId, "install " + version + " on", set -> sets.edit(set, nodeId, fence, installEdit(nodeId, version)));
     }
 
-    private StatefulSets.Edit installing(int nodeId, KafkaVersion version) {
+    private StatefulSets.Edit installEdit(int nodeId, KafkaVersion version) {
         return (template, annotations) ->
-                new ImageHistory(annotations).install(template, version, () -> image(nodeId, version, template));
+                new ImageHistory(annotations).install(template, version, () -> imageForRelease(nodeId, version, template));
     }
 
-    private String image(int nodeId, KafkaVersion version, Template now) {
+    private String imageForRelease(int nodeId, KafkaVersion version, Template now) {
         if (settings.image != null) {
             return settings.image.apply(version);
         }
@@ -301,7 +304,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public void applyConfig(Fence fence, int nodeId, ConfigChange change) {
-        asking(nodeId, "configure", set -> configs.apply(set, nodeId, fence, change));
+        withNodeSet(nodeId, "configure", set -> configs.apply(set, nodeId, fence, change));
     }
 
     /**
@@ -310,13 +313,13 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
      */
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
-        asking(nodeId, "save the settings of", set -> configs.keep(set, nodeId, fence, name));
+        withNodeSet(nodeId, "save the settings of", set -> configs.keep(set, nodeId, fence, name));
     }
 
     @Override
     public boolean restoreSettings(Fence fence, int nodeId, String name) {
         AtomicBoolean found = new AtomicBoolean();
-        asking(nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name)));
+        withNodeSet(nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name)));
         return found.get();
     }
 
@@ -328,7 +331,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public Observed<String> clusterId(int nodeId) {
         String subject = "cluster id of node " + nodeId;
         try {
-            return pod(set(nodeId), nodeId)
+            return pod(resolveNodeSet(nodeId), nodeId)
                     .filter(KafkaPod::isRunning)
                     .flatMap(KafkaPod::template)
                     .flatMap(Template::clusterId)
@@ -347,15 +350,17 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
      */
     @Override
     public void start(Fence fence, int nodeId) {
-        asking(nodeId, "start", set -> {
+        withNodeSet(nodeId, "start", set -> {
             sets.own(set, nodeId, fence);
             Template wanted = sets.template(set, nodeId);
+            // Kubernetes creates the pod by itself. Delete one that is not running only if it has crashed, or if its
+            // image or variables differ from the template's.
             Optional<KafkaPod> stuck = pod(set, nodeId)
                     .filter(pod -> !pod.isRunning())
                     .filter(pod -> pod.hasCrashed()
                             || pod.template().filter(wanted::isLike).isEmpty());
             // With its own grace period: the kubelet may have restarted the container since it was read.
-            stuck.ifPresent(pod -> delete(set, nodeId, pod.uid(), pod.grace()));
+            stuck.ifPresent(pod -> deletePod(set, nodeId, pod.uid(), pod.grace()));
             Duration atMost = stuck.map(KafkaPod::grace).orElse(Duration.ZERO).plus(settings.startTimeout);
             boolean started = await(nodeId, atMost, () -> pod(set, nodeId)
                     .filter(pod -> !pod.isDeleted() && (pod.isRunning() || pod.hasCrashed()))
@@ -372,29 +377,29 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<List<String>> loggedErrors(int nodeId) {
-        Observed<List<String>> log = log(nodeId, "");
+        Observed<List<String>> log = readLog(nodeId, "");
         if (log.value().isEmpty()) {
             return log;
         }
         List<String> errors = log.value().get().stream()
                 .filter(line -> ERROR.matcher(line).find())
                 .toList();
-        return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - LINES), errors.size())));
+        return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
     }
 
     /** Returns the tail of the container's log. If the container is waiting to restart, this is the log of its previous instance. */
     @Override
     public Observed<List<String>> serverLog(int nodeId) {
-        return log(nodeId, "&tailLines=" + TAIL);
+        return readLog(nodeId, "&tailLines=" + LOG_TAIL_LINES);
     }
 
     /** Not through the client's getLog(), which first waits for the pod to be ready. */
-    private Observed<List<String>> log(int nodeId, String options) {
+    private Observed<List<String>> readLog(int nodeId, String options) {
         String failure = "the pod does not exist";
         try {
-            NodeSet set = set(nodeId);
+            NodeSet set = resolveNodeSet(nodeId);
             String container = pod(set, nodeId).map(KafkaPod::containerToRead).orElse(settings.container);
-            @Nullable String log = client.raw(path(set, nodeId) + "/log?container=" + container + options);
+            @Nullable String log = client.raw(podPath(set, nodeId) + "/log?container=" + container + options);
             if (log != null) {
                 return Observed.present(log.lines().toList());
             }
@@ -404,20 +409,24 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         return Observed.unavailable(new Gap("log of node " + nodeId, Gap.Kind.FAILED, failure));
     }
 
-    private static String path(NodeSet set, int nodeId) {
+    private static String podPath(NodeSet set, int nodeId) {
         return "/api/v1/namespaces/" + set.namespace() + "/pods/" + set.pod(nodeId);
     }
 
-    private NodeSet set(int nodeId) {
-        @Nullable NodeSet named = settings.named.get(nodeId);
-        Map.@Nullable Entry<Integer, NodeSet> found = settings.sets.floorEntry(nodeId);
-        if (named == null && found == null) {
+    /**
+     * Finds the StatefulSet of a node, and reads its first ordinal from the API server. A set that lists the node's id wins over one that
+     * counts from a first id. Throws {@link IllegalArgumentException} if no set has a pod for the node.
+     */
+    private NodeSet resolveNodeSet(int nodeId) {
+        @Nullable NodeSet listed = settings.named.get(nodeId);
+        Map.@Nullable Entry<Integer, NodeSet> byFirstId = settings.sets.floorEntry(nodeId);
+        if (listed == null && byFirstId == null) {
             List<NodeSet> given = new ArrayList<>(settings.sets.values());
             given.addAll(new LinkedHashSet<>(settings.named.values()));
             throw new IllegalArgumentException("Unknown node " + nodeId + "; configured: " + given);
         }
-        NodeSet set = named != null ? named : Objects.requireNonNull(found).getValue();
-        if (named == null) {
+        NodeSet set = listed != null ? listed : Objects.requireNonNull(byFirstId).getValue();
+        if (listed == null) {
             settings.sets.headMap(set.firstNodeId()).values().forEach(lower -> requireNoOverlap(lower, set));
             settings.sets.tailMap(set.firstNodeId() + 1).values().stream()
                     .findFirst()
@@ -430,12 +439,15 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                     + Text.count(replicas, "pod") + ", starting at node " + set.firstNodeId() + ".");
         }
         return set.startingAt(Optional.ofNullable(declared)
-                .map(seen -> seen.getSpec().getOrdinals())
+                .map(statefulSet -> statefulSet.getSpec().getOrdinals())
                 .map(ordinals -> ordinals.getStart())
                 .orElse(0));
     }
 
-    /** Racks often take node ids in turn. Counting from the first id would then pick the pod of another node. */
+    /**
+     * Refuses sets whose id ranges overlap. Node ids often alternate between racks, and counting from a set's first id would then pick the
+     * pod of another node.
+     */
     private void requireNoOverlap(NodeSet lower, NodeSet higher) {
         @Nullable StatefulSet found = sets.find(lower);
         if (found != null && lower.index(higher.firstNodeId()) < found.getSpec().getReplicas()) {
@@ -451,7 +463,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     private boolean await(int nodeId, Duration atMost, BooleanSupplier condition) {
         try {
-            return Poller.every(LOOK, time)
+            return Poller.every(POLL_INTERVAL, time)
                     .timeout(atMost)
                     .until("node " + nodeId, condition::getAsBoolean, met -> met)
                     .isMet();
@@ -460,9 +472,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         }
     }
 
-    private void asking(int nodeId, String what, Consumer<NodeSet> act) {
+    private void withNodeSet(int nodeId, String what, Consumer<NodeSet> act) {
         try {
-            act.accept(set(nodeId));
+            act.accept(resolveNodeSet(nodeId));
         } catch (KubernetesClientException e) {
             throw new LifecycleException(
                     nodeId,

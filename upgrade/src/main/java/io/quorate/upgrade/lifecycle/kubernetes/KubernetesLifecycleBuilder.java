@@ -111,7 +111,7 @@ public final class KubernetesLifecycleBuilder {
         return this;
     }
 
-    /** Waits by another clock. */
+    /** Replaces the clock that the lifecycle waits by. */
     KubernetesLifecycleBuilder time(Time other) {
         time = other;
         return this;

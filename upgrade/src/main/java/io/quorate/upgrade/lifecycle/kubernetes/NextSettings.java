@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Works out the settings of a pod that is created from a template. Sources are applied in order of precedence, so that a later one replaces
- * both a value and the doubt about one. Secrets are never read.
+ * Works out the settings of a pod that would be created from a template, for {@link KubernetesLifecycle#nextStart}. Each requested key gets
+ * a value, is marked as unreadable, or stays unset. Sources are applied from the lowest precedence to the highest, so that a later one
+ * replaces both an earlier value and an earlier mark. Secrets are never read.
  */
 final class NextSettings {
     private final Template template;
@@ -47,72 +48,73 @@ final class NextSettings {
     void read(String pod, Optional<Template> running) {
         List<String> arguments = template.command().serverArguments();
         if (!arguments.isEmpty()) {
-            file(withPodName(arguments.get(0), pod));
-            overrides(arguments.subList(1, arguments.size()));
+            applyPropertiesFile(withPodName(arguments.get(0), pod));
+            applyOverrides(arguments.subList(1, arguments.size()));
         } else if (template.command().runsImageScript() && !template.isBitnami()) {
-            imageScript(running);
+            applyImageScript(running);
         } else {
             start.unreadable(keys, "the container has its own start script");
         }
     }
 
-    private void imageScript(Optional<Template> running) {
+    private void applyImageScript(Optional<Template> running) {
         KafkaImage image = new KafkaImage(template.image());
         image.defaults().forEach(this::set);
         running.filter(any -> !image.isVendorsBuild())
-                .ifPresent(pod -> unreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
+                .ifPresent(pod -> markUnreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
         if (template.mountOf(Template.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
-            file(Template.MOUNTED_FILE);
+            applyPropertiesFile(Template.MOUNTED_FILE);
         } else if (image.isApache()
                 && template.variableSources().isEmpty()
                 && template.lastVariable("KAFKA_PROCESS_ROLES").isEmpty()) {
             start.unreadable(keys, "the image may use its default file");
         }
-        template.variableSources().forEach(this::variables);
+        template.variableSources().forEach(this::applyEnvFrom);
         keys.forEach(
-                key -> template.lastVariable(Template.variable(key)).ifPresent(variable -> variable(key, variable)));
+                key -> template.lastVariable(Template.variable(key)).ifPresent(variable -> applyVariable(key, variable)));
         if (!image.isKnown()) {
-            // It may have defaults and ignore variables. An edited variable is judged as if it had been requested.
-            unreadable(
+            // An unknown image may have defaults and ignore variables. So only a variable that differs from the running
+            // pod's stays readable: such an edit is judged as if it had been requested.
+            markUnreadable(
                     name -> template.lastVariable(name)
                             .equals(running.orElse(template).lastVariable(name)),
                     "the start script of the image is unknown");
         }
-        unreadable(template.command()::maySet, "the command of the container may set the variable");
+        markUnreadable(template.command()::maySet, "the command of the container may set the variable");
         if (template.command().mayWriteFiles() || template.replacesImageScripts()) {
             start.unreadable(keys, "a script of the container may rewrite the settings");
         }
     }
 
-    private void variables(EnvFromSource source) {
+    private void applyEnvFrom(EnvFromSource source) {
         String prefix = Objects.requireNonNullElse(source.getPrefix(), "");
         Map<String, String> values = new HashMap<>();
         Optional.ofNullable(source.getConfigMapRef())
                 .flatMap(reference -> configMaps.apply(reference.getName()))
                 .ifPresentOrElse(
                         data -> data.forEach((name, value) -> values.put(prefix + name, value)),
-                        () -> unreadable(
+                        () -> markUnreadable(
                                 name -> name.startsWith(prefix), "envFrom names a Secret or an unreadable ConfigMap"));
         keys.forEach(key ->
-                Optional.ofNullable(values.get(Template.variable(key))).ifPresent(value -> setPlain(key, value)));
+                Optional.ofNullable(values.get(Template.variable(key))).ifPresent(value -> setIfLiteral(key, value)));
     }
 
-    private void variable(String key, EnvVar variable) {
+    private void applyVariable(String key, EnvVar variable) {
         Optional.ofNullable(variable.getValue())
                 .or(() -> Optional.ofNullable(variable.getValueFrom())
                         .map(EnvVarSource::getConfigMapKeyRef)
                         .flatMap(source -> configMaps.apply(source.getName()).map(data -> data.get(source.getKey()))))
                 .ifPresentOrElse(
-                        value -> setPlain(key, value),
+                        value -> setIfLiteral(key, value),
                         () -> start.unreadable(
                                 Set.of(key), "the value is neither in the template nor in a readable ConfigMap"));
     }
 
     /** A mounted ConfigMap is read-only, so no script can have rewritten it. */
-    private void file(String path) {
+    private void applyPropertiesFile(String path) {
         try {
             template.mountOf(path)
-                    .flatMap(mount -> text(mount, Template.pathInVolume(mount, path)))
+                    .flatMap(mount -> mountedFileText(mount, Template.pathInVolume(mount, path)))
                     .map(DataFile::parse)
                     .ifPresentOrElse(
                             file -> file.forEach(this::set),
@@ -123,7 +125,7 @@ final class NextSettings {
         }
     }
 
-    private Optional<String> text(VolumeMount mount, String path) {
+    private Optional<String> mountedFileText(VolumeMount mount, String path) {
         return template.volume(mount).map(Volume::getConfigMap).flatMap(source -> {
             Optional<String> entry = source.getItems().isEmpty()
                     ? Optional.of(path)
@@ -149,7 +151,7 @@ final class NextSettings {
                 .reduce(path, (text, name) -> text.replaceAll("\\$([{(]" + name + "[})]|" + name + "\\b)", pod));
     }
 
-    private void overrides(List<String> words) {
+    private void applyOverrides(List<String> words) {
         for (int i = 0; i < words.size(); i += 2) {
             if (!words.get(i).equals("--override")
                     || i + 1 == words.size()
@@ -158,12 +160,12 @@ final class NextSettings {
                 return;
             }
             String[] pair = words.get(i + 1).split("=", 2);
-            setPlain(pair[0], pair[1]);
+            setIfLiteral(pair[0], pair[1]);
         }
     }
 
-    /** For text that passes through Kubernetes or a script, which may expand, unescape or drop it. */
-    private void setPlain(String key, String value) {
+    /** Sets a value that passes through Kubernetes or a script, unless they may expand, unescape or drop it. Then the key is unreadable. */
+    private void setIfLiteral(String key, String value) {
         if (value.strip().matches("[^$`\\\\\n]+")) {
             set(key, value);
         } else if (keys.contains(key)) {
@@ -177,7 +179,7 @@ final class NextSettings {
         }
     }
 
-    private void unreadable(Predicate<String> variable, String reason) {
+    private void markUnreadable(Predicate<String> variable, String reason) {
         start.unreadable(
                 keys.stream()
                         .filter(key -> variable.test(Template.variable(key)))

@@ -62,7 +62,10 @@ final class PodConfigs {
         return start.build();
     }
 
-    /** A role may be limited to some ConfigMaps, which must not hide the release and the storage. */
+    /**
+     * Empty if the ConfigMap is missing or cannot be read. An RBAC role may be limited to some ConfigMaps, and that must not keep
+     * {@link #nextStart} from reporting the release and the storage.
+     */
     private Optional<Map<String, String>> readableData(NodeSet set, String name) {
         try {
             return configMap(set, name).map(ConfigMap::getData);
@@ -111,7 +114,7 @@ final class PodConfigs {
             sets.edit(set, nodeId, fence, (edited, annotations) -> edited.apply(change));
             return;
         }
-        String file = file(set, nodeId);
+        String file = fileName(set, nodeId);
         editFiles(
                 set,
                 nodeId,
@@ -169,7 +172,7 @@ final class PodConfigs {
         keys.forEach(key -> requireNoSecret(nodeId, change, key, Optional.ofNullable(file.get(key))));
     }
 
-    /** The present value counts too, because it would have to be copied for a revert. */
+    /** Refuses a key whose new or present value is a secret. The present value counts because it would have to be copied for a revert. */
     private static void requireNoSecret(int nodeId, ConfigChange change, String key, Optional<String> present) {
         if (Stream.concat(Stream.ofNullable(change.set().get(key)), present.stream())
                 .anyMatch(value -> SecretKeys.isSecret(key, value))) {
@@ -181,7 +184,7 @@ final class PodConfigs {
         }
     }
 
-    /** The copy stays in the object that holds the original, so no other account can read it. */
+    /** Saves a named copy of the settings. The copy stays in the object that holds the original, so no other account can read it. */
     void keep(NodeSet set, int nodeId, Fence fence, String name) {
         KubernetesSerialization json = client.getKubernetesSerialization();
         if (isShared(set, nodeId)) {
@@ -200,9 +203,9 @@ final class PodConfigs {
                 nodeId,
                 fence,
                 files -> files.put(
-                        keptFile(set, nodeId),
-                        new KeptSettings(json, files.get(keptFile(set, nodeId)))
-                                .with(name, KeptSecrets.hide(files.getOrDefault(file(set, nodeId), "")))));
+                        savedCopiesFileName(set, nodeId),
+                        new KeptSettings(json, files.get(savedCopiesFileName(set, nodeId)))
+                                .with(name, KeptSecrets.hide(files.getOrDefault(fileName(set, nodeId), "")))));
     }
 
     boolean restore(NodeSet set, int nodeId, Fence fence, String name) {
@@ -217,9 +220,9 @@ final class PodConfigs {
             });
         } else {
             editFiles(set, nodeId, fence, files -> {
-                Optional<String> kept = new KeptSettings(json, files.get(keptFile(set, nodeId))).get(name);
+                Optional<String> kept = new KeptSettings(json, files.get(savedCopiesFileName(set, nodeId))).get(name);
                 kept.ifPresent(text -> files.put(
-                        file(set, nodeId), KeptSecrets.restore(text, files.getOrDefault(file(set, nodeId), ""))));
+                        fileName(set, nodeId), KeptSecrets.restore(text, files.getOrDefault(fileName(set, nodeId), ""))));
                 found.set(kept.isPresent());
             });
         }
@@ -239,11 +242,14 @@ final class PodConfigs {
         });
     }
 
-    private static String keptFile(NodeSet set, int nodeId) {
+    private static String savedCopiesFileName(NodeSet set, int nodeId) {
         return set.pod(nodeId) + ".kept.json";
     }
 
-    /** A variable of the container wins over every other source, but removing it only uncovers them. */
+    /**
+     * Refuses to remove a key that another source may also set. A variable of the container wins over those sources, so removing it would
+     * only uncover their value.
+     */
     private void requireRemovable(NodeSet set, int nodeId, Template template, String key) {
         if (template.mountsSettingsForItsImage()) {
             throw noEffect(nodeId, key + " may also be set in the server.properties that it mounts");
@@ -253,14 +259,14 @@ final class PodConfigs {
         }
         for (EnvFromSource source : template.variableSources()) {
             String prefix = Objects.requireNonNullElse(source.getPrefix(), "");
-            if (variables(set, source).stream()
+            if (variableNames(set, source).stream()
                     .anyMatch(name -> Template.variable(key).equals(prefix + name))) {
                 throw noEffect(nodeId, key + " is set through envFrom");
             }
         }
     }
 
-    private Set<String> variables(NodeSet set, EnvFromSource source) {
+    private Set<String> variableNames(NodeSet set, EnvFromSource source) {
         Optional<Map<String, String>> data = source.getConfigMapRef() != null
                 ? configMap(set, source.getConfigMapRef().getName()).map(ConfigMap::getData)
                 : Optional.ofNullable(client.secrets()
@@ -275,7 +281,7 @@ final class PodConfigs {
         Template template = sets.template(set, nodeId);
         return template.command().isDefault() || !template.mountsConfigMap(set.name())
                 ? Optional.empty()
-                : configMap(set, set.name()).filter(found -> found.getData().containsKey(file(set, nodeId)));
+                : configMap(set, set.name()).filter(found -> found.getData().containsKey(fileName(set, nodeId)));
     }
 
     private Optional<ConfigMap> configMap(NodeSet set, String name) {
@@ -284,10 +290,10 @@ final class PodConfigs {
     }
 
     private static String text(ConfigMap files, NodeSet set, int nodeId) {
-        return files.getData().getOrDefault(file(set, nodeId), "");
+        return files.getData().getOrDefault(fileName(set, nodeId), "");
     }
 
-    private static String file(NodeSet set, int nodeId) {
+    private static String fileName(NodeSet set, int nodeId) {
         return set.pod(nodeId) + ".properties";
     }
 
@@ -295,7 +301,7 @@ final class PodConfigs {
         return noEffect(
                 nodeId,
                 "its container has its own command, so variables may have no effect, and it mounts no "
-                        + file(set, nodeId) + " from a ConfigMap " + set.name());
+                        + fileName(set, nodeId) + " from a ConfigMap " + set.name());
     }
 
     private static LifecycleException noEffect(int nodeId, String why) {

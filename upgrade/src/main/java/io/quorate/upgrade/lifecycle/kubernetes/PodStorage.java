@@ -19,7 +19,10 @@ record PodStorage(Template template, String pod, List<String> claims) {
     /** Most known images declare a volume here. With containerd, it hides one that is mounted above it. */
     private static final String VOLUME_OF_IMAGE = "/var/lib/kafka/data";
 
-    /** A directory is persistent if the next pod has it at the same place of the same volume. */
+    /**
+     * Declares each mounted directory as persistent or ephemeral in {@code start}. A directory is persistent if the next pod has it at the
+     * same place of the same volume.
+     */
     void compareWith(PodStorage next, NextStart.Builder start) {
         List<String> directories = new ArrayList<>(List.of("/", VOLUME_OF_IMAGE));
         Stream.of(this, next)
@@ -44,11 +47,11 @@ record PodStorage(Template template, String pod, List<String> claims) {
         return template.mountOf(directory)
                 .filter(mount -> !mayBeHidden || Template.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
                 .flatMap(mount ->
-                        identity(mount).map(volume -> new Place(volume, Template.pathInVolume(mount, directory))));
+                        volumeIdentity(mount).map(volume -> new Place(volume, Template.pathInVolume(mount, directory))));
     }
 
     /** Empty for a volume that is deleted with its pod. */
-    private Optional<Object> identity(VolumeMount mount) {
+    private Optional<Object> volumeIdentity(VolumeMount mount) {
         Volume volume = template.volume(mount).orElse(null);
         if (volume == null || claims.contains(mount.getName())) {
             return Optional.of(mount.getName() + "-" + pod);

@@ -29,7 +29,7 @@ record StartCommand(String text) {
 
     /** Whether the image's start script runs, which turns variables into settings. */
     boolean runsImageScript() {
-        return isDefault() || RUN.matcher(last()).matches();
+        return isDefault() || RUN.matcher(lastStatement()).matches();
     }
 
     boolean maySet(String variable) {
@@ -46,7 +46,7 @@ record StartCommand(String text) {
 
     /** The file and the options of {@code kafka-server-start}; empty unless the command ends in its only call. */
     List<String> serverArguments() {
-        Matcher start = SERVER.matcher(last());
+        Matcher start = SERVER.matcher(lastStatement());
         return start.matches()
                         && statements().stream()
                                         .filter(one -> one.contains("kafka-server-start"))
@@ -58,7 +58,7 @@ record StartCommand(String text) {
                 : List.of();
     }
 
-    private String last() {
+    private String lastStatement() {
         return statements().stream().reduce("", (first, second) -> second);
     }
 

@@ -20,7 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes StatefulSets; a change is refused by the API server if another one came between, and made again. */
+/**
+ * Reads and changes StatefulSets for {@link KubernetesLifecycle}. Each change checks and records the run's fence in an annotation. It uses
+ * optimistic locking, and is repeated if the API server reports a conflict.
+ */
 final class StatefulSets {
     private static final Pattern FENCE = Pattern.compile("(.+)/([0-9]{1,18})");
     private static final int CONFLICT = 409;
@@ -182,9 +185,9 @@ final class StatefulSets {
     private static void requireFence(StatefulSet found, int nodeId, Fence fence) {
         Matcher owner = FENCE.matcher(annotations(found).getOrDefault(KubernetesLifecycle.OWNER, ""));
         if (owner.matches()) {
-            Fence seen = new Fence(owner.group(1), Math.max(1, Long.parseLong(owner.group(2))));
-            if (seen.token() > fence.token() || (seen.token() == fence.token() && !seen.equals(fence))) {
-                throw new FencedException(nodeId, fence, seen);
+            Fence recorded = new Fence(owner.group(1), Math.max(1, Long.parseLong(owner.group(2))));
+            if (recorded.token() > fence.token() || (recorded.token() == fence.token() && !recorded.equals(fence))) {
+                throw new FencedException(nodeId, fence, recorded);
             }
         }
     }

@@ -56,7 +56,10 @@ final class Template {
         containers().filter(one -> others.contains(one.getName())).forEach(one -> one.setImage(image));
     }
 
-    /** Such as the init container that formats the storage, which has to be of the broker's release. */
+    /**
+     * The names of all containers with Kafka's image, such as the init container that formats the storage, which must have the broker's
+     * release.
+     */
     List<String> containersWithItsImage() {
         return containers()
                 .filter(one -> image().equals(one.getImage()))
@@ -78,7 +81,7 @@ final class Template {
                 .collect(Collectors.joining(" "));
     }
 
-    /** A copy under another name is recognized by its variables. */
+    /** Whether the image is Bitnami's. A copy of it under another name is recognized by its variables. */
     boolean isBitnami() {
         return !new KafkaImage(image()).readsVariables()
                 || environment().stream().anyMatch(one -> one.getName().matches("(KAFKA_CFG|BITNAMI)_.*"));
@@ -148,7 +151,6 @@ final class Template {
                 && !command().maySet(name);
     }
 
-    /** Whether a pod made from the other one would be like this. */
     boolean isLike(Template other) {
         return image().equals(other.image()) && environment().equals(other.environment());
     }
@@ -211,7 +213,7 @@ final class Template {
         container.setEnv(changed);
     }
 
-    /** As Kafka's own image reads it: the rules of {@code KafkaDockerWrapper}. */
+    /** The name of the environment variable for a config key, by the rules of {@code KafkaDockerWrapper} in Kafka's own image. */
     static String variable(String key) {
         return "KAFKA_"
                 + key.replace("_", "__").replace("-", "___").replace(".", "_").toUpperCase(Locale.ROOT);

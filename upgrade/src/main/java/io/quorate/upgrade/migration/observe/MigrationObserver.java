@@ -79,7 +79,7 @@ public final class MigrationObserver {
      */
     public WayToKafka4 planTo(KafkaVersion target) {
         WayToKafka4 way = WayToKafka4.of(observe(), settings.request, target);
-        // What hosts have to say about a release is only known once it is clear which one is next.
+        // The hosts can be asked about a release only once it is known which one is next, so observe a second time.
         return way.next().isEmpty() ? way : WayToKafka4.of(observe(way.next()), settings.request, target);
     }
 
@@ -105,15 +105,15 @@ public final class MigrationObserver {
                 });
         UpgradeSurvey cluster = observed.toBuilder().brokerSettings(bySource).build();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
-        MigrationSurvey survey = new MigrationSurvey(cluster, signs(brokers), files, obstacle(), note());
+        MigrationSurvey survey = new MigrationSurvey(cluster, signs(brokers), files, findSetupObstacle(), readMigrationZnode());
         if (survey.obstacle().isPresent() || survey.signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
             return survey;
         }
-        Optional<String> mismatch = otherZooKeeper(survey).or(() -> otherQuorum(survey));
+        Optional<String> mismatch = findZooKeeperMismatch(survey).or(() -> findQuorumMismatch(survey));
         return new MigrationSurvey(cluster, survey.signs(), files, mismatch, survey.note());
     }
 
-    private Optional<String> otherZooKeeper(MigrationSurvey survey) {
+    private Optional<String> findZooKeeperMismatch(MigrationSurvey survey) {
         if (!survey.note().isComplete()) {
             return Optional.empty(); // reported as a gap
         }
@@ -138,7 +138,7 @@ public final class MigrationObserver {
                 .map(Set::of);
     }
 
-    private Optional<String> otherQuorum(MigrationSurvey survey) {
+    private Optional<String> findQuorumMismatch(MigrationSurvey survey) {
         try (QuorumClient quorum = new QuorumClient(settings.controllers, settings.callTimeout)) {
             return quorum.findClusterMismatch(survey.cluster().state().clusterId());
         }
@@ -149,8 +149,8 @@ public final class MigrationObserver {
         return settings.request;
     }
 
-    /** Problems that would otherwise show only when the first controllers run. */
-    private Optional<String> obstacle() {
+    /** Finds a problem of the observer's or the lifecycle's set-up that would otherwise show only when the first controllers run. */
+    private Optional<String> findSetupObstacle() {
         if (settings.lifecycle.isEmpty()) {
             return Optional.of("no lifecycle is configured, so nodes cannot be restarted");
         }
@@ -175,7 +175,7 @@ public final class MigrationObserver {
         }
     }
 
-    private Observed<Optional<String>> note() {
+    private Observed<Optional<String>> readMigrationZnode() {
         if (settings.zooKeeper.isEmpty()) {
             return Observed.unavailable(
                     new Gap("/migration in ZooKeeper", Gap.Kind.NOT_ASKED, "no ZooKeeper access is configured"));

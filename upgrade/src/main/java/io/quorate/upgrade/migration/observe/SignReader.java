@@ -23,9 +23,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 
-/** Reads each node's part in the migration. */
+/**
+ * Reads the {@link MigrationSigns} for {@link MigrationObserver}: the mode of each broker, whether each controller has the migration flag,
+ * and whether the metadata has been copied.
+ */
 final class SignReader {
-    private static final String STATE = "kafka.controller:type=KafkaController,name=ZkMigrationState";
+    private static final String MIGRATION_STATE_METRIC = "kafka.controller:type=KafkaController,name=ZkMigrationState";
 
     private final MigrationObserver.Builder settings;
     private final QuorumClient quorum;
@@ -36,7 +39,7 @@ final class SignReader {
     }
 
     MigrationSigns read(Set<Integer> expected) {
-        List<String> unseen = new ArrayList<>();
+        List<String> unobserved = new ArrayList<>();
         Observed<Map<Integer, NodeSettings>> files =
                 new SettingsReader(settings.admin, settings.callTimeout).read(expected);
         Map<Integer, BrokerMode> modes = new TreeMap<>();
@@ -44,25 +47,25 @@ final class SignReader {
         new TreeSet<>(expected)
                 .stream()
                         .filter(node -> !modes.containsKey(node))
-                        .forEach(node -> unseen.add("broker " + node + " does not report its mode"));
+                        .forEach(node -> unobserved.add("broker " + node + " does not report its mode"));
         files.gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.UNREACHABLE)
-                .forEach(gap -> unseen.add(gap.describe()));
-        Map<Integer, Boolean> controllers = controllers(unseen);
-        OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : state(controllers.keySet());
+                .forEach(gap -> unobserved.add(gap.describe()));
+        Map<Integer, Boolean> controllers = readMigrationFlags(unobserved);
+        OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : readMigrationState(controllers.keySet());
         // A minority without the flag has not finalized anything, and the stopped controllers may still have it.
         if (modes.containsValue(BrokerMode.KRAFT)
                 && !controllers.isEmpty()
                 && controllers.size() <= settings.request.controllers().size() / 2) {
-            unseen.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
+            unobserved.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
         }
         boolean allMigrating = modes.values().stream().allMatch(mode -> mode == BrokerMode.MIGRATION);
         Observed<Optional<Boolean>> copied =
-                allMigrating && !controllers.isEmpty() ? copied() : Observed.present(Optional.empty());
+                allMigrating && !controllers.isEmpty() ? readWhetherCopied() : Observed.present(Optional.empty());
         if (state.isEmpty()) {
-            copied.gaps().forEach(gap -> unseen.add(gap.describe()));
+            copied.gaps().forEach(gap -> unobserved.add(gap.describe()));
         }
-        return new MigrationSigns(modes, controllers, state, copied.orElse(Optional.empty()), unseen);
+        return new MigrationSigns(modes, controllers, state, copied.orElse(Optional.empty()), unobserved);
     }
 
     private static BrokerMode mode(NodeSettings file) {
@@ -74,27 +77,30 @@ final class SignReader {
                 : BrokerMode.ZOOKEEPER;
     }
 
-    /** A controller that is proven to be down takes no part; one that only does not answer may. */
-    private Map<Integer, Boolean> controllers(List<String> unseen) {
+    /**
+     * Whether each controller that answers runs with the migration flag. A silent controller may still take part in the migration, so it is
+     * added to {@code unobserved} unless it counts as down.
+     */
+    private Map<Integer, Boolean> readMigrationFlags(List<String> unobserved) {
         KafkaVersionProbe.Builder builder = KafkaVersionProbe.builder(settings.admin)
                 .callTimeout(settings.callTimeout)
                 .sockets(settings.sockets);
         settings.request.controllers().forEach(builder::endpoint);
         KafkaVersionProbe probe = builder.build();
-        Map<Integer, Boolean> told = new TreeMap<>();
+        Map<Integer, Boolean> flags = new TreeMap<>();
         for (int node : settings.request.controllers().keySet()) {
             Observed<Boolean> flag = probe.isMigratingFromZooKeeper(node);
             if (flag.value().isPresent()) {
-                told.put(node, flag.value().get());
-            } else if (!isDown(node, unseen)) {
-                unseen.add("controller " + node + " does not respond: "
+                flags.put(node, flag.value().get());
+            } else if (!countsAsDown(node, unobserved)) {
+                unobserved.add("controller " + node + " does not respond: "
                         + flag.gaps().get(0).cause());
             }
         }
-        return told;
+        return flags;
     }
 
-    private boolean isDown(int node, List<String> unseen) {
+    private boolean countsAsDown(int node, List<String> unobserved) {
         try {
             // Without a lifecycle, a controller that is not started yet looks like one that hangs.
             return settings.lifecycle
@@ -102,35 +108,36 @@ final class SignReader {
                     .map(NodeStatus::isStopped)
                     .orElse(true);
         } catch (IllegalArgumentException e) {
-            unseen.add("the lifecycle does not know controller " + node + ": " + e.getMessage());
+            unobserved.add("the lifecycle does not know controller " + node + ": " + e.getMessage());
             return false;
         }
     }
 
-    private OptionalInt state(Set<Integer> controllers) {
+    private OptionalInt readMigrationState(Set<Integer> controllers) {
         return controllers.stream()
                 .flatMap(node -> settings
                         .lifecycle
-                        .flatMap(one -> one.metric(node, STATE, "Value").value())
+                        .flatMap(one -> one.metric(node, MIGRATION_STATE_METRIC, "Value").value())
                         .stream())
                 .mapToInt(Double::intValue)
                 .findFirst();
     }
 
-    private Observed<Optional<Boolean>> copied() {
+    /** Tests for the metadata copy by asking the controllers about one of the brokers' topics. Empty if there is no topic. */
+    private Observed<Optional<Boolean>> readWhetherCopied() {
         try {
             Set<String> topics = new AdminCalls(settings.admin, settings.callTimeout)
                     .topics()
                     .names()
                     .get();
             Optional<String> any = topics.stream().sorted().findFirst();
-            return Observed.present(any.map(this::isKnown));
+            return Observed.present(any.map(this::controllersKnowTopic));
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("topics at the controllers", e));
         }
     }
 
-    private boolean isKnown(String topic) {
+    private boolean controllersKnowTopic(String topic) {
 
         try {
             quorum.call(admin -> new AdminCalls(admin, settings.callTimeout)

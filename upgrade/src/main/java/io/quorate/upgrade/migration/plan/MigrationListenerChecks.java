@@ -9,17 +9,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds what a broker already uses the name of the controllers' listener for. In KRaft mode it does not start with a listener of that name,
- * and Kafka notices a control plane listener only then (KAFKA-17788). Kafka ignores the case of these names.
+ * Finds brokers that already use the name of the controllers' listener, or map it to another protocol. In KRaft mode a broker does not
+ * start with a listener of that name, and Kafka notices a control plane listener only then (KAFKA-17788). Kafka ignores the case of these
+ * names.
  */
 record MigrationListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest request) {
-    private static final List<String> NAMING =
+    private static final List<String> KEYS_WITH_LISTENER_NAMES =
             List.of("control.plane.listener.name", "inter.broker.listener.name", "listeners", "advertised.listeners");
 
     List<String> conflicts() {
         List<String> found = new ArrayList<>();
         new TreeMap<>(brokers).forEach((node, settings) -> {
-            List<String> keys = NAMING.stream()
+            List<String> keys = KEYS_WITH_LISTENER_NAMES.stream()
                     .filter(key -> Optional.ofNullable(request.brokerSettings().get(key))
                             .or(() -> settings.value(key))
                             .filter(value -> BrokerListeners.contains(value, request.listener()))

@@ -32,18 +32,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What must hold before a migration continues: all that a restart of every broker needs, and what the copy needs in addition. */
+/**
+ * Runs the preflight checks of a {@link MigrationPlan}: those of a restart of every broker, and those of the migration itself. The checks
+ * of what the metadata copy needs are skipped once the copy is known to be done.
+ */
 final class MigrationPreflight {
     static final ReleaseLine BRIDGE = new ReleaseLine(3, 9);
     static final KafkaVersion BEST = new KafkaVersion(3, 9, 2);
 
-    /** A restart has no quorum to ask with ZooKeeper, and no release to go to. */
-    private static final Set<PreflightCheck> OURS =
+    /**
+     * The checks of a plain restart whose findings are dropped, because a restart has no target release, and with ZooKeeper no quorum to
+     * ask. This class makes its own findings for the releases and the migration.
+     */
+    private static final Set<PreflightCheck> REPLACED_CHECKS =
             Set.of(PreflightCheck.VERSIONS, PreflightCheck.PATH, PreflightCheck.MIGRATION);
 
     private final MigrationSurvey survey;
     private final MigrationRequest request;
-    private final List<PreflightFinding> found = new ArrayList<>();
+    private final List<PreflightFinding> findings = new ArrayList<>();
 
     private MigrationPreflight(MigrationSurvey survey, MigrationRequest request) {
         this.survey = survey;
@@ -52,25 +58,25 @@ final class MigrationPreflight {
 
     static PreflightReport check(MigrationSurvey survey, MigrationRequest request) {
         MigrationPreflight checks = new MigrationPreflight(survey, request);
-        checks.restart();
-        checks.kraftStart();
-        checks.releases();
-        checks.migration();
-        checks.listeners();
+        checks.addRestartFindings();
+        checks.addKraftStartFindings();
+        checks.addReleaseFindings();
+        checks.addMigrationStateFindings();
+        checks.addListenerFindings();
         if (survey.signs().phase().orElse(MigrationPhase.ZOOKEEPER).compareTo(MigrationPhase.COPIED) < 0) {
-            checks.brokers();
-            checks.controllers();
+            checks.addBrokerFindings();
+            checks.addControllerFindings();
             SecurityChecks security = new SecurityChecks(survey.settings(), request);
-            security.check(checks::failed);
-            security.warning().ifPresent(checks.found::add);
-            checks.inheritedSettings();
+            security.check(checks::addFailed);
+            security.warning().ifPresent(checks.findings::add);
+            checks.addInheritedSettingFindings();
         }
-        return new PreflightReport(checks.found.stream()
+        return new PreflightReport(checks.findings.stream()
                 .sorted(java.util.Comparator.comparing(PreflightFinding::check))
                 .toList());
     }
 
-    private void restart() {
+    private void addRestartFindings() {
         UpgradeRequest.Builder restart = UpgradeRequest.restart().policy(request.policy());
         request.overrides().forEach(restart::override);
         UpgradeSurvey cluster = UpgradeSurvey.builder(survey.cluster().state(), Era.ZOOKEEPER)
@@ -87,11 +93,11 @@ final class MigrationPreflight {
         Preflight.check(cluster, restart.build(), new UpgradePath.Unchanged(), List.of(), ReleaseTable.builtIn())
                 .findings()
                 .stream()
-                .filter(finding -> !OURS.contains(finding.check()))
-                .forEach(found::add);
+                .filter(finding -> !REPLACED_CHECKS.contains(finding.check()))
+                .forEach(findings::add);
     }
 
-    /** Of the brokers that still use ZooKeeper. The run checks the other nodes if it stops them. */
+    /** The next starts of the brokers that still use ZooKeeper. The run checks the other nodes if it stops them. */
     private Map<Integer, Observed<NextStart>> nextStarts() {
         Map<Integer, Observed<NextStart>> next = new TreeMap<>(survey.cluster().nextStarts());
         next.keySet().retainAll(survey.cluster().brokerSettings().keySet());
@@ -99,8 +105,11 @@ final class MigrationPreflight {
         return next;
     }
 
-    /** Only a broker that has yet to enter migration mode gets the request's settings. */
-    private void kraftStart() {
+    /**
+     * Checks that the brokers' settings allow a start in KRaft mode. The request's settings are added only for brokers that have yet to
+     * enter migration mode, because only those will get them.
+     */
+    private void addKraftStartFindings() {
         Map<String, String> added = new TreeMap<>(request.brokerSettings());
         added.put("controller.listener.names", request.listener());
         Map<String, Optional<ConfigValue>> edits = new TreeMap<>();
@@ -113,10 +122,10 @@ final class MigrationPreflight {
                         node,
                         new BrokerSettings(values)
                                 .with(Source.STATIC_BROKER, entering.contains(node) ? edits : Map.of())));
-        found.addAll(new KraftStart(brokers, request.overrides()).findings(survey::cluster));
+        findings.addAll(new KraftStart(brokers, request.overrides()).findings(survey::cluster));
     }
 
-    private void releases() {
+    private void addReleaseFindings() {
         List<String> other = new ArrayList<>();
         List<String> older = new ArrayList<>();
         new TreeMap<>(survey.cluster().versions()).forEach((node, version) -> {
@@ -144,16 +153,16 @@ final class MigrationPreflight {
         }
     }
 
-    private void migration() {
+    private void addMigrationStateFindings() {
         List<String> impossible = new ArrayList<>();
         survey.obstacle().ifPresent(impossible::add);
         survey.signs().doubts().forEach(impossible::add);
-        boolean isBefore = survey.signs()
+        boolean isBeforeBrokerRestarts = survey.signs()
                 .phase()
                 .filter(phase -> phase == MigrationPhase.ZOOKEEPER || phase == MigrationPhase.CONTROLLERS_UP)
                 .isPresent();
         String remedy = "Fix that and plan again.";
-        if (isBefore) {
+        if (isBeforeBrokerRestarts) {
             survey.note().gaps().forEach(gap -> impossible.add("could not read " + gap.describe()));
             OptionalLong copied = ZooKeeperTexts.copiedUpTo(
                     survey.note().orElse(Optional.empty()).orElse(""));
@@ -176,7 +185,7 @@ final class MigrationPreflight {
         }
     }
 
-    private void listeners() {
+    private void addListenerFindings() {
         List<String> conflicts = new MigrationListenerChecks(survey.settings(), request).conflicts();
         if (!conflicts.isEmpty()) {
             add(
@@ -188,7 +197,7 @@ final class MigrationPreflight {
         }
     }
 
-    private void brokers() {
+    private void addBrokerFindings() {
         Set<Integer> lost = new TreeSet<>(survey.brokerIds());
         lost.removeAll(survey.cluster().state().onlineBrokers());
         if (!lost.isEmpty()) {
@@ -198,10 +207,10 @@ final class MigrationPreflight {
                     List.of("brokers " + lost + " have replicas but are offline"),
                     "The metadata copy waits for each of them. Start them, or move their replicas to other brokers.");
         }
-        new TreeMap<>(survey.settings()).forEach(this::broker);
+        new TreeMap<>(survey.settings()).forEach(this::addBrokerConfigFindings);
     }
 
-    private void broker(int node, NodeSettings settings) {
+    private void addBrokerConfigFindings(int node, NodeSettings settings) {
         List<String> bad = new ArrayList<>();
         if (!settings.inFile().contains("broker.id") && !settings.inFile().contains("node.id")) {
             bad.add("broker " + node + " has a generated id: set broker.id=" + node
@@ -215,24 +224,24 @@ final class MigrationPreflight {
                 .ifPresent(protocol -> bad.add("broker " + node + " uses inter.broker.protocol.version=" + protocol
                         + ", but the controllers need " + BRIDGE + ": finalize the upgrade first"));
         if (!bad.isEmpty()) {
-            failed(
+            addFailed(
                     PreflightCheck.CONFIGS,
                     bad,
                     "Otherwise the broker fails to start or to register after its restart.");
         }
     }
 
-    private void inheritedSettings() {
+    private void addInheritedSettingFindings() {
         List<String> problems = new InheritedSettings(survey.settings(), request).problems();
         if (!problems.isEmpty()) {
-            failed(
+            addFailed(
                     PreflightCheck.CONFIGS,
                     problems,
                     "Set each of them for the controllers with MigrationRequest.Builder.controllerSetting.");
         }
     }
 
-    private void controllers() {
+    private void addControllerFindings() {
         Set<Integer> both = new TreeSet<>(request.controllers().keySet());
         both.retainAll(survey.settings().keySet());
         if (!both.isEmpty()) {
@@ -244,14 +253,14 @@ final class MigrationPreflight {
         }
         int count = request.controllers().size();
         if (count < 3) {
-            failed(
+            addFailed(
                     PreflightCheck.QUORUM,
                     List.of("a quorum of " + Text.count(count, "controller") + " cannot tolerate a failure"),
                     "Use three controllers, or override this check if that is acceptable.");
         }
     }
 
-    private void failed(PreflightCheck check, List<String> saw, String remedy) {
+    private void addFailed(PreflightCheck check, List<String> saw, String remedy) {
         add(check, Severity.FAILED, saw, remedy);
     }
 
@@ -259,6 +268,6 @@ final class MigrationPreflight {
         Optional<String> override = severity == Severity.FAILED
                 ? Optional.ofNullable(request.overrides().get(check))
                 : Optional.empty();
-        found.add(new PreflightFinding(check, severity, saw, remedy, override));
+        findings.add(new PreflightFinding(check, severity, saw, remedy, override));
     }
 }

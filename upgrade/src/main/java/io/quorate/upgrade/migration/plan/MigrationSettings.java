@@ -59,10 +59,11 @@ public final class MigrationSettings {
         set.put(VOTERS, request.voters());
         set.put(LISTENER_NAMES, request.listener());
         set.put("listeners", request.listener() + "://" + endpoint);
-        // Brokers are called by their own listener, and must be told apart from the controllers'.
-        set.put(PROTOCOL_MAP, protocolMap(any(PROTOCOL_MAP)));
+        // A controller calls the brokers on their inter-broker listener, so it needs their protocol map besides its own
+        // listener.
+        set.put(PROTOCOL_MAP, withControllerListener(valueOfAnyBroker(PROTOCOL_MAP)));
         set.put("inter.broker.listener.name", interBrokerListener());
-        set.put(CONNECT, any(CONNECT));
+        set.put(CONNECT, valueOfAnyBroker(CONNECT));
         set.put(FLAG, "true");
         set.putAll(new InheritedSettings(brokers, request).values());
         set.putAll(request.controllerSettings());
@@ -91,7 +92,7 @@ public final class MigrationSettings {
         set.put(PROTOCOL, protocol);
         set.put(VOTERS, request.voters());
         set.put(LISTENER_NAMES, request.listener());
-        set.put(PROTOCOL_MAP, protocolMap(of(nodeId).value(PROTOCOL_MAP).orElse("")));
+        set.put(PROTOCOL_MAP, withControllerListener(settingsOfBroker(nodeId).value(PROTOCOL_MAP).orElse("")));
         return ConfigChange.of(set, Set.of());
     }
 
@@ -102,7 +103,7 @@ public final class MigrationSettings {
      * @return the change
      */
     public ConfigChange intoKraft(int nodeId) {
-        NodeSettings now = of(nodeId);
+        NodeSettings now = settingsOfBroker(nodeId);
         Map<String, String> set = new TreeMap<>();
         set.put("process.roles", "broker");
         set.put("node.id", String.valueOf(nodeId));
@@ -138,7 +139,7 @@ public final class MigrationSettings {
         });
         set.put(CONNECT, zooKeeper);
         // The plan may have been made before or after the authorizer was replaced.
-        if (of(nodeId)
+        if (settingsOfBroker(nodeId)
                 .value(AUTHORIZER)
                 .filter(Set.of(OLD_AUTHORIZER, NEW_AUTHORIZER)::contains)
                 .isPresent()) {
@@ -162,30 +163,33 @@ public final class MigrationSettings {
      * taken from {@link MigrationRequest#controllerSettings()}. If it is missing there too, the result is an empty string.
      */
     public String zooKeeper() {
-        String seen = any(CONNECT);
-        return seen.isEmpty() ? request.controllerSettings().getOrDefault(CONNECT, "") : seen;
+        String ofBrokers = valueOfAnyBroker(CONNECT);
+        return ofBrokers.isEmpty() ? request.controllerSettings().getOrDefault(CONNECT, "") : ofBrokers;
     }
 
-    private String protocolMap(String now) {
+    private String withControllerListener(String now) {
         boolean isThere = BrokerListeners.contains(now, request.listener());
         String own = request.listener() + ":" + request.protocol();
         return isThere ? now : now.isEmpty() ? own : now + "," + own;
     }
 
     private String interBrokerListener() {
-        String name = any("inter.broker.listener.name");
-        String protocol = any("security.inter.broker.protocol");
+        String name = valueOfAnyBroker("inter.broker.listener.name");
+        String protocol = valueOfAnyBroker("security.inter.broker.protocol");
         return !name.isEmpty() ? name : protocol.isEmpty() ? "PLAINTEXT" : protocol;
     }
 
-    /** A broker that is down reports nothing; the others have the same listeners and the same security. */
-    private NodeSettings of(int nodeId) {
+    /**
+     * The settings of a broker. One that is down reports nothing, so those of another broker stand in, on the assumption that all have the
+     * same listeners and security.
+     */
+    private NodeSettings settingsOfBroker(int nodeId) {
         return Optional.ofNullable(brokers.get(nodeId))
                 .or(() -> new TreeMap<>(brokers).values().stream().findFirst())
                 .orElseGet(() -> new NodeSettings(Map.of(), Set.of()));
     }
 
-    private String any(String key) {
+    private String valueOfAnyBroker(String key) {
         return new TreeMap<>(brokers)
                 .values().stream()
                         .flatMap(one -> one.value(key).stream())

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The security settings that controllers need: without them they copy encoded passwords as they are, or authorize nothing. */
+/**
+ * Checks, for {@link MigrationPreflight}, that the request gives the controllers the security settings that they need. Without them,
+ * controllers copy encoded passwords as they are, or authorize nothing.
+ */
 final class SecurityChecks {
     private static final String AUTHORIZER = "authorizer.class.name";
     static final String ENCODER = "password.encoder.secret";
@@ -35,11 +38,11 @@ final class SecurityChecks {
 
     void check(Report report) {
         List<String> missing = new ArrayList<>();
-        if (isInFiles(ENCODER) && !given(ENCODER)) {
+        if (isInFiles(ENCODER) && !isGiven(ENCODER)) {
             missing.add(
                     ENCODER + ": set on the brokers; without it, controllers treat encoded passwords as plain text");
         }
-        if (brokers.values().stream().anyMatch(one -> one.value(AUTHORIZER).isPresent()) && !given(AUTHORIZER)) {
+        if (brokers.values().stream().anyMatch(one -> one.value(AUTHORIZER).isPresent()) && !isGiven(AUTHORIZER)) {
             missing.add(AUTHORIZER
                     + " and super.users: the brokers enforce ACLs, so the controllers need an authorizer such as "
                     + MigrationSettings.NEW_AUTHORIZER);
@@ -49,7 +52,7 @@ final class SecurityChecks {
                 .filter(key -> key.startsWith("zookeeper.ssl.")
                         || key.equals("zookeeper.set.acl")
                         || key.equals("zookeeper.clientCnxnSocket"))
-                .filter(key -> !given(key))
+                .filter(key -> !isGiven(key))
                 .forEach(zookeeper::add));
         zookeeper.forEach(key -> missing.add(key + ": the brokers use it to connect to ZooKeeper"));
         if (!missing.isEmpty()) {
@@ -60,7 +63,10 @@ final class SecurityChecks {
         }
     }
 
-    /** The plan cannot see the controllers' files or JVMs. The run refuses what the running controllers are certain to lack. */
+    /**
+     * Lists the SASL, TLS and principal settings that the controllers seem to lack. This is only a warning, because the plan cannot see
+     * their files or JVMs. The run refuses what the running controllers are certain to lack.
+     */
     Optional<PreflightFinding> warning() {
         int first = request.controllers().keySet().iterator().next();
         InterBrokerAccess access = new InterBrokerAccess(
@@ -87,7 +93,7 @@ final class SecurityChecks {
     private Optional<String> missingRules(String key) {
         boolean isUsed = brokers.values().stream().anyMatch(one -> one.inFile().stream()
                 .anyMatch(own -> own.endsWith(key) && !one.value(own).equals(Optional.of("DEFAULT"))));
-        return isUsed && !given(key) && !given(BrokerListeners.listenerKey(request.listener(), key))
+        return isUsed && !isGiven(key) && !isGiven(BrokerListeners.listenerKey(request.listener(), key))
                 ? Optional.of(
                         key
                                 + ": the brokers derive principals with it. Without it, the controllers know nodes and clients by other names, which super.users and ACLs may not match")
@@ -98,7 +104,7 @@ final class SecurityChecks {
         return brokers.values().stream().anyMatch(one -> one.inFile().contains(key));
     }
 
-    private boolean given(String key) {
+    private boolean isGiven(String key) {
         return request.controllerSettings().containsKey(key);
     }
 }

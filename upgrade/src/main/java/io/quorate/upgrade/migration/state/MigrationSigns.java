@@ -107,7 +107,7 @@ public record MigrationSigns(
         }
         int kraft = in(BrokerMode.KRAFT).size();
         if (kraft == brokers.size()) {
-            // Each controller without the flag is no proof while another one has it and may be the active one.
+            // Controllers without the flag prove nothing while another one has it and may be the active one.
             boolean ended = controllersWithoutFlag().size() == controllers.size();
             return Optional.of(ended || isFinalized() ? MigrationPhase.FINALIZED : MigrationPhase.DUAL_WRITE);
         }

@@ -23,7 +23,7 @@ public final class SettingTable {
 
     private SettingTable() {}
 
-    /** What has a setting. */
+    /** The kind of thing that a setting configures. */
     public enum Of {
         /** A broker. */
         BROKER,
@@ -40,14 +40,14 @@ public final class SettingTable {
     private record Setting(Of of, String key) {}
 
     private record Definition(
-            boolean removed, Optional<BigDecimal> least, Optional<BigDecimal> most, boolean notEmpty, String normally) {
+            boolean removed, Optional<BigDecimal> min, Optional<BigDecimal> max, boolean notEmpty, String defaultValue) {
         Optional<String> unmetBy(String value) {
             if (notEmpty && value.isBlank()) {
                 return Optional.of("at least one entry");
             }
-            return number(value).flatMap(given -> least.filter(limit -> given.compareTo(limit) < 0)
+            return number(value).flatMap(given -> min.filter(limit -> given.compareTo(limit) < 0)
                     .map(limit -> limit + " or more")
-                    .or(() -> most.filter(limit -> given.compareTo(limit) > 0).map(limit -> limit + " or less")));
+                    .or(() -> max.filter(limit -> given.compareTo(limit) > 0).map(limit -> limit + " or less")));
         }
     }
 
@@ -85,18 +85,18 @@ public final class SettingTable {
             if (setting.of() == of
                     && !before.removed()
                     && !after.removed()
-                    && !before.normally().equals(after.normally())) {
-                changed.put(setting.key(), shown(before) + " -> " + shown(after));
+                    && !before.defaultValue().equals(after.defaultValue())) {
+                changed.put(setting.key(), describeDefault(before) + " -> " + describeDefault(after));
             }
         });
         return changed;
     }
 
     /** Without the packages of Kafka's classes. */
-    private static String shown(Definition definition) {
-        return definition.normally().isEmpty()
+    private static String describeDefault(Definition definition) {
+        return definition.defaultValue().isEmpty()
                 ? "none"
-                : definition.normally().replaceAll("org\\.apache\\.kafka[a-z.]+", "");
+                : definition.defaultValue().replaceAll("org\\.apache\\.kafka[a-z.]+", "");
     }
 
     private static Optional<BigDecimal> number(String text) {

@@ -22,66 +22,67 @@ public final class InterBrokerAccess {
     private static final String DEFAULT_MECHANISM = "GSSAPI";
 
     private final List<NodeSettings> brokers;
-    private final Map<String, String> given;
+    private final Map<String, String> controllerSettings;
     private final String listener;
     private final String prefix;
-    private final List<String> certain = new ArrayList<>();
-    private final List<String> likely = new ArrayList<>();
+    private final List<String> certainlyMissing = new ArrayList<>();
+    private final List<String> likelyMissing = new ArrayList<>();
 
     public InterBrokerAccess(Map<Integer, NodeSettings> brokers, Map<String, String> controller) {
         this.brokers = List.copyOf(new TreeMap<>(brokers).values());
-        this.given = controller;
-        this.listener = given.getOrDefault("inter.broker.listener.name", "").strip();
+        this.controllerSettings = controller;
+        this.listener = controllerSettings.getOrDefault("inter.broker.listener.name", "").strip();
         this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
-        String protocol = BrokerListeners.protocolOfFirst(given.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
+        String protocol = BrokerListeners.protocolOfFirst(controllerSettings.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
                 .orElse(listener.toUpperCase(Locale.ROOT));
         if (protocol.startsWith("SASL")) {
-            sasl();
+            addMissingSaslSettings();
         }
         if (protocol.endsWith("SSL")) {
-            tls(protocol);
+            addMissingTlsSettings(protocol);
         }
     }
 
     /** The missing settings that only a controller's properties can supply. */
     public List<String> certain() {
-        return certain;
+        return certainlyMissing;
     }
 
     /** The missing settings that the JVM may supply unseen, or that may not be needed. */
     public List<String> likely() {
-        return likely;
+        return likelyMissing;
     }
 
-    private void sasl() {
+    private void addMissingSaslSettings() {
         String ofBrokers = ofBrokers(MECHANISM).orElse(DEFAULT_MECHANISM);
-        String mechanism = given.getOrDefault(MECHANISM, DEFAULT_MECHANISM).strip();
+        String mechanism = controllerSettings.getOrDefault(MECHANISM, DEFAULT_MECHANISM).strip();
         if (mechanism.contains("${")) {
             mechanism = ofBrokers;
         }
         boolean isAccepted = includes(ofListener(ENABLED).orElse(ofBrokers), mechanism);
-        List<String> missing = isAccepted && !given.containsKey(MECHANISM) ? likely : certain;
-        if (!mechanism.equals(ofBrokers) && (!isAccepted || !given.containsKey(MECHANISM))) {
+        // If the listener accepts the default mechanism and none is given, the controllers may work as they are.
+        List<String> missing = isAccepted && !controllerSettings.containsKey(MECHANISM) ? likelyMissing : certainlyMissing;
+        if (!mechanism.equals(ofBrokers) && (!isAccepted || !controllerSettings.containsKey(MECHANISM))) {
             missing.add(MECHANISM + ": the brokers log in to listener " + listener + " with " + ofBrokers
                     + ", but the controllers would use " + mechanism);
             mechanism = ofBrokers;
         }
         if (!includes(
-                given.getOrDefault(prefix + ENABLED, given.getOrDefault(ENABLED, DEFAULT_MECHANISM)), mechanism)) {
+                controllerSettings.getOrDefault(prefix + ENABLED, controllerSettings.getOrDefault(ENABLED, DEFAULT_MECHANISM)), mechanism)) {
             missing.add(prefix + ENABLED + ": must include " + mechanism + ", or the controllers do not start");
         }
         String login = prefix + mechanism.toLowerCase(Locale.ROOT) + ".";
-        if (!given.containsKey(login + "sasl.jaas.config")) {
-            likely.add(login + "sasl.jaas.config: the controllers need a login for listener " + listener
+        if (!controllerSettings.containsKey(login + "sasl.jaas.config")) {
+            likelyMissing.add(login + "sasl.jaas.config: the controllers need a login for listener " + listener
                     + ", unless their JAAS file has one");
         }
         String keys = "sasl\\.(login\\.class|(login|client)\\.callback\\.handler\\.class"
                 + (mechanism.equals(DEFAULT_MECHANISM) ? "|kerberos\\.service\\.name" : "")
                 + (mechanism.equals("OAUTHBEARER") ? "|oauthbearer\\.token\\.endpoint\\.url" : "") + ")";
-        likeTheBrokers(login, keys);
+        addKeysOnlyBrokersSet(login, keys);
     }
 
-    private void tls(String protocol) {
+    private void addMissingTlsSettings(String protocol) {
         if (isGiven("ssl.engine.factory.class")) {
             return; // It may get its keys from anywhere.
         }
@@ -93,34 +94,34 @@ public final class InterBrokerAccess {
         if (!clientAuth.equalsIgnoreCase("none") && !isGiven("ssl.keystore.key")) {
             if (!isGiven("ssl.keystore.location")) {
                 boolean isCertain = clientAuth.equalsIgnoreCase("required") && !isGiven("security.providers");
-                (isCertain ? certain : likely)
+                (isCertain ? certainlyMissing : likelyMissing)
                         .add(prefix + "ssl.keystore.location: listener " + listener + " has ssl.client.auth="
                                 + clientAuth + ", so the controllers need a certificate");
             }
-            likeTheBrokers(prefix, "ssl\\.(keystore\\.(type|password)|key\\.password)");
+            addKeysOnlyBrokersSet(prefix, "ssl\\.(keystore\\.(type|password)|key\\.password)");
         }
         if (!isGiven("ssl.truststore.location") && !isGiven("ssl.truststore.certificates")) {
-            likely.add(prefix + "ssl.truststore.location: the controllers need a trust store for listener " + listener
+            likelyMissing.add(prefix + "ssl.truststore.location: the controllers need a trust store for listener " + listener
                     + ", unless their JVM trusts the brokers' certificates");
-            likeTheBrokers(prefix, "ssl\\.truststore\\.(type|password)");
+            addKeysOnlyBrokersSet(prefix, "ssl\\.truststore\\.(type|password)");
         }
-        likeTheBrokers(prefix, "ssl\\.(engine\\.factory\\.class|endpoint\\.identification\\.algorithm)");
+        addKeysOnlyBrokersSet(prefix, "ssl\\.(engine\\.factory\\.class|endpoint\\.identification\\.algorithm)");
     }
 
     /** Names the matching keys that a broker sets globally, for the listener or under {@code scope}, and that the request lacks. */
-    private void likeTheBrokers(String scope, String pattern) {
+    private void addKeysOnlyBrokersSet(String scope, String pattern) {
         Set<String> keys = new TreeSet<>();
         brokers.forEach(broker -> keys.addAll(broker.inFile()));
         for (String key : keys) {
             String name = key.replace(scope, "").replace(prefix, "");
-            if (name.matches(pattern) && !isGiven(name) && !given.containsKey(scope + name)) {
-                likely.add(key + ": the brokers use it to call each other");
+            if (name.matches(pattern) && !isGiven(name) && !controllerSettings.containsKey(scope + name)) {
+                likelyMissing.add(key + ": the brokers use it to call each other");
             }
         }
     }
 
     private boolean isGiven(String key) {
-        return given.containsKey(prefix + key) || given.containsKey(key);
+        return controllerSettings.containsKey(prefix + key) || controllerSettings.containsKey(key);
     }
 
     private Optional<String> ofListener(String key) {
