@@ -39,18 +39,21 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Cancels reassignments, whoever started them. For one use. */
+/**
+ * Implements {@link Reassignments#cancel}: cancels reassignments, whoever started them, and polls until each outcome is known. An instance
+ * serves one call.
+ */
 final class Cancellation {
     private static final Set<Section> SECTIONS = Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS);
     private static final Duration INTERVAL = Duration.ofMillis(100);
-    private static final int POLLS_TO_BELIEVE = 10;
+    private static final int POLLS_TO_TRUST_UNCHANGED = 10;
 
     private final Quorate quorate;
     private final Map<TopicPartition, List<Integer>> targets = new TreeMap<>(ByPartition.ORDER);
-    /** The reassignments that the caller or we have seen in progress. */
-    private final Map<TopicPartition, OngoingReassignment> seen = new HashMap<>();
-    /** What is not settled yet, and why. */
-    private final Map<TopicPartition, Gap> open = new TreeMap<>(ByPartition.ORDER);
+    /** The reassignments that the caller listed or that a poll found in progress. */
+    private final Map<TopicPartition, OngoingReassignment> observedMoves = new HashMap<>();
+    /** The partitions whose outcome is not known yet, each with the failure to report if time runs out. */
+    private final Map<TopicPartition, Gap> unresolved = new TreeMap<>(ByPartition.ORDER);
 
     private final Set<TopicPartition> sent = new HashSet<>();
     private final Set<TopicPartition> accepted = new HashSet<>();
@@ -66,7 +69,7 @@ final class Cancellation {
     CancellationResult ofListed(Collection<OngoingReassignment> listed) {
         listed.forEach(move -> {
             targets.put(move.partition(), move.target());
-            seen.put(move.partition(), move);
+            observedMoves.put(move.partition(), move);
         });
         return run();
     }
@@ -78,34 +81,34 @@ final class Cancellation {
 
     private CancellationResult run() {
         targets.keySet()
-                .forEach(name -> open.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
-        if (!open.isEmpty()) {
-            round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
+                .forEach(name -> unresolved.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
+        if (!unresolved.isEmpty()) {
+            resolveOrCancel(AssignmentCheck.read(quorate, unresolved.keySet(), SECTIONS));
         }
         // A poll can take a whole call timeout, so one lost request must not end the attempts.
-        for (int attempt = 0; attempt < 2 && !open.isEmpty(); attempt++) {
+        for (int attempt = 0; attempt < 2 && !unresolved.isEmpty(); attempt++) {
             Poller.every(INTERVAL, quorate.time())
                     .timeout(quorate.callTimeout())
                     .until("cancelled reassignments", this::poll, done -> done);
         }
-        failures.addAll(open.values());
-        return new CancellationResult(List.copyOf(cancelled), notInProgress, failures, throttles());
+        failures.addAll(unresolved.values());
+        return new CancellationResult(List.copyOf(cancelled), notInProgress, failures, readLeftoverThrottles());
     }
 
     private boolean poll() {
         try {
-            round(AssignmentCheck.read(quorate, open.keySet(), SECTIONS));
+            resolveOrCancel(AssignmentCheck.read(quorate, unresolved.keySet(), SECTIONS));
         } catch (ClusterObservationException e) {
-            open.replaceAll(
+            unresolved.replaceAll(
                     (name, why) -> sent.contains(name) ? unknown(name, e.gap().cause()) : why);
         }
-        return open.isEmpty();
+        return unresolved.isEmpty();
     }
 
-    private void round(ClusterState state) {
+    private void resolveOrCancel(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
         Map<TopicPartition, Optional<NewPartitionReassignment>> due = new HashMap<>();
-        for (TopicPartition name : List.copyOf(open.keySet())) {
+        for (TopicPartition name : List.copyOf(unresolved.keySet())) {
             Optional<Partition> found = Partitions.find(state, name);
             Optional<OngoingReassignment> move = ongoing.of(name);
             if (!state.reassignments().isComplete()) {
@@ -113,15 +116,15 @@ final class Cancellation {
             } else if (found.isEmpty()) {
                 retryOrFail(name, Partitions.absent(state, name));
             } else if (move.isEmpty()) {
-                ended(name, found.get().replicas());
+                resolveEnded(name, found.get().replicas());
             } else {
                 Optional<String> objection = objection(state, move.get(), targets.getOrDefault(name, List.of()));
                 if (objection.isPresent()) {
                     fail(name, AssignmentCheck.failure(name, objection.get()));
                 } else {
-                    seen.put(name, move.get());
+                    observedMoves.put(name, move.get());
                     due.put(name, Optional.empty());
-                    open.put(
+                    unresolved.put(
                             name,
                             unknown(name, "the cancellation was sent, but the brokers did not confirm it in time"));
                 }
@@ -139,7 +142,10 @@ final class Cancellation {
         });
     }
 
-    /** Kafka goes back to replicas that are out of sync if the topic allows unclean elections, so the ISR is checked here. */
+    /**
+     * Returns why a reassignment must not be cancelled: it has another target, or too few of its original replicas are in sync. Kafka
+     * itself returns to replicas that are out of sync if the topic allows unclean elections, so the ISR is checked here.
+     */
     static Optional<String> objection(ClusterState state, OngoingReassignment move, List<Integer> expectedTarget) {
         if (!move.target().equals(expectedTarget)) {
             return Optional.of(Reasons.typed(
@@ -175,18 +181,21 @@ final class Cancellation {
                                         .collect(Collectors.joining())));
     }
 
-    /** The controller lists no reassignment; the broker that reported the replicas may not know that yet. */
-    private void ended(TopicPartition name, List<Integer> replicas) {
-        OngoingReassignment move = seen.get(name);
+    /**
+     * Decides the outcome for a partition that the controller no longer lists as being reassigned. The partition stays unresolved while its
+     * {@code replicas} may be outdated, because the broker that reported them can lag behind the controller.
+     */
+    private void resolveEnded(TopicPartition name, List<Integer> replicas) {
+        OngoingReassignment move = observedMoves.get(name);
         if (move == null) {
-            open.remove(name);
+            unresolved.remove(name);
             notInProgress.add(name);
         } else if (!accepted.contains(name)
                 && replicas.equals(move.replicas())
-                && unchangedPolls.merge(name, 1, Integer::sum) < POLLS_TO_BELIEVE) {
-            // A move that only adds or only removes replicas lists the same ones in progress as after one of its two
-            // ends.
-            open.put(name, unknown(name, "the reassignment ended, but the brokers did not report its result in time"));
+                && unchangedPolls.merge(name, 1, Integer::sum) < POLLS_TO_TRUST_UNCHANGED) {
+            // Unchanged replicas may be outdated or final: a move that only adds replicas keeps the list when it
+            // completes, and one that only removes replicas keeps it when it is cancelled. Poll again before deciding.
+            unresolved.put(name, unknown(name, "the reassignment ended, but the brokers did not report its result in time"));
         } else if (replicas.equals(move.target()) && !accepted.contains(name)) {
             fail(
                     name,
@@ -194,22 +203,22 @@ final class Cancellation {
                             name,
                             "the reassignment completed before it could be cancelled; the replicas are " + replicas));
         } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
-            open.remove(name);
+            unresolved.remove(name);
             (sent.contains(name) ? cancelled : notInProgress).add(name);
         } else {
-            open.put(
+            unresolved.put(
                     name,
                     AssignmentCheck.failure(
                             name, "expected the original replicas " + originals(move) + ", found " + replicas));
         }
     }
 
-    private ThrottleReport throttles() {
+    private ThrottleReport readLeftoverThrottles() {
         if (cancelled.isEmpty()) {
             return new ThrottleReport(List.of(), List.of());
         }
         Set<ConfigResource> involved = new HashSet<>();
-        seen.values().stream()
+        observedMoves.values().stream()
                 .filter(move -> cancelled.contains(move.partition()))
                 .forEach(move -> {
                     involved.add(ConfigCalls.topic(move.partition().topic()));
@@ -230,14 +239,14 @@ final class Cancellation {
     private void retryOrFail(TopicPartition name, Gap gap) {
         Gap own = new Gap(name.toString(), gap.kind(), gap.cause());
         if (gap.kind() == Gap.Kind.UNREACHABLE) {
-            open.put(name, sent.contains(name) ? unknown(name, gap.cause()) : own);
+            unresolved.put(name, sent.contains(name) ? unknown(name, gap.cause()) : own);
         } else {
             fail(name, own);
         }
     }
 
     private void fail(TopicPartition name, Gap gap) {
-        open.remove(name);
+        unresolved.remove(name);
         failures.add(gap);
     }
 

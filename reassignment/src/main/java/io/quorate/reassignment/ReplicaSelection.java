@@ -13,10 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Finds out which topics can get the replicas that are declared for them: one that cannot must not keep the others from it. */
+/**
+ * Finds the topics whose declared replication factor can be planned, so that an impossible topic does not block the others. Used by
+ * {@link TopicReplicas}.
+ */
 final class ReplicaSelection {
-    /** Where many topics have no room, each is not tried by itself: a plan of a large cluster takes a second. */
-    private static final int MOST_PLANS = 100;
+    /** After this many plans, a failing group is refused without further splitting: a plan of a large cluster takes a second. */
+    private static final int MAX_PLANS = 100;
 
     private final Map<String, Integer> wanted;
     private final Function<Map<String, Integer>, ReassignmentPlan> planner;
@@ -31,20 +34,24 @@ final class ReplicaSelection {
     }
 
     /**
-     * What can be done, and what cannot.
+     * The plan for the accepted topics, and the refused ones.
      *
      * @param plan for all topics that are not refused; empty if all are
-     * @param refused by topic, why
+     * @param refused the reason for each refused topic
      */
     record Selected(Optional<ReassignmentPlan> plan, Map<String, String> refused) {}
 
     static Selected select(Map<String, Integer> wanted, Function<Map<String, Integer>, ReassignmentPlan> planner) {
         ReplicaSelection selection = new ReplicaSelection(wanted, planner);
-        selection.accept(List.copyOf(new TreeSet<>(wanted.keySet())));
+        selection.acceptOrRefuse(List.copyOf(new TreeSet<>(wanted.keySet())));
         return new Selected(selection.plan, Map.copyOf(selection.refused));
     }
 
-    private void accept(List<String> topics) {
+    /**
+     * Plans {@code topics} together with those already accepted. If that fails, refuses the topics that the problems name and retries the
+     * rest. If the problems name none of them, bisects the list to find the cause.
+     */
+    private void acceptOrRefuse(List<String> topics) {
         if (topics.isEmpty()) {
             return;
         }
@@ -62,8 +69,8 @@ final class ReplicaSelection {
             topic(problem).filter(others::remove).ifPresent(topic -> refused.put(topic, problem.describe()));
         }
         if (others.size() < topics.size()) {
-            accept(others);
-        } else if (others.size() == 1 || plans >= MOST_PLANS || isAboutAll(found)) {
+            acceptOrRefuse(others);
+        } else if (others.size() == 1 || plans >= MAX_PLANS || affectsAllTopics(found)) {
             String why = Reasons.join(
                     " ",
                     found.problems().stream()
@@ -72,12 +79,12 @@ final class ReplicaSelection {
                             .toList());
             others.forEach(topic -> refused.put(topic, why));
         } else {
-            accept(others.subList(0, others.size() / 2));
-            accept(others.subList(others.size() / 2, others.size()));
+            acceptOrRefuse(others.subList(0, others.size() / 2));
+            acceptOrRefuse(others.subList(others.size() / 2, others.size()));
         }
     }
 
-    private static boolean isAboutAll(ReassignmentPlan plan) {
+    private static boolean affectsAllTopics(ReassignmentPlan plan) {
         return plan.problems().stream().anyMatch(PlanProblem.NotSeen.class::isInstance);
     }
 

@@ -137,7 +137,7 @@ public final class TopicReplicas implements TopicReassigner {
             try {
                 ReassignmentResult result = execution.await(timeout);
                 return Optional.of(new Result(
-                        result.outcome() == ReassignmentResult.Outcome.COMPLETED, describe(result), undone(result)));
+                        result.outcome() == ReassignmentResult.Outcome.COMPLETED, describe(result), unfinishedByTopic(result)));
             } catch (StillRunningException e) {
                 return Optional.empty();
             }
@@ -148,8 +148,11 @@ public final class TopicReplicas implements TopicReassigner {
             execution.close();
         }
 
-        /** After any other end, a move that was done may have been undone, or was not looked at. */
-        private static Map<String, String> undone(ReassignmentResult result) {
+        /**
+         * Returns one unfinished move for each topic that has any, but only if the run ended as incomplete and lists all its unfinished
+         * moves. After any other end, a completed move may have been undone, or was not checked.
+         */
+        private static Map<String, String> unfinishedByTopic(ReassignmentResult result) {
             boolean isEachKnown = result.outcome() == ReassignmentResult.Outcome.INCOMPLETE
                     && result.unfinished().size()
                             == result.progress().total() - result.progress().count(MoveState.DONE);
@@ -162,7 +165,7 @@ public final class TopicReplicas implements TopicReassigner {
                     : Map.of();
         }
 
-        /** In one line, because each topic of the run gets it. */
+        /** Summarizes the result in one line, because the text is repeated for each topic of the run. */
         private static String describe(ReassignmentResult result) {
             List<String> parts = new ArrayList<>();
             parts.add(result.outcome() + " after " + Text.elapsed(result.took()) + ": "

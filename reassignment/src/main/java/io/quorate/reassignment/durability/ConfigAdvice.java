@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Configs by which a broker will make topics later, and which cannot be changed while it runs. */
+/** Advises on the static broker configs that would give future topics fewer replicas or a lower min ISR than the policy requires. */
 final class ConfigAdvice {
-    /** A config, and the internal topic that is made by it; "" for topics of the users. */
+    /** A broker config, and the internal topic whose creation it governs; "" for a config that governs user topics. */
     private record Key(String name, String topic) {}
 
     private static final Key DEFAULT_FACTOR = new Key("default.replication.factor", "");
@@ -27,8 +27,8 @@ final class ConfigAdvice {
     private ConfigAdvice() {}
 
     static List<DurabilityAdvice> of(DurabilityPolicy policy, ClusterState state) {
-        List<DurabilityAdvice> advice = new ArrayList<>(below(policy.replicationFactor(), FACTORS, state));
-        advice.addAll(below(policy.minInSyncReplicas(), MIN_ISRS, state));
+        List<DurabilityAdvice> advice = new ArrayList<>(adviceForValuesBelow(policy.replicationFactor(), FACTORS, state));
+        advice.addAll(adviceForValuesBelow(policy.minInSyncReplicas(), MIN_ISRS, state));
         return advice;
     }
 
@@ -36,7 +36,7 @@ final class ConfigAdvice {
     static Optional<String> whyDefaultMinIsrMustWait(DurabilityPolicy policy, ClusterState state) {
         int wanted = policy.minInSyncReplicas();
         // The other internal topics are created with a min ISR of their own.
-        List<String> needed = below(wanted, List.of(DEFAULT_FACTOR, OFFSETS_FACTOR), state).stream()
+        List<String> needed = adviceForValuesBelow(wanted, List.of(DEFAULT_FACTOR, OFFSETS_FACTOR), state).stream()
                 .map(low -> low.key() + "=" + policy.replicationFactor())
                 .toList();
         if (needed.isEmpty()
@@ -51,13 +51,13 @@ final class ConfigAdvice {
                         + " on every node, restart those that changed, and run a new durability plan.");
     }
 
-    private static List<DurabilityAdvice.StaticBrokerConfig> below(int wanted, List<Key> keys, ClusterState state) {
+    private static List<DurabilityAdvice.StaticBrokerConfig> adviceForValuesBelow(int wanted, List<Key> keys, ClusterState state) {
         List<DurabilityAdvice.StaticBrokerConfig> advice = new ArrayList<>();
         for (Key key : keys) {
             OptionalInt lowest = state.brokerConfigs().orElse(Map.of()).values().stream()
                     .flatMapToInt(configs -> configs.intValue(key.name()).stream())
                     .min();
-            // Once the internal topic is there, its own settings count and the config does nothing any more.
+            // The config has no effect on an internal topic that already exists.
             if (lowest.isPresent()
                     && lowest.getAsInt() < wanted
                     && (key.topic().isEmpty() || state.topic(key.topic()).isEmpty())) {

@@ -21,7 +21,7 @@ final class ControllerListeners {
 
     private ControllerListeners() {}
 
-    /** Returns one endpoint for each controller listener; none if one of them cannot be told. */
+    /** Returns one endpoint for each controller listener, or none at all if any listener has no usable address. */
     static List<ControllerEndpoint> of(ConfigSet configs) {
         String names = configs.value("controller.listener.names").orElse("");
         String advertised = configs.value("advertised.listeners").orElse("");

@@ -13,8 +13,10 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Checks that new replicas fit, with the reserve that the run keeps. A broker puts a new replica into the log dir that has the fewest, and
- * the run copies in order of size. So the log dirs take turns, and each must have room for the largest replica of every turn.
+ * Checks that the new replicas of a durability plan fit on the disks, with the reserve that the run keeps.
+ *
+ * <p>A broker puts a new replica into the log dir that has the fewest replicas, and the run copies in order of size. So the log dirs take
+ * turns, and each must have room for the largest replica of every turn.
  */
 final class DiskCheck {
     private DiskCheck() {}
@@ -35,13 +37,13 @@ final class DiskCheck {
         }
         List<DurabilityProblem> problems = new ArrayList<>();
         incoming.forEach((node, replicas) -> {
-            // A broker puts nothing into a cordoned one (LogManager.nextLogDirs of 4.3.1).
+            // A broker puts no new replica into a cordoned log dir (LogManager.nextLogDirs of 4.3.1).
             List<LogDir> dirs = state.logDirs().orElse(Map.of()).getOrDefault(node, List.of()).stream()
                     .filter(dir -> dir.problem().isEmpty() && !dir.cordoned())
                     .toList();
             replicas.sort(Collections.reverseOrder());
             for (LogDir dir : dirs) {
-                int count = mostThatCome(dir, dirs, replicas.size());
+                int count = maxReplicasLandingIn(dir, dirs, replicas.size());
                 long all = LongStream.range(0, count)
                         .map(turn -> replicas.get((int) (turn * replicas.size() / count)))
                         .sum();
@@ -56,8 +58,8 @@ final class DiskCheck {
         return problems;
     }
 
-    /** How many of the replicas that come to a broker can land in one log dir, if every tie is decided for it. */
-    private static int mostThatCome(LogDir dir, List<LogDir> dirs, int replicas) {
+    /** How many of a broker's new replicas can land in one log dir, if that log dir wins every tie. */
+    private static int maxReplicasLandingIn(LogDir dir, List<LogDir> dirs, int replicas) {
         int come = 0;
         while (DiskSpace.placedBefore(dir.sizes().size() + come, dirs) < replicas) {
             come++;

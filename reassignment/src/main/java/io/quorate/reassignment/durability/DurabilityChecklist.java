@@ -144,7 +144,7 @@ public record DurabilityChecklist(List<Line> lines) {
     }
 
     private static Line quorum(DurabilityPolicy policy, ClusterState state) {
-        // A seat that is kept for a disk that is gone decides nothing.
+        // A voter entry does not count if its controller has come back with a new disk.
         long voters = state.quorum().value().stream()
                 .flatMap(quorum -> quorum.voters().stream()
                         .filter(voter -> quorum.successor(voter).isEmpty()))
@@ -161,7 +161,9 @@ public record DurabilityChecklist(List<Line> lines) {
                 Text.count(voters, "voter") + ", leader " + leader);
     }
 
-    /** A static quorum keeps its voters, whatever a plan does. */
+    /**
+     * Checks that no retired node is an online broker or a voter. Voters of a static quorum are ignored, because no plan can remove them.
+     */
     private static Line retired(DurabilityPolicy policy, ClusterState state) {
         Set<Integer> left = new TreeSet<>(state.onlineBrokers());
         if (state.features().value().filter(ClusterFeatures::isQuorumDynamic).isPresent()) {

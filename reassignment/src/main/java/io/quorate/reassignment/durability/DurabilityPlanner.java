@@ -226,7 +226,10 @@ public final class DurabilityPlanner {
                 state.quorum().value().map(MetadataQuorum::voters).orElse(List.of()));
     }
 
-    /** Topics whose ISR is not full yet; all of them when something that needs full ISRs follows. */
+    /**
+     * Returns the topics whose ISRs the run must wait for: those that it changes or that are out of sync, or else {@code all} covered
+     * topics.
+     */
     private Set<String> unsettledTopics(ClusterState state, ReplicaGrowth growth, boolean all) {
         Set<String> unsettled = new TreeSet<>();
         growth.steps().forEach(step -> unsettled.add(step.topic()));

@@ -88,7 +88,7 @@ public final class DurabilityPolicy {
         return topics.test(topicName);
     }
 
-    /** The answers of its topic filter; empty if it has none. */
+    /** The names of the cluster's topics that the topic filter accepts; empty if the policy has no filter. */
     Optional<List<String>> scope(ClusterState state) {
         return filtered ? Optional.of(covered(state).stream().map(Topic::name).toList()) : Optional.empty();
     }

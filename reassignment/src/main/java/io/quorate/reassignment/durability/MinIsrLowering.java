@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Where {@code min.insync.replicas} is above what an exact policy asks for. */
+/** Plans the steps that lower {@code min.insync.replicas} on topics where it is above the value of an exact policy. */
 final class MinIsrLowering {
 
     private MinIsrLowering() {}
@@ -29,7 +29,7 @@ final class MinIsrLowering {
         return steps;
     }
 
-    /** The cluster as it is when those steps are done: what replicas are planned on. */
+    /** Returns the cluster as it will be after these steps. Replicas are planned on that state. */
     static ClusterState applied(DurabilityPolicy policy, ClusterState state) {
         Map<String, ConfigSet> configs = new HashMap<>(state.topicConfigs().orElse(Map.of()));
         for (DurabilityStep.LowerMinIsr step : steps(policy, state)) {

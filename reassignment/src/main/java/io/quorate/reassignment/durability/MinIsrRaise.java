@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Where {@code min.insync.replicas} is too low.
+ * The part of a durability plan that raises {@code min.insync.replicas} where it is below the policy.
  *
- * @param steps a step for each topic that the policy covers, and one for the cluster's default
+ * @param steps a step for each covered topic whose value is too low, and one for the cluster's default if that can be raised
  * @param advice what has to be done by hand
  */
 record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
@@ -77,13 +77,16 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         return notes;
     }
 
-    /** A topic left as it is that takes its value from the default, and would stop at the loss of one broker with it. */
+    /**
+     * Whether a topic outside the policy inherits the default, and with the raised default would reject writes after the loss of one
+     * broker.
+     */
     private static boolean wouldBeHarmed(DurabilityPolicy policy, ClusterState state, Topic topic) {
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
         ConfigValue value = configs.values().get(ElrImpact.CONFIG);
         boolean inherited = value == null || value.source() != ConfigValue.Source.DYNAMIC_TOPIC;
-        // A single replica counts as its own quorum since 3.7: min(min.insync.replicas, replicas). Before, it is
-        // refused.
+        // Since 3.7 the effective value is min(min.insync.replicas, replicas), so a partition with one replica is
+        // unaffected. Earlier releases reject its writes.
         boolean capped = state.features()
                         .value()
                         .map(features -> features.level("metadata.version").orElse(0))

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** What must hold before anything is changed, whatever the plan is. */
+/**
+ * Finds the problems that refuse any durability plan, whatever its steps: unread state, too few or dead brokers, offline partitions and
+ * failed log dirs.
+ */
 final class Preconditions {
     private Preconditions() {}
 
@@ -54,8 +57,8 @@ final class Preconditions {
     }
 
     /**
-     * Before Kafka 4.0 nobody can list fenced brokers. Nothing is decided by them: replicas come to brokers that are online,
-     * and a dead broker that holds replicas is seen by these.
+     * Whether the online brokers are known, even if the fenced ones are not. Before Kafka 4.0, fenced brokers cannot be listed. That is
+     * acceptable: only online brokers receive replicas, and a dead broker that holds replicas shows in the replica lists.
      */
     static boolean seesOnlineBrokers(ClusterState state) {
         return state.brokers().value().isPresent()
@@ -63,8 +66,9 @@ final class Preconditions {
     }
 
     /**
-     * Not online, and a replica's home; with the number of replicas there. A fenced broker that holds none is in nobody's way:
-     * Kafka places nothing on it while enough others run ({@code StripedReplicaPlacer}). Copies that the policy adopts do not count, because they can go elsewhere.
+     * Returns the offline brokers that hold replicas, each with their number. A fenced broker without replicas is harmless: Kafka places
+     * nothing on it while enough others run ({@code StripedReplicaPlacer}). Copies in flight that the policy adopts do not count, because
+     * the run can send them elsewhere.
      */
     static Map<Integer, Integer> deadBrokers(DurabilityPolicy policy, ClusterState state) {
         Map<Integer, Integer> dead = new TreeMap<>();

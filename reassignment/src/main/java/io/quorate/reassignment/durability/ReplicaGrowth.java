@@ -25,13 +25,13 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The replicas that are missing, topic by topic, where the planner puts them, and those that are too many where the policy
- * is exact.
+ * The part of a durability plan that changes replication factors. It places the missing replicas with {@link ReassignmentPlanner}, and
+ * removes surplus replicas if the policy is exact.
  *
- * @param steps a step for each topic that lacks some
+ * @param steps a step for each topic that lacks replicas
  * @param shrinks a step for each topic that has too many
  * @param problems what stands in the way
- * @param after the cluster once the steps are done; empty if it was not seen
+ * @param after the cluster once the steps are done; empty if its brokers or topics could not be read
  */
 record ReplicaGrowth(
         List<DurabilityStep.GrowReplicas> steps,
@@ -39,11 +39,11 @@ record ReplicaGrowth(
         List<DurabilityProblem> problems,
         Optional<ReplicaMap> after) {
 
-    static ReplicaGrowth plan(DurabilityPolicy policy, ClusterState seen, Map<TopicPartition, List<Integer>> stored) {
-        if (seen.brokers().value().isEmpty() || seen.topics().value().isEmpty()) {
+    static ReplicaGrowth plan(DurabilityPolicy policy, ClusterState observed, Map<TopicPartition, List<Integer>> stored) {
+        if (observed.brokers().value().isEmpty() || observed.topics().value().isEmpty()) {
             return new ReplicaGrowth(List.of(), List.of(), List.of(), Optional.empty());
         }
-        ClusterState state = MinIsrLowering.applied(policy, seen);
+        ClusterState state = MinIsrLowering.applied(policy, observed);
         Map<TopicPartition, OngoingReassignment> ongoing = new HashMap<>();
         state.reassignments().orElse(List.of()).forEach(found -> ongoing.put(found.partition(), found));
         Map<String, DurabilityProblem> belowMinIsr = belowMinIsr(policy, state);
@@ -54,12 +54,14 @@ record ReplicaGrowth(
         for (PartitionMove move : placed.moves()) {
             List<Integer> chosen = stored.getOrDefault(move.partition(), move.to());
             PartitionMove earlier = new PartitionMove(move.partition(), move.from(), chosen);
+            // A stored plan keeps its target if that changes as many replicas as the new one, and its receivers are
+            // online.
             boolean fits = earlier.adding().size() == move.adding().size()
                     && earlier.removing().size() == move.removing().size()
                     && online.containsAll(earlier.adding());
             targets.put(move.partition(), fits ? chosen : move.to());
         }
-        // Too few brokers are a problem of the cluster that is told once, not for each topic.
+        // Preconditions reports a shortage of online brokers once, so it is not repeated for each topic.
         placed.problems().stream()
                 .filter(problem -> !(problem instanceof PlanProblem.TooFewBrokers)
                         || state.onlineBrokers().size() >= policy.replicationFactor())
@@ -109,7 +111,10 @@ record ReplicaGrowth(
         return advice.describe();
     }
 
-    /** Only adds unless the policy is exact: what has enough replicas is pinned, and so is what moves already. */
+    /**
+     * Plans the new replica lists. Partitions that are being reassigned are left alone, and so are those with enough replicas unless the
+     * policy is exact.
+     */
     private static ReassignmentPlan place(
             DurabilityPolicy policy, ClusterState state, Set<TopicPartition> moving, Set<String> refused) {
         int wanted = policy.replicationFactor();
@@ -118,11 +123,11 @@ record ReplicaGrowth(
                 .pin((topic, index) -> moving.contains(new TopicPartition(topic, index))
                         || (!policy.isExact()
                                 && state.topic(topic).orElseThrow().replicationFactor(index) >= wanted));
-        return ReassignmentPlanner.plan(state.clusterId(), ReplicaMap.of(withoutRoom(state)), request.build());
+        return ReassignmentPlanner.plan(state.clusterId(), ReplicaMap.of(withoutDiskSpace(state)), request.build());
     }
 
-    /** {@link DiskCheck} looks at the room for what is planned, and names the log dir that has too little. */
-    private static ClusterState withoutRoom(ClusterState state) {
+    /** Hides free disk space from the planner. {@link DiskCheck} checks it afterwards, and names the log dir that has too little. */
+    private static ClusterState withoutDiskSpace(ClusterState state) {
         Map<Integer, List<LogDir>> dirs = new TreeMap<>(state.logDirs().orElse(Map.of()));
         dirs.replaceAll((node, found) -> found.stream()
                 .map(dir -> new LogDir(dir.path(), dir.problem(), Optional.empty(), dir.cordoned(), dir.sizes()))
@@ -148,7 +153,10 @@ record ReplicaGrowth(
         return problems;
     }
 
-    /** A reassignment of our own that a crash left behind, or one that anybody started for the same end. The run reroutes it if its receiver is dead. */
+    /**
+     * Whether a reassignment in flight does what the policy wants, so that the plan adopts it. A crashed run or another client may have
+     * started it. The run reroutes it if its receiver is dead.
+     */
     static boolean isWanted(DurabilityPolicy policy, OngoingReassignment ongoing) {
         boolean shrinks = policy.isExact() && ongoing.adding().isEmpty();
         return policy.covers(ongoing.partition().topic())
@@ -162,7 +170,7 @@ record ReplicaGrowth(
         return original;
     }
 
-    /** What is still to be copied to a node: of what a crash left half-way, only the rest. */
+    /** The bytes of a partition that are still to be copied to a node. The part that is already there does not count. */
     static long missing(ClusterState state, TopicPartition partition, int node) {
         long there = state.logDirs().orElse(Map.of()).getOrDefault(node, List.of()).stream()
                 .mapToLong(dir -> dir.size(partition).orElse(0))

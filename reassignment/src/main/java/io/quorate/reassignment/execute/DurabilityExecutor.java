@@ -91,7 +91,7 @@ public final class DurabilityExecutor {
         return new Builder(ReassignmentExecutor.builder(quorate));
     }
 
-    /** The tests come in here, with a cluster that breaks on command. */
+    /** For tests, which pass gateways that can inject faults. */
     static Builder builder(ClusterGateway gateway, ThrottleGateway throttles) {
         return new Builder(ReassignmentExecutor.builder(gateway, throttles));
     }
@@ -111,7 +111,7 @@ public final class DurabilityExecutor {
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public DurabilityExecution start(DurabilityPlan plan) {
-        Set<Integer> online = check(plan).onlineBrokers();
+        Set<Integer> online = requireStartable(plan).onlineBrokers();
         // A resumed run is not refused, because its copies would continue: it cancels them and stops.
         RunControl control = executor.control();
         var receivers = new ReceiverGuard(
@@ -133,13 +133,16 @@ public final class DurabilityExecutor {
         return executor.unfinished().flatMap(run -> run.field(UnfinishedRun.DURABILITY)
                 .map(approved -> new DurabilityExecutor(executor.resuming(run), listener)
                         .start(
-                                rest(approved),
+                                planRemainingSteps(approved),
                                 run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(),
                                 approved)));
     }
 
-    /** What is left of a plan, unless the cluster now needs anything that it did not have. */
-    private DurabilityPlan rest(String approved) {
+    /**
+     * Plans the remaining steps of an approved plan. Throws if the cluster needs a change that was not approved, or if the new plan cannot
+     * start.
+     */
+    private DurabilityPlan planRemainingSteps(String approved) {
         ClusterState state = executor.observeAll().toBuilder()
                 .topicVisibility(executor.leftovers().gateway().topicVisibility())
                 .build();
@@ -159,7 +162,7 @@ public final class DurabilityExecutor {
         if (!unapproved.isEmpty()) {
             throw new StalePlanException(unapproved);
         }
-        var unused = check(rest);
+        var unused = requireStartable(rest);
         return rest;
     }
 
@@ -185,7 +188,7 @@ public final class DurabilityExecutor {
                 move.get("to").list(JsonTree::integer));
     }
 
-    private ClusterState check(DurabilityPlan plan) {
+    private ClusterState requireStartable(DurabilityPlan plan) {
         if (!plan.problems().isEmpty()) {
             throw new PlanRejectedException(List.of(
                     Reasons.from(plan.describe(), plan.problems().stream().map(problem -> problem.describe()))));

@@ -49,14 +49,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of one plan, from the first step to what is read back at the end. Steps of one kind that follow each other are done
- * together. {@link ReplicaSteps} have replicas moved as every reassignment is, {@link ClusterSteps} do the rest.
+ * Carries out a durability plan on the run's thread, and reads the result back. Consecutive replica changes of one kind, or min ISR
+ * changes, run as one group. {@link ReplicaSteps} turns replica changes into ordinary reassignment plans, which a {@link ReassignmentRun}
+ * carries out. {@link ClusterSteps} does the steps that change neither replicas nor leaders.
  */
 final class DurabilityRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityRun.class);
 
     /** How often the cluster is read at the end until it meets the policy. */
-    private static final int MOST_LOOKS = 50;
+    private static final int MAX_READ_BACK_POLLS = 50;
 
     private final DurabilityPlan plan;
     private final ClusterGateway gateway;
@@ -133,8 +134,8 @@ final class DurabilityRun {
 
     private Outcome runSteps() {
         try {
-            for (List<Position> together : together()) {
-                if (!run(together)) {
+            for (List<Position> group : groupSteps()) {
+                if (!runGroup(group)) {
                     return control.requested() == Stop.DETACH ? Outcome.DETACHED : Outcome.CANCELLED;
                 }
             }
@@ -145,15 +146,15 @@ final class DurabilityRun {
             }
             return Outcome.COMPLETED;
         } finally {
-            // After a failure, too, and what an earlier run had in flight: whoever asks for it wants nothing left.
+            // A cancellation must leave no copy in flight, also after a failure, and also if an earlier run started it.
             if (control.requested() == Stop.ABANDON) {
                 replicas.cancel(plan.steps());
             }
         }
     }
 
-    /** The steps in their order; neighbours that can be done at once are one list. */
-    private List<List<Position>> together() {
+    /** Returns the steps in order, grouping consecutive steps that can run together. */
+    private List<List<Position>> groupSteps() {
         List<List<Position>> all = new ArrayList<>();
         for (int i = 0; i < plan.steps().size(); i++) {
             DurabilityStep step = plan.steps().get(i);
@@ -171,30 +172,30 @@ final class DurabilityRun {
     }
 
     /** Returns false if the run was asked to stop. */
-    private boolean run(List<Position> together) {
-        current = Optional.of(together.get(0));
-        control.reportStallsTo(this::waiting);
-        awaitWindowAndClaim(together.get(0));
+    private boolean runGroup(List<Position> group) {
+        current = Optional.of(group.get(0));
+        control.reportStallsTo(this::reportWaiting);
+        awaitWindowAndClaim(group.get(0));
         if (control.requested() != null) {
             return false;
         }
         long began = control.time().nanos();
-        together.forEach(position -> tell(new DurabilityEvent.StepStarted(position)));
-        Position first = together.get(0);
+        group.forEach(position -> report(new DurabilityEvent.StepStarted(position)));
+        Position first = group.get(0);
         boolean done;
         try {
-            done = carryOut(together, first);
+            done = carryOut(group, first);
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             var failure = OperationHaltedException.translate(
                     ReplicaSteps.activity(first.step())
-                            + (together.size() > 1 ? ", with the next " + Text.count(together.size() - 1, "step") : ""),
+                            + (group.size() > 1 ? ", with the next " + Text.count(group.size() - 1, "step") : ""),
                     e);
-            tell(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
+            report(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
             throw failure;
         }
         if (done) {
             Duration took = Duration.ofNanos(control.time().nanos() - began);
-            together.forEach(position -> tell(new DurabilityEvent.StepFinished(position, took)));
+            group.forEach(position -> report(new DurabilityEvent.StepFinished(position, took)));
         }
         return done;
     }
@@ -220,7 +221,7 @@ final class DurabilityRun {
             executor.claims().release();
         } else if (!(step instanceof ReplicaChange || step instanceof DurabilityStep.SpreadLeaders)) {
             executor.claims()
-                    .awaitCluster(control, reasons -> tell(new DurabilityEvent.StepWaiting(position, reasons)));
+                    .awaitCluster(control, reasons -> report(new DurabilityEvent.StepWaiting(position, reasons)));
         }
     }
 
@@ -230,23 +231,23 @@ final class DurabilityRun {
             executor.claims().release();
             reporter.holding(reasons);
             if (!reasons.isEmpty()) {
-                tell(new DurabilityEvent.StepWaiting(position, reasons));
+                report(new DurabilityEvent.StepWaiting(position, reasons));
             }
         });
     }
 
-    private boolean carryOut(List<Position> together, Position first) {
+    private boolean carryOut(List<Position> group, Position first) {
         DurabilityStep step = first.step();
-        List<DurabilityStep> steps = together.stream().map(Position::step).toList();
+        List<DurabilityStep> steps = group.stream().map(Position::step).toList();
         if (step instanceof ReplicaChange) {
             replicas.change(steps.stream().map(ReplicaChange.class::cast).toList())
                     .ifPresent(
-                            moves -> refuseUnfinished(step, move(moves, new StepMeter(together, moves, this::tell))));
+                            moves -> throwIfMovesFailed(step, runReassignment(moves, new StepMeter(group, moves, this::report))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
             replicas.reorder(leaders)
-                    .ifPresent(moves -> move(moves, event -> {
+                    .ifPresent(moves -> runReassignment(moves, event -> {
                         if (event instanceof ReassignmentEvent.Holding holding) {
-                            waiting(holding.reasons());
+                            reportWaiting(holding.reasons());
                         }
                     }));
             awaitWindow(first);
@@ -256,7 +257,7 @@ final class DurabilityRun {
                 List<String> left =
                         new LeaderElection(gateway, control, receivers::checkElections).run(leaders.elections());
                 int all = leaders.elections().size();
-                tell(new DurabilityEvent.StepAdvanced(
+                report(new DurabilityEvent.StepAdvanced(
                         first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
                 if (!left.isEmpty() && control.requested() == null) {
                     throw new HaltException(
@@ -266,19 +267,20 @@ final class DurabilityRun {
         } else {
             var look = new ClusterSteps(plan.clusterId(), gateway).look(steps);
             return control.until(
-                    ReplicaSteps.activity(step), why -> tell(new DurabilityEvent.StepWaiting(first, why)), look);
+                    ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), look);
         }
         return control.requested() == null;
     }
 
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
     @CanIgnoreReturnValue
-    private ReassignmentResult move(ReassignmentPlan moves, ReassignmentListener meter) {
+    private ReassignmentResult runReassignment(ReassignmentPlan moves, ReassignmentListener meter) {
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
         ReassignmentResult result = run.run();
-        control.reportStallsTo(this::waiting);
-        // A run that continues restores these at its end. One that ends here must name them.
+        control.reportStallsTo(this::reportWaiting);
+        // A durability run that continues does the step's pending cleanup at its end. One that ends here must report
+        // it.
         if (result.hasOwnCleanup()
                 && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
             throw new OperationHaltedException(
@@ -289,7 +291,7 @@ final class DurabilityRun {
         return result.outcome() == ReassignmentResult.Outcome.FAILED ? result.throwIfFailed() : result;
     }
 
-    private static void refuseUnfinished(DurabilityStep step, ReassignmentResult result) {
+    private static void throwIfMovesFailed(DurabilityStep step, ReassignmentResult result) {
         if (result.failure().isPresent()) {
             throw result.failure().get();
         }
@@ -309,12 +311,12 @@ final class DurabilityRun {
         }
     }
 
-    /** What was done a moment ago may not be known to every broker yet, so a completed run looks more than once. */
+    /** Reads the final state. A completed run polls repeatedly, because its last changes may not have reached every broker yet. */
     private Optional<ClusterState> readBack(Outcome outcome) {
-        int looks = outcome == Outcome.COMPLETED ? MOST_LOOKS : 1;
+        int maxPolls = outcome == Outcome.COMPLETED ? MAX_READ_BACK_POLLS : 1;
         return control.retry(
                 "checking the result",
-                looks,
+                maxPolls,
                 this::observe,
                 seen -> seen.filter(this::isFinal).isPresent()
                         ? List.of()
@@ -340,7 +342,10 @@ final class DurabilityRun {
                         step instanceof DurabilityStep.GrowReplicas grow ? Stream.of(grow.topic()) : Stream.empty());
     }
 
-    /** What the plan has left to the operator, such as a static quorum, is not waited for. */
+    /**
+     * Whether further polls are pointless: a read was denied, the plan missed topics, the policy is met, or no step is left and the
+     * checklist waits only for the operator (such as for a static quorum) or for hidden topics.
+     */
     private boolean isFinal(ClusterState state) {
         boolean refused = Stream.of(state.topics(), state.topicConfigs(), state.brokerConfigs(), state.quorum())
                 .flatMap(section -> section.gaps().stream())
@@ -370,12 +375,12 @@ final class DurabilityRun {
         }
     }
 
-    private void waiting(List<String> reasons) {
+    private void reportWaiting(List<String> reasons) {
         current.filter(step -> !reasons.isEmpty())
-                .ifPresent(step -> tell(new DurabilityEvent.StepWaiting(step, reasons)));
+                .ifPresent(step -> report(new DurabilityEvent.StepWaiting(step, reasons)));
     }
 
-    private void tell(DurabilityEvent event) {
+    private void report(DurabilityEvent event) {
         lastEvent = event;
         try {
             listener.onEvent(event);

@@ -115,9 +115,9 @@ public final class ReassignmentExecutor {
     private final Duration pollInterval;
     private final Duration stallTimeout;
     private final StartCheck startCheck;
-    private final Map<String, String> parent;
+    private final Map<String, String> durabilityRunFields;
 
-    /** Only the executor of one run takes any. */
+    /** Holds claims only in the copy of the executor that is made for one run, never in the shared executor. */
     private final RunClaims claims;
 
     private ReassignmentExecutor(Builder builder) {
@@ -129,20 +129,20 @@ public final class ReassignmentExecutor {
         this.pollInterval = builder.pollInterval;
         this.stallTimeout = builder.stallTimeout;
         this.startCheck = new StartCheck(leftovers, builder.foreign, builder.throttle.isPresent());
-        this.parent = Map.of();
+        this.durabilityRunFields = Map.of();
         this.claims = new RunClaims(gateway, "reassignment");
     }
 
     /** The executor of one run, which stops as soon as its claim is lost. */
-    ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Map<String, String> parent) {
-        this(shared, shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite), shared.rates, parent, claims);
+    ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Map<String, String> durabilityRunFields) {
+        this(shared, shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite), shared.rates, durabilityRunFields, claims);
     }
 
     private ReassignmentExecutor(
             ReassignmentExecutor shared,
             Leftovers leftovers,
             RunRates rates,
-            Map<String, String> parent,
+            Map<String, String> durabilityRunFields,
             RunClaims claims) {
         this.claims = claims;
         this.leftovers = leftovers;
@@ -153,7 +153,7 @@ public final class ReassignmentExecutor {
         this.pollInterval = shared.pollInterval;
         this.stallTimeout = shared.stallTimeout;
         this.startCheck = shared.startCheck;
-        this.parent = parent;
+        this.durabilityRunFields = durabilityRunFields;
     }
 
     /**
@@ -186,7 +186,7 @@ public final class ReassignmentExecutor {
                 .time(quorate.time());
     }
 
-    /** The tests come in here, with a cluster that breaks on command. */
+    /** For tests, which pass gateways that can inject faults. */
     static Builder builder(ClusterGateway gateway, ThrottleGateway throttles) {
         return new Builder(gateway, throttles);
     }
@@ -212,8 +212,8 @@ public final class ReassignmentExecutor {
         return start(plan, PlanId.of(plan), List.of());
     }
 
-    private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<String> unlessResumed) {
-        ClusterState state = check(plan);
+    private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<String> problemsUnlessResumed) {
+        ClusterState state = checkPlanAndObserve(plan);
         RunClaims own = new RunClaims(
                 gateway, "reassignment: " + plan.request().goal().getClass().getSimpleName());
         try {
@@ -221,9 +221,9 @@ public final class ReassignmentExecutor {
             if (!brokers.isEmpty()) {
                 own.takeAtStart(brokers, () -> hasUnfinishedRun(plan.clusterId()), leftovers.time());
             }
-            // What was read before the claim may be of another tool's run.
+            // Once the claim is held, read the cluster again: the earlier state may show another tool's run.
             ReassignmentRun run = new ReassignmentExecutor(this, own, Map.of())
-                    .prepare(plan, planId, own.isEnabled() && !brokers.isEmpty() ? check(plan) : state, unlessResumed);
+                    .prepare(plan, planId, own.isEnabled() && !brokers.isEmpty() ? checkPlanAndObserve(plan) : state, problemsUnlessResumed);
             return new ReassignmentExecution(
                     run.id(),
                     run.context(),
@@ -277,7 +277,7 @@ public final class ReassignmentExecutor {
                 this,
                 leftovers,
                 RunRates.of(run.history().state()).map(rates::orElse).orElse(rates),
-                parent,
+                durabilityRunFields,
                 claims);
     }
 
@@ -321,7 +321,7 @@ public final class ReassignmentExecutor {
         return gateway.claim(Set.of(broker), "unregistering broker " + broker);
     }
 
-    private ClusterState check(ReassignmentPlan plan) {
+    private ClusterState checkPlanAndObserve(ReassignmentPlan plan) {
         StartCheck.refuseProblems(plan);
         try {
             return observe(plan.clusterId(), Set.of(Section.REASSIGNMENTS));
@@ -331,13 +331,13 @@ public final class ReassignmentExecutor {
     }
 
     ReassignmentRun prepare(ReassignmentPlan plan) {
-        return prepare(plan, PlanId.of(plan), check(plan), List.of());
+        return prepare(plan, PlanId.of(plan), checkPlanAndObserve(plan), List.of());
     }
 
     private ReassignmentRun prepare(
-            ReassignmentPlan plan, String planId, ClusterState state, List<String> unlessResumed) {
+            ReassignmentPlan plan, String planId, ClusterState state, List<String> problemsUnlessResumed) {
         try {
-            return open(plan, startCheck.run(plan, planId, state, control(), unlessResumed), control(), event -> {});
+            return openRun(plan, startCheck.run(plan, planId, state, control(), problemsUnlessResumed), control(), event -> {});
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("starting a reassignment", e);
         }
@@ -350,11 +350,14 @@ public final class ReassignmentExecutor {
                 .resumable(plan.clusterId(), planId)
                 .map(run -> run.table(plan))
                 .orElseGet(() -> MoveTable.of(plan));
-        return open(plan, new StartCheck.Result(planId, table, List.of(), Map.of()), control, also);
+        return openRun(plan, new StartCheck.Result(planId, table, List.of(), Map.of()), control, also);
     }
 
-    /** Takes the journal. The problems refuse a new run, but not one that is resumed. */
-    private ReassignmentRun open(
+    /**
+     * Takes over from earlier runs, opens the plan's journal and builds the run. The problems in {@code found} refuse a new run, but not a
+     * resumed one.
+     */
+    private ReassignmentRun openRun(
             ReassignmentPlan plan, StartCheck.Result found, RunControl control, ReassignmentListener also) {
         Takeover takeover = new Takeover(leftovers, plan, found.planId(), found.table());
         takeover.run(control, rates.throttle());
@@ -373,7 +376,7 @@ public final class ReassignmentExecutor {
             var keeper = new ThrottleKeeper(
                     new WaitingThrottles(owned.throttles(), control.logins()), session, rates, control, reporter);
             keeper.watch(found.throttles());
-            Map<String, String> fields = new TreeMap<>(parent);
+            Map<String, String> fields = new TreeMap<>(durabilityRunFields);
             fields.put(RunRates.FIELD, rates.toJson());
             var receivers =
                     new ReceiverGuard(waiting, control.time(), plan.request().dataLossAllowedOn());
@@ -445,7 +448,10 @@ public final class ReassignmentExecutor {
             return this;
         }
 
-        /** What a crash leaves in flight is then what a new plan of the same kind wants. */
+        /**
+         * Moves each partition in one step, so that the copies that a crash leaves in flight have the targets that a new durability plan
+         * adopts.
+         */
         Builder allReplicasAtOnce() {
             pace = Optional.of(Pace.ALL_AT_ONCE);
             return this;

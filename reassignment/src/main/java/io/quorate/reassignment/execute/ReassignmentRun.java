@@ -58,12 +58,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a plan from its beginning, or from wherever another process has left it, to its end, and cleans up. {@link
- * MoveLoop} does the moving.
+ * Carries out a plan, from its beginning or from where another process left it. The phases are: journal the plan, cordon the brokers that
+ * leave, move the replicas ({@link MoveLoop}), elect leaders, move replicas between log dirs, check the goal, and clean up. A cancellation
+ * rolls the moves back instead.
  */
 final class ReassignmentRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentRun.class);
-    private static final int MOST_ROUNDS = 15;
+    private static final int MAX_DRAIN_ROUNDS = 15;
 
     private static final int MOST_UNFINISHED = 1_000;
     private static final List<String> LEFT_RUNNING = List.of(
@@ -96,7 +97,7 @@ final class ReassignmentRun {
     /** Moves of partitions that landed on a drained broker after the plan was made, a table for each round. */
     private final List<MoveTable> latecomers = new ArrayList<>();
 
-    private Optional<ReassignmentProgress> reached = Optional.empty();
+    private Optional<ReassignmentProgress> lastProgress = Optional.empty();
 
     private record Ending(Outcome outcome, List<String> owed, Optional<KafkaOperationException> failure) {}
 
@@ -153,7 +154,7 @@ final class ReassignmentRun {
         context.control().allowLoginWaits();
         try {
             try (JournalSession journal = context.journal()) {
-                end = end();
+                end = runAndCleanUp();
                 Leftovers.forgetIfSettled(journal);
             }
             if (end.outcome() != Outcome.DETACHED && end.outcome() != Outcome.FAILED && takeover.retryCleanup()) {
@@ -161,11 +162,11 @@ final class ReassignmentRun {
             }
         } finally {
             context.throttle().releaseClaim();
-            // Whatever is thrown, nobody who polls the progress or listens is left waiting.
+            // Report the end whatever was thrown, so that no listener or caller of progress() waits forever.
             took = Duration.ofNanos(context.nanos() - began);
             progress = context.reporter()
                     .ended(
-                            reached.orElseGet(
+                            lastProgress.orElseGet(
                                     () -> new ProgressMeter(table).progress(context.now(), ReassignmentPhase.ENDED)),
                             table);
             context.reporter().tell(new ReassignmentEvent.Ended(end.outcome().name(), took));
@@ -185,7 +186,7 @@ final class ReassignmentRun {
                 took);
     }
 
-    private Ending end() {
+    private Ending runAndCleanUp() {
         try {
             Outcome outcome;
             Optional<KafkaOperationException> failure = Optional.empty();
@@ -195,19 +196,22 @@ final class ReassignmentRun {
                     recordRequests();
                 }
             } catch (JournalOwnershipException | ClaimException e) {
-                return withoutLogin(context.control().logins().givenUp().orElseThrow(() -> e));
+                // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
+                // handlers below.
+                return endAfterFailedLogin(context.control().logins().givenUp().orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
                 Optional<String> login = context.control().logins().givenUp();
                 if (login.isPresent()) {
-                    return withoutLogin(login.get());
+                    return endAfterFailedLogin(login.get());
                 } else if (context.control().hasLostSight(e)) {
-                    // A suspended process sees a timeout first, but its user must learn that the claim is lost.
+                    // The cluster cannot be read, but the copies may be healthy, so they are left running. Check the
+                    // claim first: a suspended process sees a timeout, but its user must learn that the claim is lost.
                     context.claims().requireHeld();
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
                 }
                 context.control().setCopying(false);
-                boolean clean = takeBackWhatHangs();
+                boolean clean = cancelInFlightAfterFailure();
                 outcome = clean && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
             }
             List<String> owed = cleanUp(outcome);
@@ -216,15 +220,18 @@ final class ReassignmentRun {
             }
             return new Ending(outcome, owed, failure);
         } catch (JournalOwnershipException e) {
-            // Somebody else has taken over: from here on everything is theirs, the throttle too.
+            // Another process has taken over the journal, and with it the cleanup, including the throttle.
             return new Ending(Outcome.FAILED, List.of(), Optional.of(e));
         } catch (ClaimException e) {
             return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
         }
     }
 
-    /** Nothing can be cancelled or cleaned up, so the journal tells the next process what was requested. */
-    private Ending withoutLogin(String reason) {
+    /**
+     * Ends the run after a failed login. Nothing can be cancelled or cleaned up, so the caller's requests are journaled for the next
+     * process.
+     */
+    private Ending endAfterFailedLogin(String reason) {
         try {
             recordRequests();
         } catch (JournalException e) {
@@ -268,27 +275,27 @@ final class ReassignmentRun {
                         .toList());
         context.reporter().holding(List.of());
         if (resumed && before.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
-            return goBack();
+            return rollBack();
         }
         enter(ReassignmentPhase.MOVING);
         // A new run was checked before it started.
         if (resumed) {
             goal.checkVisibility(table);
         }
-        cordonThoseThatGo();
+        cordonLeavingBrokers();
         boolean moved = move(ReassignmentPhase.MOVING, new ProgressMeter(table));
         if (!moved && context.control().requested() == Stop.DRAIN) {
             goal.electMoved(table);
             return Outcome.DRAINED;
         }
-        return stopped().orElseGet(this::finish);
+        return carryOutStopRequest().orElseGet(this::finish);
     }
 
     private boolean move(ReassignmentPhase phase, ProgressMeter meter) {
         try {
             return loop(table, phase, meter).run();
         } finally {
-            reached = context.reporter().last();
+            lastProgress = context.reporter().last();
         }
     }
 
@@ -296,8 +303,8 @@ final class ReassignmentRun {
         return new MoveLoop(context, moves, new MoveLoop.Brokers(brokers, cordons, replacements), phase, meter);
     }
 
-    /** Does what somebody has asked for who does not want the end of the plan. */
-    private Optional<Outcome> stopped() {
+    /** Carries out a request to abandon, detach or cancel, and returns its outcome. Empty if there is no request, or only one to drain. */
+    private Optional<Outcome> carryOutStopRequest() {
         Stop requested = context.control().requested();
         if (requested == Stop.ABANDON) {
             facts.addAll(cancelInFlight());
@@ -305,16 +312,17 @@ final class ReassignmentRun {
         }
         return requested == Stop.DETACH
                 ? Optional.of(Outcome.DETACHED)
-                : requested == Stop.CANCEL ? Optional.of(goBack()) : Optional.empty();
+                : requested == Stop.CANCEL ? Optional.of(rollBack()) : Optional.empty();
     }
 
+    /** Runs the phases after the moves between brokers, and decides the outcome. */
     private Outcome finish() {
         context.control().setCopying(logDirs.isCopying());
-        boolean led = goal.electLeaders(table);
+        boolean leadersMeetGoal = goal.electLeaders(table);
         context.reporter().enter(ReassignmentPhase.MOVING_LOG_DIRS);
         Optional<List<String>> refused = logDirs.run();
         if (refused.isEmpty()) {
-            return stopped().orElse(Outcome.DRAINED);
+            return carryOutStopRequest().orElse(Outcome.DRAINED);
         }
         facts.addAll(refused.get());
         context.reporter().enter(ReassignmentPhase.CHECKING);
@@ -328,10 +336,10 @@ final class ReassignmentRun {
         boolean stale =
                 table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
         boolean empty = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
-        boolean moved = arrived() && led && !stale && refused.get().isEmpty();
-        boolean holds = moved && empty && emptyLogDir() && checkPlacement();
+        boolean moved = noMoveFailed() && leadersMeetGoal && !stale && refused.get().isEmpty();
+        boolean goalMet = moved && empty && emptyLogDir() && checkPlacement();
         boolean drained = moved && context.control().requested() == Stop.DRAIN;
-        return stopped().orElse(holds ? Outcome.COMPLETED : drained ? Outcome.DRAINED : Outcome.INCOMPLETE);
+        return carryOutStopRequest().orElse(goalMet ? Outcome.COMPLETED : drained ? Outcome.DRAINED : Outcome.INCOMPLETE);
     }
 
     private boolean emptyLogDir() {
@@ -347,28 +355,31 @@ final class ReassignmentRun {
         return violations.isEmpty();
     }
 
-    private boolean arrived() {
+    private boolean noMoveFailed() {
         return table.count(MoveState.DRIFTED) + table.count(MoveState.REFUSED) + table.count(MoveState.IMPOSSIBLE) == 0;
     }
 
-    private void cordonThoseThatGo() {
+    private void cordonLeavingBrokers() {
         if (!drain.leaving().isEmpty()) {
             context.control().complete("cordoning brokers", () -> cordons.set(readOnline()));
         }
     }
 
-    /** Reads back that brokers that go hold nothing, and moves what has landed there since the plan was made. */
+    /**
+     * Checks that no replica is left on a broker where the goal forbids it, and moves those that have landed there since the plan was made.
+     * Empty if the goal forbids no broker, or the run was aborted.
+     */
     private Optional<BrokerDrain.Remainder> emptyBrokers() {
         if (!drain.applies()) {
             return Optional.empty();
         }
-        // One that was away at the beginning may have come back since.
-        cordonThoseThatGo();
+        // A leaving broker that was offline at the start may have come back since.
+        cordonLeavingBrokers();
         drain.awaitOtherReassignments();
-        // What a broker knows may be a moment old, so it is asked more than once.
+        // A broker's metadata may be slightly outdated, so the check is repeated.
         return context.control()
                 .retry(
-                        MOST_ROUNDS,
+                        MAX_DRAIN_ROUNDS,
                         () -> context.control()
                                 .complete(
                                         "checking that brokers are empty", () -> drain.remainder(table, replacements)),
@@ -393,13 +404,14 @@ final class ReassignmentRun {
         return ended;
     }
 
-    /** Back to the ordered originals: first what is in flight, then what is done. */
-    private Outcome goBack() {
+    /** Returns every partition to its original replicas and order: cancels the moves in flight, then reverses the completed ones. */
+    private Outcome rollBack() {
         enter(ReassignmentPhase.GOING_BACK);
         cordons.rollBack();
         table = withLatecomers().back();
         latecomers.clear();
-        // An earlier process may have begun to copy back.
+        // Copies that already lead back to the original replicas continue: an earlier process may have begun the
+        // rollback.
         new InFlightCancellation(context.gateway(), context.control())
                 .run(
                         table.topicIds(),
@@ -407,12 +419,12 @@ final class ReassignmentRun {
                                 && !table.route(table.find(found.partition())).includes(found));
         facts.addAll(logDirs.rollBack());
         if (context.control().requested() == Stop.DETACH
-                || !move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, reached))) {
+                || !move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, lastProgress))) {
             return Outcome.DETACHED;
         }
         goal.electMoved(table);
         takeover.notUndone().ifPresent(facts::add);
-        if (!arrived()) {
+        if (!noMoveFailed()) {
             facts.add(
                     "The run was cancelled, but not every move could be rolled back. The moves counted as done were rolled back.");
             return Outcome.INCOMPLETE;
@@ -438,8 +450,11 @@ final class ReassignmentRun {
         return Stream.concat(left.values().stream(), logDirs.cancel().stream()).toList();
     }
 
-    /** What is in flight would continue unthrottled, or hang; it is as it was before its last step then. Tells if all is. */
-    private boolean takeBackWhatHangs() {
+    /**
+     * Cancels the moves in flight, which would otherwise continue unthrottled or hang. Each partition returns to its replicas before its
+     * last step. Returns whether all were cancelled.
+     */
+    private boolean cancelInFlightAfterFailure() {
         try {
             List<String> left = cancelInFlight();
             facts.addAll(left);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** The thread of a run: one for each, a daemon with a name. */
+/** Starts the daemon thread of a reassignment or durability run, and waits for its result. */
 final class RunThread {
     private static final Duration DETACH_LIMIT = Duration.ofMinutes(2);
 

@@ -36,7 +36,7 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
 
     static void refuseProblems(ReassignmentPlan plan) {
         if (!plan.problems().isEmpty()) {
-            // What was not seen goes first, and is the cause: a hidden topic also looks missing.
+            // Unread state is listed first, because it is the cause: a hidden topic also looks missing.
             throw new PlanRejectedException(plan.problems().stream()
                     .sorted(Comparator.comparing(problem -> !(problem instanceof PlanProblem.NotSeen)))
                     .map(PlanProblem::describe)
@@ -52,8 +52,8 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
     }
 
     Result run(
-            ReassignmentPlan plan, String planId, ClusterState state, RunControl control, List<String> unlessResumed) {
-        List<String> problems = new ArrayList<>(unlessResumed);
+            ReassignmentPlan plan, String planId, ClusterState state, RunControl control, List<String> problemsUnlessResumed) {
+        List<String> problems = new ArrayList<>(problemsUnlessResumed);
         problems.addAll(Preflight.problems(plan, state));
         if (plan.request().goal().requiresAllTopicsVisible()) {
             plan.request()
@@ -67,7 +67,7 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
             problems.addAll(control.retryOnce(() -> receivers.beforeStart(
                     state.onlineBrokers(), plan.moves(), plan.elections().keySet())));
         }
-        // Before the journal of another plan is opened, which may take it from its run.
+        // Refuse before inFlight opens the journals of other plans, which may take them from their runs.
         refuseUnlessResumed(history, problems);
 
         var own = leftovers.inFlight(state);
@@ -98,8 +98,9 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
     }
 
     /**
-     * A run that was killed without a journal leaves its throttle. The signs are reassignments in flight, or a throttled plan that finds
-     * nothing left to do. Other runs meet the rates of their own brokers when they throttle them.
+     * Reads the throttles that a run without a journal may have left when it was killed. Signs of such a run are reassignments in flight,
+     * or a throttled plan that finds nothing left to do. Without these signs nothing is read here: a run reads the rates of its own brokers
+     * when it throttles them.
      */
     private Map<ConfigResource, Map<String, String>> unknownThrottles(
             ReassignmentPlan plan, ClusterState state, RunControl control) {

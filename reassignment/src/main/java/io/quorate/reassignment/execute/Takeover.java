@@ -49,7 +49,10 @@ final class Takeover {
     /** Partitions of which an earlier run may have finished a step. */
     private final Set<TopicPartition> moved = new HashSet<>();
 
-    /** The previous values that the new run restores, and the records that tell the earlier run's throttle from those of others. */
+    /**
+     * The previous values that the new run restores, and the records that distinguish the earlier run's throttle from those of other
+     * clients.
+     */
     private record Inheritance(
             List<JournalRecord.ThrottlePreImage> images,
             List<JournalRecord> values,
@@ -77,7 +80,7 @@ final class Takeover {
         return logDirCopies;
     }
 
-    /** What a cancellation of the new run leaves as it is. */
+    /** Describes the moves of earlier runs that a cancellation of the new run does not roll back; empty if there are none. */
     Optional<String> notUndone() {
         if (moved.isEmpty()) {
             return Optional.empty();
@@ -87,7 +90,10 @@ final class Takeover {
                         + Leftovers.names(moved) + "; to move them back, plan an ExplicitTarget.");
     }
 
-    /** A run with neither a rate nor a window is not throttled, and neither are the copies that it adopts. */
+    /**
+     * Moves inherited throttles and cordons to the new plan's journal, then settles the earlier runs. A new run with neither a rate nor a
+     * window is not throttled, so the copies that it adopts do not keep their throttle.
+     */
     void run(RunControl control, Optional<DataRate> rate) {
         earlier.addAll(leftovers.journal().unfinished(clusterId));
         earlier.remove(planId);
@@ -121,7 +127,7 @@ final class Takeover {
         return pending.stream().distinct().toList();
     }
 
-    /** A broker may have returned during the run. Returns whether that has changed what is pending. */
+    /** Retries the pending cleanup, because a broker may have returned during the run. Returns whether the pending list has changed. */
     boolean retryCleanup() {
         List<String> before = pending;
         try {
@@ -137,7 +143,7 @@ final class Takeover {
 
     private void noteMoved(JournalSession session, Ongoing ongoing) {
         if (JournalState.of(session).outcome().isPresent()) {
-            // It has ended, and only owes some cleanup.
+            // That run has ended, and only has cleanup pending.
             return;
         }
         session.replay(record -> {
@@ -184,14 +190,14 @@ final class Takeover {
 
     private void inherit(String other, Inheritance inheritance) {
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
-            // The previous values last: without the others, they would take the earlier run's throttle for somebody
-            // else's.
+            // The pre-images follow the records of the earlier run's own values. Without those records, that run's
+            // throttle would be mistaken for another client's.
             ReassignmentRequests.journal(session, JournalRecord.Intent.Action.REASSIGN, table.adopted());
             List<JournalRecord> records = new ArrayList<>(inheritance.values());
             Set<JournalRecord> known =
-                    new HashSet<>(restored(JournalState.of(session).throttlesOwed()));
+                    new HashSet<>(asRestored(JournalState.of(session).throttlesOwed()));
             inheritance.images().stream()
-                    .filter(image -> !known.contains(restored(image)))
+                    .filter(image -> !known.contains(asRestored(image)))
                     .forEach(records::add);
             records.addAll(inheritance.cordons());
             if (!records.isEmpty()) {
@@ -199,18 +205,18 @@ final class Takeover {
             }
         }
         try (JournalSession session = leftovers.journal().open(clusterId, other)) {
-            List<JournalRecord> records = new ArrayList<>(restored(inheritance.images()));
+            List<JournalRecord> records = new ArrayList<>(asRestored(inheritance.images()));
             inheritance.cordons().forEach(image -> records.add(new JournalRecord.CordonRestored(image.nodeId())));
             session.append(records);
             Leftovers.forgetIfSettled(session);
         }
     }
 
-    private static List<JournalRecord> restored(List<JournalRecord.ThrottlePreImage> images) {
-        return images.stream().map(Takeover::restored).toList();
+    private static List<JournalRecord> asRestored(List<JournalRecord.ThrottlePreImage> images) {
+        return images.stream().map(Takeover::asRestored).toList();
     }
 
-    private static JournalRecord restored(JournalRecord.ThrottlePreImage image) {
+    private static JournalRecord asRestored(JournalRecord.ThrottlePreImage image) {
         return new JournalRecord.ThrottleRestored(image.resource(), image.key());
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a journal has of a run that can be resumed.
+ * An interrupted run as its journal records it, from which the executors resume it.
  *
  * @param stored the rest of its plan, see {@link StoredPlan#forJournal}
  */
@@ -23,7 +23,7 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
     static final String DURABILITY = "durability";
     static final String DURABILITY_RUN = "durabilityRunId";
 
-    /** The latest one, because it has taken over from the others. */
+    /** Finds the latest interrupted run, because that one has taken over from the others. */
     static Optional<UnfinishedRun> find(ReassignmentJournal journal, String clusterId) {
         List<String> plans = new ArrayList<>(journal.unfinished(clusterId));
         Collections.reverse(plans);

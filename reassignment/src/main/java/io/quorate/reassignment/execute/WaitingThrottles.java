@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Waits out a failed login. */
+/** A throttle gateway that waits and repeats a call after a failed login. */
 record WaitingThrottles(ThrottleGateway gateway, LoginWait logins) implements ThrottleGateway {
     @Override
     public Reading read(Collection<ConfigResource> resources) {

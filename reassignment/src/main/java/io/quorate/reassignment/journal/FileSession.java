@@ -5,7 +5,7 @@ import io.quorate.internal.JournalFile;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The file of one plan, in the hands of its owner. */
+/** An open session of a {@link FileJournal}: the file of one plan, with one JSON record per line. */
 record FileSession(JournalFile file, String clusterId, String planId) implements JournalSession {
     @Override
     public void replay(Consumer<JournalRecord> reader) {

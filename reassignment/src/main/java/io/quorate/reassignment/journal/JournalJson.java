@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The JSON form of records: one object without line ends for each. What it once was it stays. */
+/** Converts journal records to and from single-line JSON objects. The format is released, and must not change. */
 final class JournalJson {
     private static final JsonFactory JSON = JsonTree.parsers().build();
 
@@ -102,7 +102,7 @@ final class JournalJson {
     /**
      * Reads a record.
      *
-     * @throws JournalException if it is none, or of a kind that this version does not know
+     * @throws JournalException if the text is not a valid record, or is of a kind that this version does not know
      */
     static JournalRecord read(String text, String where) {
         try (JsonParser json = JSON.createParser(text)) {

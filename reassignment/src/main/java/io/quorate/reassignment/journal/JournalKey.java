@@ -14,7 +14,7 @@ record JournalKey(String clusterId, String planId, long number) {
                 return new JournalKey(parts[0], parts[1], Long.parseLong(parts[2]));
             }
         } catch (NumberFormatException e) {
-            // Said below.
+            // The exception below reports it.
         }
         throw new JournalException(
                 "Could not read the journal: the key \"" + text

@@ -12,9 +12,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** Shows others that the owner of a journal is alive, so that they do not fence it. */
+/**
+ * The lease that a {@link TopicSession} holds. It shows other processes that the journal's owner is alive, so that they do not fence it.
+ */
 record JournalOwner(ClaimLog log, Lease lease) implements AutoCloseable {
-    /** An earlier owner is watched until it renews its lease or lets it expire, so a process that restarts after a crash is not refused. */
+    /**
+     * Takes the lease. If another process holds it, waits until it expires, or throws once that process renews it. A process that restarts
+     * after a crash is therefore not refused.
+     */
     static JournalOwner become(ClaimLog log, String clusterId, String planId, Duration expiry) {
         Claim claim = Claim.on(Set.of(), FileLease.thisProcess(), "plan " + planId, Instant.EPOCH);
         try {

@@ -67,23 +67,26 @@ public final class JournalState implements Consumer<JournalRecord> {
         } else if (record instanceof JournalRecord.ThrottleRestored restored) {
             throttles.remove(new Config(restored.resource(), restored.key()));
         } else if (record instanceof JournalRecord.CordonPreImage image) {
-            // The first one: a second is of a broker that was cordoned by the run itself.
+            // Keep the first pre-image: a later one shows the cordon that the run itself has set.
             cordons.putIfAbsent(image.nodeId(), image);
         } else if (record instanceof JournalRecord.CordonRestored restored) {
             cordons.remove(restored.nodeId());
         } else if (record instanceof JournalRecord.PhaseEntered entered) {
-            enter(entered.phase());
+            applyPhaseRecord(entered.phase());
         } else if (record instanceof JournalRecord.Ended ended) {
             outcome = Optional.of(ended.outcome());
             if (ended.outcome() == JournalRecord.Ended.Outcome.FINISHED) {
-                // In the same record: a run that died between the two would be carried on, and would not know that it
-                // cordoned.
+                // A finished run keeps its cordons. One record must both end the run and clear them: a run that died
+                // between two records would be resumed without knowing that it had cordoned.
                 cordons.clear();
             }
         }
     }
 
-    private void enter(String name) {
+    /**
+     * Applies a phase record, which may also carry a part of the stored plan, new rates or the incomplete mark (see {@link PlanRecords}).
+     */
+    private void applyPhaseRecord(String name) {
         if (name.startsWith(PlanRecords.PART) || name.startsWith(PlanRecords.LAST_PART)) {
             stored.append(name, PlanRecords.PART.length(), name.length());
             isStored = name.startsWith(PlanRecords.LAST_PART);

@@ -37,13 +37,19 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The topic of a journal: creates it, refuses what is none, reads it. */
+/**
+ * Creates and reads the compacted topic that holds a {@link TopicJournal}, and makes the clients for it. Refuses a topic whose cleanup
+ * policy would delete records.
+ */
 final class JournalTopic {
 
     private static final Duration FETCH_WAIT = Duration.ofMillis(500);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** A writer that died in the middle is in the way for transaction.timeout.ms, and brokers look for it every 10 s. */
+    /**
+     * The open transaction of a dead writer blocks readers for transaction.timeout.ms, and brokers check for expired transactions every 10
+     * s.
+     */
     private static final Duration OPEN_TRANSACTION = Duration.ofSeconds(75);
 
     private final Map<String, Object> clientConfig;
@@ -51,7 +57,10 @@ final class JournalTopic {
     private final Duration callTimeout;
     private final Time time;
 
-    /** As the latest Admin saw them. A new client starts from these, because a stated bootstrap server may be frozen. */
+    /**
+     * The brokers that the latest Admin client listed. Consumers and producers bootstrap from these, because a configured bootstrap server
+     * may be frozen.
+     */
     private volatile List<Node> online = List.of();
 
     JournalTopic(Map<String, Object> clientConfig, String topic, Duration callTimeout, Time time) {
@@ -75,7 +84,7 @@ final class JournalTopic {
         return log;
     }
 
-    /** Creates the topic if it is not there, and refuses one that would forget. */
+    /** Creates the topic if it does not exist, and refuses one whose cleanup policy would delete records. */
     void ensure() {
         String policy = withAdmin(calls -> new CompactedTopic(calls, topic, time).ensure());
         if (!policy.equals(CompactedTopic.COMPACT)) {
@@ -88,9 +97,9 @@ final class JournalTopic {
     }
 
     /**
-     * Reads what is committed about a cluster, in order, up to an offset. A commit is answered before it can be read:
-     * its marker comes a moment later, and nothing can be read beyond a transaction that is open, be it of another cluster. So
-     * the offset is the end of the log, not what readers of committed records take for the end.
+     * Reads a cluster's committed records, in order, up to the offset {@code end}. Callers pass the end of the log, not the last stable
+     * offset, which can lag behind an acknowledged commit: the commit marker is written a moment later, and any open transaction, even for
+     * another cluster, holds that offset back.
      */
     Map<JournalKey, JournalRecord> read(String clusterId, long end) {
         Duration limit = callTimeout.plus(OPEN_TRANSACTION);
@@ -121,7 +130,7 @@ final class JournalTopic {
             while (reached < end) {
                 for (ConsumerRecord<String, String> found : consumer.poll(PAUSE)) {
                     if (found.offset() < end) {
-                        take(clusterId, found, live);
+                        applyRecord(clusterId, found, live);
                     }
                 }
                 long position = consumer.position(partition(), patience);
@@ -138,7 +147,7 @@ final class JournalTopic {
         }
     }
 
-    /** The end of the log, or 0 without a topic. A former leader that is cut off from the cluster may tell an outdated one. */
+    /** The end of the log, or 0 without a topic. A former leader that is cut off from the cluster may report an outdated one. */
     long end() {
         return withAdmin(calls -> exists(calls) ? end(calls) : 0);
     }
@@ -166,8 +175,8 @@ final class JournalTopic {
         return !found.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND)) && found.get();
     }
 
-    /** What is forgotten is so at once, not only when the topic has been compacted. */
-    private void take(String clusterId, ConsumerRecord<String, String> found, Map<JournalKey, JournalRecord> live) {
+    /** Applies a record of this cluster to the live entries. A tombstone removes its key at once, without waiting for compaction. */
+    private void applyRecord(String clusterId, ConsumerRecord<String, String> found, Map<JournalKey, JournalRecord> live) {
         JournalKey key = JournalKey.parse(found.key());
         if (!key.clusterId().equals(clusterId)) {
             return;
@@ -201,7 +210,7 @@ final class JournalTopic {
         }
     }
 
-    /** Always from the stated servers: what was online at the last call may be gone. */
+    /** Creates an Admin client from the configured bootstrap servers, because the brokers that were online at the last call may be gone. */
     private Admin admin(int failures) {
         return ClientSettings.of(clientConfig).afterFailures(failures).admin("journal", callTimeout);
     }
@@ -216,8 +225,8 @@ final class JournalTopic {
     }
 
     Producer<String, String> producer(String transactionalId) {
-        // It lives as long as the run, and a single address is often a load balancer, which outlives those of the
-        // brokers.
+        // The producer lives as long as the run. A single bootstrap address is kept, because it is often a load
+        // balancer, which outlives the addresses of the brokers.
         boolean several =
                 String.valueOf(clientConfig.get(ClientSettings.BOOTSTRAP)).contains(",");
         Map<String, Object> config = ClientSettings.of(CompactedTopic.via(several ? online : List.of(), clientConfig))

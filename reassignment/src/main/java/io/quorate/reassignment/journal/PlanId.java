@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
  * same plan always has the same id, so a restarted process can find the saved progress of the reassignment.
  */
 public final class PlanId {
-    /** 128 bits: nobody makes enough plans to see two of the same name. */
+    /** Hex digits of the hash. With 128 bits, collisions are negligible. */
     private static final int LENGTH = 32;
 
     private PlanId() {}

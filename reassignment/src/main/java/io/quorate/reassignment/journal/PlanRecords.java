@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * plan is written in parts, because it may have a million partitions. The class is public only because another Quorate package uses it.
  */
 public final class PlanRecords {
-    /** So many records are written with one wait for the disk or the brokers. */
+    /** The number of records in one append, which waits once for the disk or the brokers. */
     private static final int BATCH = 100;
 
     // The kinds of record are released, and users' journals may reject a new one. So the stored plan goes into phases

@@ -16,9 +16,11 @@ import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one plan in a topic, in the hands of the latest owner. */
+/**
+ * An open session of a {@link TopicJournal}, for one plan. Every write is a transaction, so opening a session fences the previous owner.
+ */
 final class TopicSession implements JournalSession {
-    /** In one transaction: it must end before its time-out. */
+    /** The limit for one transaction, which must end before its timeout. */
     private static final int MOST_TOMBSTONES = 5_000;
 
     private final JournalTopic topic;
@@ -57,15 +59,15 @@ final class TopicSession implements JournalSession {
         JournalOwner owner = null;
         try {
             owner = JournalOwner.become(topic.owners(clusterId), clusterId, planId, lease);
-            // Ends what the earlier owner has begun, and fences it.
+            // Ends any open transaction of the earlier owner, and fences its producer.
             producer.initTransactions();
             TopicSession session = new TopicSession(topic, owner, producer, clusterId, planId);
             // Only a write finds the true end: a former leader that is cut off still answers reads.
             topic.read(clusterId, owner.lease().barrier() + 1).forEach((key, record) -> {
                 if (key.planId().equals(planId)) {
                     session.written.add(record);
-                    // Above all that is there: compaction has taken some away, and what is written must be nobody's
-                    // end.
+                    // Continue above the highest number, not at the count: there may be gaps, and reusing a key would
+                    // replace that record.
                     session.next = Math.max(session.next, key.number() + 1);
                 }
             });
@@ -102,7 +104,7 @@ final class TopicSession implements JournalSession {
         });
     }
 
-    /** Tombstones, from the front on: what is left of a plan that is settled, is settled at any moment. */
+    /** Deletes the plan with tombstones, oldest record first, so that a partly deleted plan still reads as settled. */
     @Override
     public void forget() {
         for (long from = 0; from < next; from += MOST_TOMBSTONES) {
@@ -143,7 +145,7 @@ final class TopicSession implements JournalSession {
 
     private void send(List<ProducerRecord<String, String>> records) {
         if (fenced) {
-            throw taken(null);
+            throw ownershipLost(null);
         }
         if (broken) {
             throw new JournalException(
@@ -163,11 +165,11 @@ final class TopicSession implements JournalSession {
             broken = false;
         } catch (KafkaException e) {
             fenced = isFenced(e);
-            throw fenced ? taken(e) : failure(topic, e);
+            throw fenced ? ownershipLost(e) : failure(topic, e);
         }
     }
 
-    private JournalOwnershipException taken(@Nullable KafkaException cause) {
+    private JournalOwnershipException ownershipLost(@Nullable KafkaException cause) {
         return new JournalOwnershipException(
                 "Could not write to the journal of cluster " + clusterId + " for plan " + planId
                         + ": another process has taken it over, or this process stalled for longer than"

@@ -15,8 +15,8 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one JSON document token by token. A wrong shape ends the reading at once, with its line and column; a wrong content
- * is noted, and reading continues, so that all of it is told together.
+ * Parses one JSON document of {@code kafka-reassign-partitions} as a stream. A structural error throws at once, with its line and column.
+ * Invalid values are collected, so that all of them are reported together.
  */
 final class AssignmentParser implements AutoCloseable {
     private static final JsonFactory JSON =
@@ -39,13 +39,13 @@ final class AssignmentParser implements AutoCloseable {
 
     PartitionAssignment read() throws IOException {
         try {
-            return document();
+            return readDocument();
         } catch (JsonProcessingException e) {
-            throw wrong("invalid JSON: " + e.getOriginalMessage(), e);
+            throw parseError("invalid JSON: " + e.getOriginalMessage(), e);
         }
     }
 
-    /** Gives what was read ahead and not used, and returns on which line that begins. */
+    /** Writes the bytes that the parser has buffered but not used to {@code rest}. Returns the number of lines before them. */
     int release(OutputStream rest) throws IOException {
         json.releaseBuffered(rest);
         return linesBefore + json.currentLocation().getLineNr() - 1;
@@ -55,14 +55,14 @@ final class AssignmentParser implements AutoCloseable {
     void requireEnd() throws IOException {
         try {
             if (json.nextToken() != null) {
-                throw wrong("unexpected content after the JSON document; a file must contain only one");
+                throw parseError("unexpected content after the JSON document; a file must contain only one");
             }
         } catch (JsonProcessingException e) {
-            throw wrong("unexpected content after the JSON document; a file must contain only one", e);
+            throw parseError("unexpected content after the JSON document; a file must contain only one", e);
         }
     }
 
-    private PartitionAssignment document() throws IOException {
+    private PartitionAssignment readDocument() throws IOException {
         json.nextToken();
         expect(JsonToken.START_OBJECT, "an object");
         boolean version = false;
@@ -71,11 +71,11 @@ final class AssignmentParser implements AutoCloseable {
             String field = json.currentName();
             json.nextToken();
             if (field.equals("version")) {
-                version = once(version, field);
-                version();
+                version = requireFirstOccurrence(version, field);
+                requireVersion();
             } else if (field.equals("partitions")) {
-                partitions = once(partitions, field);
-                partitions();
+                partitions = requireFirstOccurrence(partitions, field);
+                readPartitions();
             } else {
                 json.skipChildren();
             }
@@ -88,17 +88,17 @@ final class AssignmentParser implements AutoCloseable {
         return new PartitionAssignment(entries);
     }
 
-    private void version() throws IOException {
+    private void requireVersion() throws IOException {
         int version = integer("version");
         if (version != 1) {
-            throw wrong("expected version 1, found " + version);
+            throw parseError("expected version 1, found " + version);
         }
     }
 
-    private void partitions() throws IOException {
+    private void readPartitions() throws IOException {
         expect(JsonToken.START_ARRAY, "a list of partitions");
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            partition();
+            readPartition();
             requireWithinLimits();
         }
     }
@@ -108,11 +108,11 @@ final class AssignmentParser implements AutoCloseable {
                 ? "a partition has more than " + Short.MAX_VALUE + " replicas"
                 : entries.exceeded();
         if (!exceeded.isEmpty()) {
-            throw wrong(exceeded);
+            throw parseError(exceeded);
         }
     }
 
-    private void partition() throws IOException {
+    private void readPartition() throws IOException {
         expect(JsonToken.START_OBJECT, "an object with topic, partition and replicas");
         int line = line();
         int column = json.currentTokenLocation().getColumnNr();
@@ -125,19 +125,19 @@ final class AssignmentParser implements AutoCloseable {
             json.nextToken();
             int bit = bit(field);
             if ((fields & bit) != 0) {
-                throw wrong(field + " is given twice for one partition");
+                throw parseError(field + " is given twice for one partition");
             }
             fields |= bit;
             switch (bit) {
                 case 1 -> topic = topic();
                 case 2 -> partition = integer(field);
-                case 4 -> replicas();
-                case 8 -> logDirs();
+                case 4 -> readReplicas();
+                case 8 -> readLogDirs();
                 default -> json.skipChildren();
             }
         }
         if ((fields & 7) != 7) {
-            throw wrong("a partition is missing "
+            throw parseError("a partition is missing "
                     + ((fields & 1) == 0 ? "topic" : (fields & 2) == 0 ? "partition" : "replicas")
                     + ". It needs topic, partition and replicas");
         }
@@ -184,12 +184,12 @@ final class AssignmentParser implements AutoCloseable {
     private String topic() throws IOException {
         String topic = text("topic");
         if (topic.isEmpty() || topic.length() > Short.MAX_VALUE) {
-            throw wrong(topic.isEmpty() ? "topic is empty" : "topic has " + topic.length() + " characters");
+            throw parseError(topic.isEmpty() ? "topic is empty" : "topic has " + topic.length() + " characters");
         }
         return topic;
     }
 
-    private void replicas() throws IOException {
+    private void readReplicas() throws IOException {
         expect(JsonToken.START_ARRAY, "replicas as a list of broker ids");
         replicas.clear();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -198,7 +198,7 @@ final class AssignmentParser implements AutoCloseable {
         }
     }
 
-    private void logDirs() throws IOException {
+    private void readLogDirs() throws IOException {
         expect(JsonToken.START_ARRAY, "log_dirs as a list of paths");
         while (json.nextToken() != JsonToken.END_ARRAY) {
             String path = text("a log dir");
@@ -211,7 +211,7 @@ final class AssignmentParser implements AutoCloseable {
         expect(JsonToken.VALUE_NUMBER_INT, what + " as an integer");
         long value = json.getNumberType() == JsonParser.NumberType.INT ? json.getIntValue() : Long.MAX_VALUE;
         if (value == Long.MAX_VALUE) {
-            throw wrong(what + " is " + json.getText() + ", but must be at most " + Integer.MAX_VALUE);
+            throw parseError(what + " is " + json.getText() + ", but must be at most " + Integer.MAX_VALUE);
         }
         return (int) value;
     }
@@ -221,9 +221,9 @@ final class AssignmentParser implements AutoCloseable {
         return json.getText();
     }
 
-    private boolean once(boolean seen, String field) {
+    private boolean requireFirstOccurrence(boolean seen, String field) {
         if (seen) {
-            throw wrong(field + " is given twice");
+            throw parseError(field + " is given twice");
         }
         return true;
     }
@@ -232,7 +232,7 @@ final class AssignmentParser implements AutoCloseable {
         if (json.currentToken() != token) {
             String found = json.currentToken() == null ? "the end of the file" : json.getText();
             boolean isString = json.currentToken() == JsonToken.VALUE_STRING;
-            throw wrong("expected " + what + ", found " + (isString ? '"' + found + '"' : found));
+            throw parseError("expected " + what + ", found " + (isString ? '"' + found + '"' : found));
         }
     }
 
@@ -240,11 +240,11 @@ final class AssignmentParser implements AutoCloseable {
         return linesBefore + json.currentTokenLocation().getLineNr();
     }
 
-    private ReassignmentJsonException wrong(String what) {
-        return wrong(what, null);
+    private ReassignmentJsonException parseError(String what) {
+        return parseError(what, null);
     }
 
-    private ReassignmentJsonException wrong(String what, @Nullable JsonProcessingException cause) {
+    private ReassignmentJsonException parseError(String what, @Nullable JsonProcessingException cause) {
         var at = cause == null || cause.getLocation() == null ? json.currentTokenLocation() : cause.getLocation();
         String text = "line " + (linesBefore + at.getLineNr()) + ", column " + at.getColumnNr() + ": " + what
                 + ". Expected " + SHAPE;

@@ -50,15 +50,15 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
      */
     public static GeneratedAssignments read(InputStream in) throws IOException {
         Text text = new Text(in);
-        PartitionAssignment current = text.assignment();
+        PartitionAssignment current = text.readAssignment();
         return text.skipTo('{')
-                ? new GeneratedAssignments(current, Optional.of(text.assignment()))
+                ? new GeneratedAssignments(current, Optional.of(text.readAssignment()))
                 : new GeneratedAssignments(text.marked(current), Optional.empty());
     }
 
     static PartitionAssignment first(InputStream in) throws IOException {
         Text text = new Text(in);
-        PartitionAssignment assignment = text.assignment();
+        PartitionAssignment assignment = text.readAssignment();
         if (text.headed) {
             text.skipTo(-1);
         } else {
@@ -67,20 +67,23 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
         return text.marked(assignment);
     }
 
-    /** A text with JSON in it. */
+    /** Reads the JSON documents in a text, which may have the headings of {@code kafka-reassign-partitions} around them. */
     private static final class Text {
         private PushbackInputStream in;
         private int lines;
-        private int matched;
+        private int proposalCharsMatched;
         private final boolean headed;
 
         Text(InputStream source) throws IOException {
             this.in = new PushbackInputStream(source);
-            this.headed = isHeaded();
+            this.headed = skipHeading();
         }
 
-        /** Passes over a heading of the tool. Anything else is left for the JSON parser to judge. */
-        private boolean isHeaded() throws IOException {
+        /**
+         * Skips the text before the JSON if it contains a heading of the tool, and returns whether it did. Other text is left for the
+         * parser.
+         */
+        private boolean skipHeading() throws IOException {
             ByteArrayOutputStream passed = new ByteArrayOutputStream();
             int next = in.read();
             while (next != '{' && next >= 0 && passed.size() < MOST_TEXT) {
@@ -100,7 +103,7 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
             return false;
         }
 
-        PartitionAssignment assignment() throws IOException {
+        PartitionAssignment readAssignment() throws IOException {
             AssignmentParser parser = new AssignmentParser(in, lines);
             PartitionAssignment assignment = parser.read();
             ByteArrayOutputStream ahead = new ByteArrayOutputStream();
@@ -109,7 +112,10 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
             return assignment;
         }
 
-        /** Passes over text, and tells whether the character came; it is left unread. */
+        /**
+         * Skips to the next {@code wanted} character, which stays unread, and returns whether there is one. Also counts lines, and notes
+         * whether the heading of a proposal was skipped.
+         */
         boolean skipTo(int wanted) throws IOException {
             for (int next = in.read(); next >= 0; next = in.read()) {
                 if (next == wanted) {
@@ -117,8 +123,8 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
                     return true;
                 }
                 lines += next == '\n' ? 1 : 0;
-                if (matched < PROPOSAL.length()) {
-                    matched = next == PROPOSAL.charAt(matched) ? matched + 1 : next == PROPOSAL.charAt(0) ? 1 : 0;
+                if (proposalCharsMatched < PROPOSAL.length()) {
+                    proposalCharsMatched = next == PROPOSAL.charAt(proposalCharsMatched) ? proposalCharsMatched + 1 : next == PROPOSAL.charAt(0) ? 1 : 0;
                 }
             }
             return false;
@@ -126,7 +132,7 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
 
         /** Marks an assignment if the heading of a proposal was passed over. */
         PartitionAssignment marked(PartitionAssignment assignment) {
-            return matched == PROPOSAL.length() ? new PartitionAssignment(assignment) : assignment;
+            return proposalCharsMatched == PROPOSAL.length() ? new PartitionAssignment(assignment) : assignment;
         }
 
         void requireEnd() throws IOException {

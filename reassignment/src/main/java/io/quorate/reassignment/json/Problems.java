@@ -4,7 +4,7 @@ package io.quorate.reassignment.json;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what is wrong, so that one reading tells all of it; of a file that is wrong everywhere, the first hundred. */
+/** Collects the problems of an assignment file, so that one exception reports them all. Keeps the first hundred, and counts the rest. */
 final class Problems {
     private static final int KEPT = 100;
 

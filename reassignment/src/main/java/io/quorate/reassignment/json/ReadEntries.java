@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions of a file as they come, in growing arrays, and then in order. */
+/** Collects the partitions that {@link AssignmentParser} reads in growing arrays, and sorts them for a {@link PartitionAssignment}. */
 final class ReadEntries {
     private static final int MOST_PARTITIONS = 2_000_000;
     private static final int MOST_REPLICAS = 8_000_000;
@@ -69,7 +69,7 @@ final class ReadEntries {
         starts[++count] = from + nodes.size();
     }
 
-    /** The id of a log dir, from 1; 0 is any. */
+    /** Returns the id of a log dir, and assigns one if the path is new. Ids start at 1, because 0 stands for any log dir. */
     int logDir(String path) {
         return logDirIds.computeIfAbsent(path, name -> {
             characters += name.length();
@@ -78,7 +78,7 @@ final class ReadEntries {
         });
     }
 
-    /** Puts topics in alphabetical order and partitions in theirs; one that is there twice is a problem. */
+    /** Sorts the entries by topic name and partition, and adds a problem for each duplicate. */
     void sort(Problems problems) {
         trim();
         String[] sorted = names.toArray(String[]::new);

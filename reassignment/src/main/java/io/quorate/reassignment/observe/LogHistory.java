@@ -136,7 +136,7 @@ final class LogHistory {
         return sorted.get(index).bytesPerOffset();
     }
 
-    /** Without those in which the log was truncated. */
+    /** Returns the intervals between consecutive readings, except those in which the log was truncated. */
     private List<Interval> intervals() {
         List<Interval> intervals = new ArrayList<>();
         for (int i = 1; i < readings.size(); i++) {

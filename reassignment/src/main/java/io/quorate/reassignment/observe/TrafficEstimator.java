@@ -104,7 +104,7 @@ final class TrafficEstimator {
                 }
             }
         });
-        checkGroups();
+        addGroupLimitations();
         return TrafficRates.of(rates).withLimitations(limitations.sentences());
     }
 
@@ -152,7 +152,7 @@ final class TrafficEstimator {
         return rate == 0 ? 0 : Math.min(1e15, Math.max(1, Math.rint(rate * 100)) / 100);
     }
 
-    private void checkGroups() {
+    private void addGroupLimitations() {
         Set<String> committing = new HashSet<>();
         Set<String> advanced = new HashSet<>();
         Set<String> silent = new HashSet<>();

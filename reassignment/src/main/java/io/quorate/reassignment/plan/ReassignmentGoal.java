@@ -53,7 +53,7 @@ public sealed interface ReassignmentGoal {
          * @throws IllegalArgumentException if there are none
          */
         public AddBrokers {
-            brokers = some("AddBrokers", brokers);
+            brokers = requireBrokers("AddBrokers", brokers);
         }
     }
 
@@ -74,7 +74,7 @@ public sealed interface ReassignmentGoal {
          * @throws IllegalArgumentException if there are none
          */
         public Decommission {
-            brokers = some("Decommission", brokers);
+            brokers = requireBrokers("Decommission", brokers);
         }
     }
 
@@ -261,7 +261,7 @@ public sealed interface ReassignmentGoal {
          * @throws IllegalArgumentException if there are none
          */
         public EvacuateLeadership {
-            brokers = some("EvacuateLeadership", brokers);
+            brokers = requireBrokers("EvacuateLeadership", brokers);
         }
     }
 
@@ -295,7 +295,7 @@ public sealed interface ReassignmentGoal {
                 throw new IllegalArgumentException("MoveTopics needs at least one topic.");
             }
             topics = Collections.unmodifiableSet(new TreeSet<>(topics));
-            brokers = some("MoveTopics", brokers);
+            brokers = requireBrokers("MoveTopics", brokers);
         }
     }
 
@@ -472,7 +472,7 @@ public sealed interface ReassignmentGoal {
         return Set.copyOf(IntStream.of(brokers).boxed().toList());
     }
 
-    private static Set<Integer> some(String goal, Collection<Integer> brokers) {
+    private static Set<Integer> requireBrokers(String goal, Collection<Integer> brokers) {
         if (brokers.isEmpty()) {
             throw new IllegalArgumentException(goal + " needs at least one broker id.");
         }

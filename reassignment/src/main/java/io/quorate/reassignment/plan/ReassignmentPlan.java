@@ -41,7 +41,7 @@ public final class ReassignmentPlan implements Plan {
     private final @Nullable SortedMap<String, String> approved;
 
     /**
-     * What a planner says about its plan.
+     * The planner's findings that accompany the moves.
      *
      * @param bound what is moved, and the least that could be
      * @param reasons why each of {@link #moves()} is made, in the same order

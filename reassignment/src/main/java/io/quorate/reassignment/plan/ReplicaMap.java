@@ -55,7 +55,10 @@ public final class ReplicaMap {
         private final BitSet outOfSync;
         private final byte @Nullable [] logDirs;
 
-        /** Log dirs by their place, from 1; 0 where it is not known, and no array where none is. */
+        /**
+         * {@code logDirs} has each slot's index in its broker's log dirs plus 1, or 0 if unknown, or {@code FAILED_LOG_DIR}. It is null if
+         * no slot has a value.
+         */
         Slots(int[] first, int[] brokers, BitSet outOfSync, byte @Nullable [] logDirs) {
             this.first = first;
             this.brokers = brokers;

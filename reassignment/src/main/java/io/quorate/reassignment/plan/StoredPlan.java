@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredPlan {
     private StoredPlan() {}
 
-    /** All that a run needs but the moves between brokers. */
+    /** Adds everything that a run needs to {@code json}, except the moves between brokers. */
     static JsonObject header(ReassignmentPlan plan, JsonObject json) {
         MovementBound bound = plan.bound();
         return json.put("format", StoredJson.FORMAT)
@@ -209,7 +209,8 @@ public final class StoredPlan {
             ReplicaMap now, List<PartitionMove> moves, Map<String, Uuid> topicIds, List<Integer> offline) {
         Map<Integer, PlacementBroker> brokers = new HashMap<>();
         for (PlacementBroker broker : now.brokers()) {
-            // A run takes a broker that its plan has as offline for lost. One that went down later gets its grace.
+            // A run treats a broker that is offline in its plan as lost. A broker that went down after planning is
+            // therefore marked as available, so that it gets the grace period.
             boolean wentDown = broker.status() == PlacementBroker.Status.OFFLINE && !offline.contains(broker.id());
             brokers.put(broker.id(), wentDown ? PlacementBroker.available(broker.id(), broker.rack()) : broker);
         }
@@ -232,7 +233,7 @@ public final class StoredPlan {
                     originals.getOrDefault(topic.name(), Collections.emptyNavigableMap());
             map.topic(topic.name(), topic.id(), topic.minInSyncReplicas());
             for (int index = 0; index < topic.partitionCount(); index++) {
-                add(map, now, topic.firstPartition() + index, moved.get(index));
+                addRewoundPartition(map, now, topic.firstPartition() + index, moved.get(index));
             }
             for (int index = topic.partitionCount(); moved.ceilingEntry(index) != null; index++) {
                 map.partition(
@@ -242,7 +243,7 @@ public final class StoredPlan {
         return map.build();
     }
 
-    private static void add(ReplicaMapBuilder map, ReplicaMap now, int partition, @Nullable List<Integer> original) {
+    private static void addRewoundPartition(ReplicaMapBuilder map, ReplicaMap now, int partition, @Nullable List<Integer> original) {
         List<Integer> current = now.replicas(partition);
         List<Integer> replicas = original == null ? current : original;
         map.partition(now.size(partition), array(replicas));

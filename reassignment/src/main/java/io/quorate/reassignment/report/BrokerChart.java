@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What each broker bears before and after, rack by rack: two bars a broker, or, where there are too many brokers for bars,
- * two outlines with the brokers of each rack in the order of what they bore before.
+ * Draws one measure of each broker's load before and after the plan, grouped by rack, with two bars per broker. If there are too many
+ * brokers for bars, draws two outlines, with each rack's brokers sorted by their load before the plan.
  */
 final class BrokerChart {
     private static final double WIDTH = 1120;
@@ -72,9 +72,9 @@ final class BrokerChart {
         double x = LEFT + GAP / 2;
         for (List<Row> rack : racks) {
             if (bars) {
-                bars(svg, rack, x);
+                drawBars(svg, rack, x);
             } else {
-                outlines(svg, rack, x);
+                drawOutlines(svg, rack, x);
             }
             double width = rack.size() * step;
             svg.with(Svg.line("axis", x, BOTTOM, x + width, BOTTOM));
@@ -92,7 +92,7 @@ final class BrokerChart {
         return svg;
     }
 
-    private void bars(ContainerTag<?> svg, List<Row> rack, double from) {
+    private void drawBars(ContainerTag<?> svg, List<Row> rack, double from) {
         double width = Math.max(1.5, step * 0.38);
         for (int i = 0; i < rack.size(); i++) {
             Row row = rack.get(i);
@@ -114,18 +114,18 @@ final class BrokerChart {
         return Svg.rect(style, x, y, width, BOTTOM - y).with(Svg.hint(hint));
     }
 
-    private void outlines(ContainerTag<?> svg, List<Row> rack, double from) {
+    private void drawOutlines(ContainerTag<?> svg, List<Row> rack, double from) {
         StringBuilder before = new StringBuilder("M" + Svg.number(from) + " " + Svg.number(BOTTOM));
         StringBuilder after = new StringBuilder(before);
         for (int i = 0; i < rack.size(); i++) {
-            step(before, from, i, measure.of(rack.get(i).before()));
-            step(after, from, i, measure.of(rack.get(i).after()));
+            appendStep(before, from, i, measure.of(rack.get(i).before()));
+            appendStep(after, from, i, measure.of(rack.get(i).after()));
         }
         String end = "V" + Svg.number(BOTTOM) + "Z";
         svg.with(Svg.path("before", before + end), Svg.path("after outline", after + end));
     }
 
-    private void step(StringBuilder path, double from, int index, long value) {
+    private void appendStep(StringBuilder path, double from, int index, long value) {
         path.append('V').append(Svg.number(scale.y((double) value, BOTTOM, PLOT)));
         path.append('H').append(Svg.number(from + (index + 1) * step));
     }

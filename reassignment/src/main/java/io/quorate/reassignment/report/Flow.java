@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which racks or brokers copies go from and to. A copy that replaces none comes from where the preferred leader was.
+ * Counts a plan's copies by source and destination, which are racks or brokers. The source is the broker that loses the replica, or the
+ * former preferred leader for an added replica.
  */
 final class Flow {
     private final List<String> names;

@@ -9,11 +9,11 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 
 /**
- * How near a plan is to the least that is possible, in what it makes even: replicas, or bytes.
+ * Compares the amount that a plan copies with the lower bound, in the unit that the plan balances: replicas or bytes.
  *
- * @param inBytes whether bytes are made even, so that their bound is the one that counts
+ * @param inBytes whether the amounts are bytes rather than replicas
  * @param moved what the plan copies
- * @param least what any plan as even copies at least
+ * @param least the lower bound for any equally balanced plan
  * @param strategy which balance the bound is for
  */
 record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strategy) {

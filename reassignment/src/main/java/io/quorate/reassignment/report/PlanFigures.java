@@ -134,7 +134,7 @@ final class PlanFigures {
         return plan.request().traffic().isPresent();
     }
 
-    /** Those that are known. */
+    /** The measures for which the plan has data. */
     List<Measure> measures() {
         return Stream.of(Measure.values())
                 .filter(measure -> measure.isRate() ? trafficKnown() : measure != Measure.DISK || sizesKnown)
@@ -153,7 +153,7 @@ final class PlanFigures {
         return dropped;
     }
 
-    /** By broker where they fit on a page, by rack where those do; empty where neither does. */
+    /** Counts the copies by broker, or by rack if there are too many brokers to draw. Empty if there are too many racks as well. */
     Flow flow() {
         boolean ofRacks = rows.size() > MOST_ROWS;
         List<String> names = ofRacks

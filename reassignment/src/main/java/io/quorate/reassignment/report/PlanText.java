@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A plan on a terminal. */
+/** Renders a plan as plain text for a terminal. */
 final class PlanText {
     private static final int MOST_ROWS = 40;
 
@@ -32,16 +32,16 @@ final class PlanText {
             plan.problems().forEach(problem -> line("  - %s", problem.describe()));
             return out.toString();
         }
-        numbers();
+        writeMoveFigures();
         if (Verdict.reassigns(plan)) {
-            reasons();
+            writeReasons();
         }
         List<String> elections = Verdict.elections(plan);
         if (!elections.isEmpty()) {
             heading("Elections");
             elections.forEach(election -> line("  - %s", election));
         }
-        brokers();
+        writeBrokers();
         List<String> advice = plan.copyAdvice();
         if (!advice.isEmpty()) {
             heading("Copying");
@@ -54,7 +54,7 @@ final class PlanText {
         return out.toString();
     }
 
-    private void numbers() {
+    private void writeMoveFigures() {
         MovementBound bound = plan.bound();
         heading("Moves");
         figure(
@@ -85,14 +85,14 @@ final class PlanText {
         }
     }
 
-    private void reasons() {
+    private void writeReasons() {
         heading("Why partitions change");
         figures.reasons().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> -entry.getValue()))
                 .forEach(entry -> line("  %9s  %s", Numbers.count(entry.getValue()), Reasons.words(entry.getKey())));
     }
 
-    private void brokers() {
+    private void writeBrokers() {
         heading("Brokers, before -> after");
         figures.measures()
                 .forEach(measure ->
@@ -107,9 +107,9 @@ final class PlanText {
                     .limit(MOST_ROWS)
                     .toList();
         }
-        table(shown, figures.measures().stream().filter(each -> !each.isRate()).toList());
+        writeTable(shown, figures.measures().stream().filter(each -> !each.isRate()).toList());
         if (figures.trafficKnown()) {
-            table(shown, List.of(Measure.BYTES_IN, Measure.BYTES_OUT));
+            writeTable(shown, List.of(Measure.BYTES_IN, Measure.BYTES_OUT));
             line("  Traffic is computed from the given rates, and includes replication.");
         }
         if (shown.size() < figures.rows().size()) {
@@ -122,7 +122,7 @@ final class PlanText {
         return measure.format(spread.least()) + " to " + measure.format(spread.most());
     }
 
-    private void table(List<Row> rows, List<Measure> measures) {
+    private void writeTable(List<Row> rows, List<Measure> measures) {
         line("");
         line("  %7s  %-10s%s", "broker", "rack", columns(measures, measure -> measure.label));
         for (Row row : rows) {

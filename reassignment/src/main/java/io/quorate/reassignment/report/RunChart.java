@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** A run over time: what was copied, at which rate, and what the run was at. */
+/** Draws a run over time: the bytes copied, the copy rate, and the phases. */
 final class RunChart {
     private static final double WIDTH = 1120;
     private static final double LEFT = 84;
@@ -31,16 +31,16 @@ final class RunChart {
 
     RunChart(List<ReassignmentProgress> timeline) {
         this.timeline = timeline;
-        this.seconds = Math.max(0.001, at(timeline.get(timeline.size() - 1)));
+        this.seconds = Math.max(0.001, secondsSinceStart(timeline.get(timeline.size() - 1)));
     }
 
-    /** Two looks make a line. */
+    /** A line needs at least two samples. */
     static boolean canDraw(List<ReassignmentProgress> timeline) {
         return timeline.size() >= 2;
     }
 
-    private double at(ReassignmentProgress look) {
-        return Duration.between(timeline.get(0).at(), look.at()).toMillis() / 1e3;
+    private double secondsSinceStart(ReassignmentProgress sample) {
+        return Duration.between(timeline.get(0).at(), sample.at()).toMillis() / 1e3;
     }
 
     private double x(double second) {
@@ -49,19 +49,19 @@ final class RunChart {
 
     ContainerTag<?> draw() {
         ContainerTag<?> svg = Svg.picture(WIDTH, PHASES + BAND + 30, "The run over time");
-        panel(svg, TOP, COPIED, copiedScale(), "copied");
+        drawPanel(svg, TOP, COPIED, copiedScale(), "copied");
         StringBuilder copied = begin(TOP + COPIED);
-        for (ReassignmentProgress look : timeline) {
-            copied.append('L').append(Svg.number(x(at(look)))).append(' ');
-            copied.append(Svg.number(copiedScale().y((double) look.copied().bytes(), TOP + COPIED, COPIED)));
+        for (ReassignmentProgress sample : timeline) {
+            copied.append('L').append(Svg.number(x(secondsSinceStart(sample)))).append(' ');
+            copied.append(Svg.number(copiedScale().y((double) sample.copied().bytes(), TOP + COPIED, COPIED)));
         }
         svg.with(Svg.path(
                 "outline", copied.append('V').append(Svg.number(TOP + COPIED)).append('Z')));
-        double all = copiedScale().y(most(look -> look.copied().bytesTotal()), TOP + COPIED, COPIED);
+        double all = copiedScale().y(most(sample -> sample.copied().bytesTotal()), TOP + COPIED, COPIED);
         svg.with(Svg.line("mean", LEFT, all, LEFT + PLOT, all));
-        rates(svg);
-        phases(svg);
-        time(svg);
+        drawRates(svg);
+        drawPhases(svg);
+        drawTimeAxis(svg);
         return svg;
     }
 
@@ -71,14 +71,14 @@ final class RunChart {
 
     private Scale copiedScale() {
         return Scale.of(
-                most(look -> Math.max(look.copied().bytes(), look.copied().bytesTotal())), true);
+                most(sample -> Math.max(sample.copied().bytes(), sample.copied().bytesTotal())), true);
     }
 
     private static StringBuilder begin(double bottom) {
         return new StringBuilder("M" + Svg.number(LEFT) + " " + Svg.number(bottom));
     }
 
-    private void panel(ContainerTag<?> svg, double top, double height, Scale scale, String name) {
+    private void drawPanel(ContainerTag<?> svg, double top, double height, Scale scale, String name) {
         svg.with(Svg.text("rack", LEFT, top - 8, name));
         for (double mark : scale.marks()) {
             double y = scale.y(mark, top + height, height);
@@ -87,33 +87,33 @@ final class RunChart {
         }
     }
 
-    /** From look to look, not smoothed: what the disks and the network really did. */
-    private void rates(ContainerTag<?> svg) {
+    /** Draws the rate between consecutive samples, without smoothing. */
+    private void drawRates(ContainerTag<?> svg) {
         double[] rates = new double[timeline.size()];
         for (int i = 1; i < rates.length; i++) {
-            double time = at(timeline.get(i)) - at(timeline.get(i - 1));
+            double time = secondsSinceStart(timeline.get(i)) - secondsSinceStart(timeline.get(i - 1));
             double bytes = timeline.get(i).copied().bytes()
                     - (double) timeline.get(i - 1).copied().bytes();
             rates[i] = time <= 0 ? rates[i - 1] : Math.max(0, bytes / time);
         }
         Scale scale = Scale.of(Arrays.stream(rates).max().orElse(0), true);
         double bottom = RATE_TOP + RATE;
-        panel(svg, RATE_TOP, RATE, scale, "copied per second");
+        drawPanel(svg, RATE_TOP, RATE, scale, "copied per second");
         StringBuilder path = begin(bottom);
         for (int i = 1; i < rates.length; i++) {
             path.append('V').append(Svg.number(scale.y(rates[i], bottom, RATE)));
-            path.append('H').append(Svg.number(x(at(timeline.get(i)))));
+            path.append('H').append(Svg.number(x(secondsSinceStart(timeline.get(i)))));
         }
         svg.with(Svg.path("outline", path.append('V').append(Svg.number(bottom)).append('Z')));
     }
 
-    private void phases(ContainerTag<?> svg) {
+    private void drawPhases(ContainerTag<?> svg) {
         int from = 0;
         for (int i = 1; i <= timeline.size(); i++) {
             ReassignmentPhase phase = timeline.get(from).phase();
             if (i == timeline.size() || timeline.get(i).phase() != phase) {
-                double start = x(at(timeline.get(from)));
-                double end = x(i == timeline.size() ? seconds : at(timeline.get(i)));
+                double start = x(secondsSinceStart(timeline.get(from)));
+                double end = x(i == timeline.size() ? seconds : secondsSinceStart(timeline.get(i)));
                 String name = phase.name().toLowerCase(Locale.ROOT).replace('_', ' ');
                 svg.with(Svg.rect("phase", start, PHASES, Math.max(1, end - start - 1), BAND)
                         .with(Svg.hint(name)));
@@ -125,7 +125,7 @@ final class RunChart {
         }
     }
 
-    private void time(ContainerTag<?> svg) {
+    private void drawTimeAxis(ContainerTag<?> svg) {
         double step = STEPS[STEPS.length - 1];
         for (int i = STEPS.length - 1; i >= 0 && seconds / STEPS[i] <= 12; i--) {
             step = STEPS[i];

@@ -29,7 +29,7 @@ final class RunFigures {
         return result.isSuccess();
     }
 
-    /** What has become of it, in a sentence. */
+    /** The run's outcome, in a sentence. */
     String outcome() {
         ReassignmentProgress end = result.progress();
         String moves = Numbers.count(end.count(MoveState.DONE)) + " of " + Numbers.counted(end.total(), "partition");
@@ -97,7 +97,7 @@ final class RunFigures {
         return Text.bytes(Math.round(meanRate())) + "/s";
     }
 
-    /** What is not as it should be, each with what was seen. */
+    /** Lists the pending cleanup and the unfinished moves. */
     List<String> troubles() {
         List<String> troubles = new ArrayList<>();
         result.pendingCleanup().forEach(item -> troubles.add("Cleanup pending: " + item));

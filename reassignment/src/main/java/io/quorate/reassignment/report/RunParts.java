@@ -16,7 +16,7 @@ import j2html.tags.DomContent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How a run went, which comes before its plan on the page. */
+/** Builds the HTML sections about a run, which {@link PlanPage} puts above the plan. */
 final class RunParts {
     private RunParts() {}
 

@@ -3,7 +3,7 @@ package io.quorate.reassignment.report;
 
 import io.quorate.reassignment.report.PlanFigures.Row;
 
-/** How unequal brokers are: the least and the most that one bears, and the mean. */
+/** The minimum, maximum and mean of one measure of load over the brokers. */
 record Spread(long least, long most, double mean) {
     /** Of the brokers that stay: those that are offline, or emptied by the plan, do not count, before and after alike. */
     static Spread of(PlanFigures figures, Measure measure, boolean before) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The figures behind the pictures. */
+/** Builds the HTML tables of brokers and of moves for {@link PlanPage}. */
 final class Tables {
     private Tables() {}
 

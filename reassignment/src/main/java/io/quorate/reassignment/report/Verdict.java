@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a plan comes to, in plain words. */
+/** The sentences that summarize a plan, shared by the text and HTML reports. */
 final class Verdict {
     private static final int MOST_BROKERS = 12;
 
@@ -68,7 +68,7 @@ final class Verdict {
         return "Move partitions to the requested replicas";
     }
 
-    /** What carrying it out copies, in a sentence. */
+    /** Says how much the plan copies. */
     static String work(PlanFigures figures) {
         ReassignmentPlan plan = figures.plan();
         if (!plan.problems().isEmpty()) {
@@ -90,7 +90,7 @@ final class Verdict {
                 + (figures.sizesKnown() ? ", " + Text.bytes(plan.bound().bytes()) : "");
     }
 
-    /** How little that is, in a sentence. */
+    /** Says how close the plan is to the lower bound, or why it moves nothing. */
     static String optimality(PlanFigures figures) {
         ReassignmentPlan plan = figures.plan();
         if (!plan.problems().isEmpty()) {

@@ -23,7 +23,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The throttle configs of real brokers. */
+/** Reads and writes throttle configs through the Admin API. */
 final class AdminThrottleGateway implements ThrottleGateway {
     private static final Set<String> KEYS =
             Set.of(LEADER_REPLICAS, FOLLOWER_REPLICAS, LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE);
@@ -50,14 +50,14 @@ final class AdminThrottleGateway implements ThrottleGateway {
 
     @Override
     public Reading read(Collection<ConfigResource> resources) {
-        var replies = configs.describe(resources, resource -> resource, AdminThrottleGateway::own);
+        var replies = configs.describe(resources, resource -> resource, AdminThrottleGateway::ownThrottleConfigs);
         Map<ConfigResource, Map<String, String>> found = new HashMap<>();
         replies.collect(Texts::name, found::put);
         return new Reading(found, replies.failures());
     }
 
-    /** A value that comes from anywhere else would not be there if the resource's own was deleted. */
-    private static Map<String, String> own(ConfigResource resource, Config config) {
+    /** Returns the throttle configs that are set dynamically on the resource itself, without inherited or static values. */
+    private static Map<String, String> ownThrottleConfigs(ConfigResource resource, Config config) {
         Map<String, String> values = new HashMap<>();
         for (ConfigEntry entry : config.entries()) {
             if (KEYS.contains(entry.name()) && entry.value() != null && entry.source() == source(resource)) {

@@ -6,35 +6,38 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One config that a lease holds: the part of the others in it, which is what the config goes back to, and what the lease
- * has made of it.
+ * One throttle config that a {@link ThrottleLease} manages. Other clients may write the same config, so the lease tracks two values: the
+ * base value, which the config would have without the lease and to which it is restored, and the value that the lease wrote last.
+ *
+ * <p>A config is <em>owed</em> while the journal has its pre-image (the base value) and does not yet record it as restored. An empty
+ * {@code Optional} as a value means that the config is unset.
  */
 abstract class HeldConfig {
     private final ConfigResource resource;
     private final String key;
-    private Optional<String> others;
-    private Optional<String> journalled;
-    private Optional<String> original;
+    private Optional<String> baseValue;
+    private Optional<String> journalledBaseValue;
+    private Optional<String> originalBaseValue;
     private boolean owed;
     private Optional<String> written;
     private boolean writtenIsKnown;
-    private boolean seen;
-    private int reverted;
+    private boolean writeConfirmed;
+    private int timesReverted;
 
-    /** What one look at the config found. */
+    /** The result of one read. {@code isReverted} means that another client has undone a write that the previous read had confirmed. */
     record Look(Optional<String> value, boolean isReverted) {}
 
-    HeldConfig(ConfigResource resource, String key, Optional<String> others) {
+    HeldConfig(ConfigResource resource, String key, Optional<String> baseValue) {
         this.resource = resource;
         this.key = key;
-        this.others = others;
-        this.journalled = others;
-        this.original = others;
-        this.written = others;
+        this.baseValue = baseValue;
+        this.journalledBaseValue = baseValue;
+        this.originalBaseValue = baseValue;
+        this.written = baseValue;
         this.writtenIsKnown = true;
     }
 
-    /** Continues where an earlier process ended: what it has written, and whether, is not known. */
+    /** Marks the config as owed by an earlier lease of the plan, whose last write is unknown. */
     final void resume() {
         owed = true;
         writtenIsKnown = false;
@@ -48,31 +51,35 @@ abstract class HeldConfig {
         return key;
     }
 
-    /** What the config is without us. */
+    /** The value that the config would have without the lease. */
     final Optional<String> others() {
-        return others;
+        return baseValue;
     }
 
-    /** Takes in what the config is now. */
+    /**
+     * Takes in a value that was read from the cluster: updates the base value, and checks whether the lease's last write is still in place.
+     */
     final Look look(Optional<String> current) {
-        others = othersIn(others, current);
-        boolean isReverted = seen && !keeps(current, written);
-        seen = owed && writtenIsKnown && same(current, written);
+        baseValue = othersIn(baseValue, current);
+        boolean isReverted = writeConfirmed && !keeps(current, written);
+        writeConfirmed = owed && writtenIsKnown && same(current, written);
         if (isReverted) {
-            reverted++;
+            timesReverted++;
         }
         return new Look(current, isReverted);
     }
 
-    /** Returns the part of the others in a value that is theirs, ours, or made by both. */
+    /**
+     * Returns the base value within {@code current}, which the lease, other clients or both may have written. {@code before} is the
+     * previous base value.
+     */
     abstract Optional<String> othersIn(Optional<String> before, Optional<String> current);
 
-    /** Tells whether a value still does all that another one did. */
+    /** Whether {@code current} still has all the effect of the value that the lease wrote last. */
     boolean keeps(Optional<String> current, Optional<String> last) {
         return current.equals(last);
     }
 
-    /** Tells whether two values do the same. */
     boolean same(Optional<String> one, Optional<String> other) {
         return one.equals(other);
     }
@@ -81,70 +88,72 @@ abstract class HeldConfig {
     abstract Optional<String> wanted();
 
     /**
-     * Tells whether the config must be written. A value that looks right is not enough if the last that we wrote was another:
-     * the one who told us may lag behind.
+     * Whether the config must be written to get {@code value}. A matching read is not enough if the lease's last write was different or has
+     * an unknown outcome, because the broker that answered may lag behind.
      */
-    final boolean needs(Optional<String> value, Look look) {
-        return !same(look.value(), value) || (owed && !(writtenIsKnown && same(written, value)));
+    final boolean needs(Optional<String> value, Look observation) {
+        return !same(observation.value(), value) || (owed && !(writtenIsKnown && same(written, value)));
     }
 
-    /** What makes a value of what was seen, one change after the other. */
-    List<ConfigChange> changes(Optional<String> value, Look look) {
+    /** Returns the changes, in order, that turn the observed value into {@code value}. */
+    List<ConfigChange> changes(Optional<String> value, Look observation) {
         return List.of(ConfigChange.to(value));
     }
 
-    /** What we may have made of it the last time; empty if that is not known. */
+    /**
+     * The value that the lease wrote last, or the initial value before any write. The outer {@code Optional} is empty if that is unknown.
+     */
     final Optional<Optional<String>> written() {
         return writtenIsKnown ? Optional.of(written) : Optional.empty();
     }
 
-    /** Tells whether the journal does not yet know what the config goes back to. */
+    /** Whether the journal lacks the current base value. */
     final boolean needsPreImage() {
-        return !owed || !journalled.equals(others);
+        return !owed || !journalledBaseValue.equals(baseValue);
     }
 
     final void journalledPreImage() {
         if (!owed) {
-            original = others;
+            originalBaseValue = baseValue;
         }
         owed = true;
-        journalled = others;
+        journalledBaseValue = baseValue;
     }
 
-    /** Tells whether somebody else has made something else of it than it was when we came. */
+    /** Whether another client has changed the base value since the lease journaled its first pre-image. */
     final boolean isOthersWish() {
-        return !others.equals(original);
+        return !baseValue.equals(originalBaseValue);
     }
 
-    /** Tells whether the journal owes the cluster this config. */
+    /** Whether the config still has to be restored. */
     final boolean isOwed() {
         return owed;
     }
 
-    /** Takes what was written. Empty after an error or no answer: it may have been written all the same. */
+    /** Records a write. {@code value} is empty after an error or a timeout, because the write may or may not have been applied. */
     final void wrote(Optional<Optional<String>> value) {
         written = value.orElse(written);
         writtenIsKnown = value.isPresent();
-        seen = false;
+        writeConfirmed = false;
     }
 
-    /** It could not be looked at, so it is not known any more whether it is as it should be. */
+    /** Records a failed read, after which the last write no longer counts as confirmed. */
     final void lostSight() {
-        seen = false;
+        writeConfirmed = false;
     }
 
     void restored() {
         owed = false;
-        seen = false;
+        writeConfirmed = false;
     }
 
-    /** How often somebody has reverted it. */
+    /** How often another client has undone the lease's write. */
     final int reverted() {
-        return reverted;
+        return timesReverted;
     }
 
-    /** Tells whether the last look found it as it should be, so that it need not be looked at each time. */
+    /** Whether the last read found the wanted value, so that the config need not be read at every renewal. */
     final boolean isSettled() {
-        return owed ? seen && same(written, wanted()) : same(others, wanted());
+        return owed ? writeConfirmed && same(written, wanted()) : same(baseValue, wanted());
     }
 }

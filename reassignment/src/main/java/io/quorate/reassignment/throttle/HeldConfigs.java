@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** All configs that a lease holds or has held, some for each topic and broker. */
+/** The configs that a {@link ThrottleLease} manages or has managed: two replica lists for each topic, and three rates for each broker. */
 final class HeldConfigs {
     private static final List<String> TOPIC_KEYS =
             List.of(ThrottleGateway.LEADER_REPLICAS, ThrottleGateway.FOLLOWER_REPLICAS);
@@ -28,7 +28,7 @@ final class HeldConfigs {
         this.rates = rates;
     }
 
-    /** Takes over what an earlier lease of the plan left, as the journal tells it. */
+    /** Loads from the journal the configs that an earlier lease of the plan has not restored, and the values that it wrote. */
     void resume(JournalSession journal) {
         for (JournalRecord.ThrottlePreImage image : JournalState.of(journal).throttlesOwed()) {
             put(image.resource(), image.key(), image.before()).resume();
@@ -37,14 +37,14 @@ final class HeldConfigs {
             if (record instanceof JournalRecord.ThrottleRate rate) {
                 rates.journalled(rate.bytesPerSecond());
             } else if (record instanceof JournalRecord.ThrottleWidened widened) {
-                list(widened.resource(), widened.key()).ifPresent(HeldList::widened);
+                findList(widened.resource(), widened.key()).ifPresent(HeldList::widened);
             } else if (record instanceof JournalRecord.ThrottleListed listed) {
-                list(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
+                findList(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
             }
         });
     }
 
-    private Optional<HeldList> list(ConfigResource resource, String key) {
+    private Optional<HeldList> findList(ConfigResource resource, String key) {
         return Optional.ofNullable(held.getOrDefault(resource, Map.of()).get(key))
                 .filter(HeldList.class::isInstance)
                 .map(HeldList.class::cast);
@@ -59,7 +59,7 @@ final class HeldConfigs {
         return config;
     }
 
-    /** Begins to watch what is not watched yet, with what it is now. */
+    /** Starts to track the resource's configs that are not tracked yet, with their current values as base values. */
     void take(ConfigResource resource, Map<String, String> current) {
         List<String> keys = resource.type() == ConfigResource.Type.TOPIC ? TOPIC_KEYS : BROKER_KEYS;
         keys.stream()
@@ -72,7 +72,7 @@ final class HeldConfigs {
         return List.copyOf(held.getOrDefault(resource, Map.of()).values());
     }
 
-    /** Tells the rates which of them are needed. */
+    /** Marks the replication rates and the log dir rates of these brokers as needed. */
     void need(Collection<Integer> replicating, Collection<Integer> movingLogDirs) {
         replicating.forEach(broker -> REPLICATION.forEach(key -> need(broker, key)));
         movingLogDirs.forEach(broker -> need(broker, ThrottleGateway.LOG_DIR_RATE));
@@ -85,7 +85,7 @@ final class HeldConfigs {
         }
     }
 
-    /** Tells every list what belongs to it now; nothing, where a topic is not named. */
+    /** Sets the lease's own entries of every tracked list. A topic that is missing from {@code listed} gets none. */
     void list(Map<String, ThrottledReplicas> listed) {
         held.forEach((resource, configs) -> configs.forEach((key, config) -> {
             if (config instanceof HeldList list) {
@@ -95,17 +95,17 @@ final class HeldConfigs {
         }));
     }
 
-    /** Returns the configs of a resource that the journal owes the cluster. */
+    /** Returns the configs of a resource that still have to be restored. */
     List<HeldConfig> owed(ConfigResource resource) {
         return of(resource).stream().filter(HeldConfig::isOwed).toList();
     }
 
-    /** Returns the resources with configs that the journal owes the cluster. */
+    /** Returns the resources with configs that still have to be restored. */
     Collection<ConfigResource> owed() {
         return held.keySet().stream().filter(any -> !owed(any).isEmpty()).toList();
     }
 
-    /** Tells whether all configs of a resource are held and were found as they should be. */
+    /** Whether the resource is tracked, and the last read found the wanted value in each of its configs. */
     boolean isSettled(ConfigResource resource) {
         Map<String, HeldConfig> configs = held.getOrDefault(resource, Map.of());
         return !configs.isEmpty() && configs.values().stream().allMatch(HeldConfig::isSettled);

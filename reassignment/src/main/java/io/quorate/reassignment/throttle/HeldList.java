@@ -11,35 +11,38 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The throttled replicas of a topic, as senders or as receivers. */
+/**
+ * A topic's {@code leader.replication.throttled.replicas} or {@code follower.replication.throttled.replicas}. The wanted value is the base
+ * value plus the lease's own entries, or {@code *} if that list would be too long, which is called widening.
+ */
 final class HeldList extends HeldConfig {
-    private final ListedEver ever = new ListedEver();
+    private final ListedEver everListed = new ListedEver();
     private SortedSet<Replica> own = new TreeSet<>();
     private boolean widened;
 
-    HeldList(ConfigResource topic, String key, Optional<String> others) {
-        super(topic, key, others);
+    HeldList(ConfigResource topic, String key, Optional<String> baseValue) {
+        super(topic, key, baseValue);
     }
 
     void list(SortedSet<Replica> replicas) {
         own = replicas;
     }
 
-    /** Returns what a list is going to hold for the first time; nothing, while it is no list. */
+    /** Returns the lease's entries that the journal does not have yet; none while the wanted value is {@code *}. */
     List<Replica> news() {
         if (ReplicaList.isAll(wanted())) {
             return List.of();
         }
         return own.stream()
-                .filter(replica -> !ever.contains(replica.toString()))
+                .filter(replica -> !everListed.contains(replica.toString()))
                 .toList();
     }
 
-    /** From now on these entries are ours wherever they turn up, unless somebody else had listed them before. */
+    /** Counts these entries as the lease's own in every later read, unless the base value already has them. */
     void remember(String replicas) {
         for (String entry : ReplicaList.entries(Optional.of(replicas))) {
             int colon = entry.indexOf(':');
-            ever.add(Integer.parseInt(entry.substring(0, colon)), Integer.parseInt(entry.substring(colon + 1)));
+            everListed.add(Integer.parseInt(entry.substring(0, colon)), Integer.parseInt(entry.substring(colon + 1)));
         }
     }
 
@@ -49,7 +52,7 @@ final class HeldList extends HeldConfig {
 
     @Override
     Optional<String> othersIn(Optional<String> before, Optional<String> current) {
-        return ReplicaList.others(before, current, ever, widened);
+        return ReplicaList.others(before, current, everListed, widened);
     }
 
     @Override
@@ -64,35 +67,35 @@ final class HeldList extends HeldConfig {
     }
 
     /**
-     * Entries of ours are added and taken away one by one, so that what others add since the look stays. Only {@code *} cannot
-     * be made or undone so, and a list that nobody had set is deleted: what somebody adds to that in the moment between the
-     * look and the deletion is lost.
+     * Subtracts and appends the lease's own entries, so that entries that other clients have added since the read survive. The whole value
+     * is replaced only if the list is to be deleted, if {@code *} is involved, or if a change is too long for a request. An entry that
+     * another client adds between the read and such a write is lost.
      */
     @Override
-    List<ConfigChange> changes(Optional<String> value, Look look) {
-        if (value.isEmpty() || widened || ReplicaList.isAll(value) || ReplicaList.isAll(look.value())) {
-            return super.changes(value, look);
+    List<ConfigChange> changes(Optional<String> value, Look observation) {
+        if (value.isEmpty() || widened || ReplicaList.isAll(value) || ReplicaList.isAll(observation.value())) {
+            return super.changes(value, observation);
         }
         Set<String> wanted = ReplicaList.entries(value);
-        Set<String> seen = ReplicaList.entries(look.value());
+        Set<String> seen = ReplicaList.entries(observation.value());
 
-        // First what goes: the list is never longer than it should be.
-        Set<String> away = new LinkedHashSet<>(seen);
-        // What was written last may be there though it was not seen; if that is not known, all that was ever written
-        // may.
-        away.addAll(written().map(ReplicaList::entries).orElseGet(ever::entries));
-        away.removeAll(wanted);
-        away.removeIf(entry -> !ever.contains(entry));
+        // Subtract first, so that the list never grows longer than it should be.
+        Set<String> toSubtract = new LinkedHashSet<>(seen);
+        // The last write may be in the list although the read missed it. If that write is unknown, any entry that the
+        // lease has ever written may be there.
+        toSubtract.addAll(written().map(ReplicaList::entries).orElseGet(everListed::entries));
+        toSubtract.removeAll(wanted);
+        toSubtract.removeIf(entry -> !everListed.contains(entry));
 
-        // Who told us may lag behind: what may be missing is added once more, which does no harm.
-        Set<String> missing = new LinkedHashSet<>(wanted);
-        missing.removeAll(ReplicaList.entries(others()));
+        // The broker that answered may lag behind, so append all own entries again. Appending is idempotent.
+        Set<String> toAppend = new LinkedHashSet<>(wanted);
+        toAppend.removeAll(ReplicaList.entries(others()));
         List<ConfigChange> changes =
-                new ArrayList<>(List.of(ConfigChange.subtract(away), ConfigChange.append(missing)));
+                new ArrayList<>(List.of(ConfigChange.subtract(toSubtract), ConfigChange.append(toAppend)));
         changes.removeIf(change -> change.value().isEmpty());
         return changes.stream().allMatch(change -> change.length() < ThrottleGateway.LONGEST_VALUE)
                 ? changes
-                : super.changes(value, look);
+                : super.changes(value, observation);
     }
 
     @Override
@@ -100,7 +103,7 @@ final class HeldList extends HeldConfig {
         return ReplicaList.merged(others(), own);
     }
 
-    /** Tells whether all replicas of the topic must be throttled because of us, and the journal does not know it. */
+    /** Whether the lease's entries make the list so long that it becomes {@code *}, and the journal does not record that yet. */
     boolean needsWidening() {
         return !widened && !ReplicaList.isAll(others()) && ReplicaList.isAll(wanted());
     }

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The rate of a broker, for sending, for receiving or for copying between its log dirs. */
+/**
+ * One throttle rate of a broker: for sending, for receiving, or for copying between its log dirs. A value counts as the lease's own if it
+ * equals any rate that the plan has journaled.
+ */
 final class HeldRate extends HeldConfig {
     private final Rates rates;
     private boolean needed;
@@ -42,8 +45,8 @@ final class HeldRate extends HeldConfig {
         }
     }
 
-    HeldRate(ConfigResource broker, String key, Optional<String> others, Rates rates) {
-        super(broker, key, others);
+    HeldRate(ConfigResource broker, String key, Optional<String> baseValue, Rates rates) {
+        super(broker, key, baseValue);
         this.rates = rates;
     }
 
@@ -52,7 +55,7 @@ final class HeldRate extends HeldConfig {
         return current.filter(rates::isOurs).isPresent() ? before : current;
     }
 
-    /** Something is going to be copied that it is for. It stays until all is over. */
+    /** Marks the rate as needed for a copy. It then stays set until the lease restores it. */
     void need() {
         needed = true;
     }

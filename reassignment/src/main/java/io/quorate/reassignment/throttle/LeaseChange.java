@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** One round of changes: first into the journal, then on the cluster. */
+/**
+ * Collects the config changes of one renewal or release of a {@link ThrottleLease}. Appends their records to the journal first, and then
+ * writes them to the cluster.
+ */
 final class LeaseChange {
     private final ThrottleGateway gateway;
     private final JournalSession journal;
@@ -25,7 +28,7 @@ final class LeaseChange {
 
     private final List<Runnable> whenJournalled = new ArrayList<>();
     private final Map<HeldConfig, Optional<String>> values = new LinkedHashMap<>();
-    /** A request takes one change of a config, so there are as many rounds as a config needs: two at most. */
+    /** A request allows one change per config, and a list may need a subtraction and an append, so there are up to two rounds. */
     private final List<Map<ConfigResource, Map<String, ConfigChange>>> rounds =
             List.of(new LinkedHashMap<>(), new LinkedHashMap<>());
 
@@ -42,8 +45,8 @@ final class LeaseChange {
         this.journal = journal;
     }
 
-    void set(HeldConfig config, Optional<String> value, HeldConfig.Look look) {
-        List<ConfigChange> changes = config.changes(value, look);
+    void set(HeldConfig config, Optional<String> value, HeldConfig.Look observation) {
+        List<ConfigChange> changes = config.changes(value, observation);
         for (int round = 0; round < changes.size(); round++) {
             rounds.get(round)
                     .computeIfAbsent(config.resource(), any -> new LinkedHashMap<>())
@@ -52,8 +55,8 @@ final class LeaseChange {
         values.put(config, value);
     }
 
-    /** The same, with what a crash would have to know. */
-    void hold(HeldConfig config, Optional<String> value, HeldConfig.Look look, Rates rates) {
+    /** Adds a write, and the journal records that are needed to undo it after a crash. */
+    void hold(HeldConfig config, Optional<String> value, HeldConfig.Look observation, Rates rates) {
         if (config instanceof HeldRate && rates.isNew() && !announcesRate) {
             announcesRate = true;
             long rate = rates.current().bytesPerSecond();
@@ -79,13 +82,13 @@ final class LeaseChange {
                 whenJournalled.add(list::widened);
             }
         }
-        set(config, value, look);
+        set(config, value, observation);
     }
 
     /**
-     * Does it.
+     * Journals the records, then writes the configs. A first write that was certainly not applied is journaled as restored.
      *
-     * @return what was refused or got no answer
+     * @return the error of each resource whose write was refused or got no answer
      */
     Map<ConfigResource, KafkaException> apply() {
         if (!records.isEmpty()) {
@@ -131,7 +134,7 @@ final class LeaseChange {
         }
     }
 
-    /** Tells the journal that configs are what they were. */
+    /** Journals that the configs have their base values again, and marks them as no longer owed. */
     static void restored(JournalSession journal, List<HeldConfig> configs) {
         if (!configs.isEmpty()) {
             journal.append(configs.stream()

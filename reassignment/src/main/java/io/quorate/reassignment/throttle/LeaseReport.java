@@ -10,7 +10,9 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What a lease tells about itself: each trouble once when it begins and once when it ends. */
+/**
+ * Builds the {@link ThrottleStatus} of each call of a lease. A resource's failure causes one event when it begins, and one when it ends.
+ */
 final class LeaseReport {
 
     private Map<ConfigResource, String> before = new LinkedHashMap<>();
@@ -29,7 +31,10 @@ final class LeaseReport {
         events.add(event);
     }
 
-    /** An offline broker that is no longer needed has not recovered. */
+    /**
+     * Returns the status of this call, and resets the report for the next one. An offline broker that is merely no longer needed does not
+     * count as recovered.
+     */
     ThrottleStatus status(Predicate<ConfigResource> isOffline) {
         missing.forEach((resource, why) -> {
             if (!before.containsKey(resource)) {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The replicas that a plan has ever listed in a config of a topic. What a broker tells may be a moment old, so an entry of
- * ours that is not needed any more can turn up again; it is ours all the same.
+ * Every replica that a plan has ever added to one throttled replica list. A broker's answer may be outdated, so an entry that the lease has
+ * removed can show up in a later read, and must still be recognized as the lease's own.
  */
 final class ListedEver {
     private final Map<Integer, BitSet> partitionsByBroker = new HashMap<>();
@@ -26,7 +26,7 @@ final class ListedEver {
         return entries;
     }
 
-    /** Tells whether an entry of a list is one of these, as text because others may write what they like. */
+    /** Takes the entry as text, because other clients may write entries that are not {@code partition:broker}. */
     boolean contains(String entry) {
         int colon = entry.indexOf(':');
         try {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 
-/** What becomes of a list of throttled replicas that several parties write into. */
+/** Splits and merges the value of a throttled replica list, which both the lease and other clients may write. */
 final class ReplicaList {
     static final String ALL = "*";
 
@@ -33,13 +33,13 @@ final class ReplicaList {
     }
 
     /**
-     * Returns the part of the others in a list.
+     * Returns the base value of a list: the part that belongs to other clients.
      *
-     * @param before their part when it was looked at last
+     * @param before the base value at the previous read
      * @param current the list as it is now
-     * @param ours what may be ours in it; what is in {@code before} is theirs all the same
-     * @param widened whether a {@code *} in it is ours
-     * @return what would be there without us, in their words where they have changed nothing
+     * @param ours the entries that the lease has ever added; those that are also in {@code before} belong to the base value
+     * @param widened whether a {@code *} in the list was written by the lease
+     * @return the value without the lease's entries; exactly {@code before} if the other entries are unchanged
      */
     static Optional<String> others(
             Optional<String> before, Optional<String> current, ListedEver ours, boolean widened) {
@@ -56,23 +56,23 @@ final class ReplicaList {
     }
 
     /**
-     * Returns the list for everybody.
+     * Returns the base value with the lease's entries added.
      *
-     * @param others their part
-     * @param own ours
-     * @return theirs untouched if we add nothing; {@link #ALL} if it would be too long
+     * @param baseValue the base value
+     * @param own the lease's entries
+     * @return the unchanged base value if nothing is added; {@link #ALL} if the list would be too long
      */
-    static Optional<String> merged(Optional<String> others, SortedSet<Replica> own) {
-        if (isAll(others)) {
-            return others;
+    static Optional<String> merged(Optional<String> baseValue, SortedSet<Replica> own) {
+        if (isAll(baseValue)) {
+            return baseValue;
         }
-        Set<String> entries = entries(others);
+        Set<String> entries = entries(baseValue);
         boolean added = false;
         for (Replica replica : own) {
             added |= entries.add(replica.toString());
         }
         if (!added) {
-            return others;
+            return baseValue;
         }
         String list = String.join(",", entries);
         return Optional.of(list.length() > LONGEST ? ALL : list);

@@ -52,7 +52,7 @@ public interface ThrottleGateway {
             failed = inOrder(failed);
         }
 
-        /** Their hash codes differ from process to process. */
+        /** Sorts by resource, because the hash codes of resources differ from process to process. */
         private static <V> Map<ConfigResource, V> inOrder(Map<ConfigResource, V> values) {
             SortedMap<ConfigResource, V> copy =
                     new TreeMap<>(Comparator.comparing(ConfigResource::type).thenComparing(ConfigResource::name));

@@ -108,7 +108,7 @@ public final class ThrottleJanitor {
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
-        ClusterState state = withClaims.apply(look(Set.of(Section.TOPICS, Section.REASSIGNMENTS)));
+        ClusterState state = withClaims.apply(observeCluster(Set.of(Section.TOPICS, Section.REASSIGNMENTS)));
         List<Gap> gaps = new ArrayList<>();
         gaps.addAll(state.brokers().gaps());
         gaps.addAll(state.topics().gaps());
@@ -142,7 +142,10 @@ public final class ThrottleJanitor {
         return ThrottleReport.of(reading.found(), ongoing, movingLogDirs(online, reading.found(), gaps), gaps);
     }
 
-    /** The brokers that move replicas between their log dirs, or may: those that do not tell. Asked only if there is a rate. */
+    /**
+     * Returns the brokers that may be moving replicas between their log dirs, including those that do not answer, for which it adds gaps.
+     * The brokers are asked only if a log dir rate is set anywhere; otherwise all online brokers are returned.
+     */
     private Set<Integer> movingLogDirs(
             Set<Integer> online, Map<ConfigResource, Map<String, String>> found, List<Gap> gaps) {
         Set<Integer> moving = new HashSet<>(online);
@@ -233,7 +236,10 @@ public final class ThrottleJanitor {
         };
     }
 
-    /** Of a list that somebody needs in part, only what nobody needs is taken away: they may add to it in this moment. */
+    /**
+     * Deletes the config, unless a reassignment still needs a part of the list. Then only the other entries are subtracted, because the
+     * list's owner may be adding entries at the same time.
+     */
     private static ConfigChange change(LeftThrottle left) {
         if (left.keep().isEmpty()) {
             return ConfigChange.delete();
@@ -253,7 +259,7 @@ public final class ThrottleJanitor {
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if a run is still using the journal; nothing was changed
      */
     public Map<String, ThrottleStatus> restore(ReassignmentJournal journal) {
-        ClusterState state = look(Set.of());
+        ClusterState state = observeCluster(Set.of());
         Map<String, ThrottleStatus> restored = new LinkedHashMap<>();
         for (String plan : journal.unfinished(state.clusterId())) {
             try (JournalSession session = journal.open(state.clusterId(), plan)) {
@@ -267,7 +273,7 @@ public final class ThrottleJanitor {
         return restored;
     }
 
-    private ClusterState look(Set<Section> sections) {
+    private ClusterState observeCluster(Set<Section> sections) {
         var observer = ClusterObserver.builder(admin).callTimeout(callTimeout);
         return (assumesVisible ? observer.assumeAllTopicsVisible() : observer)
                 .sections(sections)

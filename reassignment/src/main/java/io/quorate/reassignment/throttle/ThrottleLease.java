@@ -42,8 +42,8 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class ThrottleLease {
     private static final DataRate LOWEST = DataRate.ofMegabytesPerSecond(1);
 
-    /** So many of those that were right at the last look are looked at again in one renewal, the others in their turn. */
-    private static final int SETTLED_IN_ONE_LOOK = 100;
+    /** How many settled resources, whose configs were correct at the last read, one renewal reads again. They take turns. */
+    private static final int MAX_SETTLED_PER_READ = 100;
 
     private final ThrottleGateway gateway;
     private final JournalSession journal;
@@ -51,7 +51,7 @@ public final class ThrottleLease {
     private final Rates rates;
     private final HeldConfigs configs;
     private final LeaseReport report = new LeaseReport();
-    private final Set<ConfigResource> turn = new LinkedHashSet<>();
+    private final Set<ConfigResource> settledRotation = new LinkedHashSet<>();
     private List<InFlightMove> moves = List.of();
     private Set<Integer> movingLogDirs = Set.of();
     private Set<Integer> online = Set.of();
@@ -135,39 +135,40 @@ public final class ThrottleLease {
                 .forEach(id -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id))));
         movingLogDirs.forEach(id -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id))));
         resources.addAll(configs.owed());
-        // Those that are held already: whether they are settled depends on what they should be now.
+        // Update the wanted values before the read, because they decide which resources count as settled. The update is
+        // repeated after the read, for the configs that were not tracked before.
         configs.list(listed);
         configs.need(ThrottledReplicas.brokers(moves), movingLogDirs);
-        Reading reading = gateway.read(inTurn(reachable(resources)));
+        Reading reading = gateway.read(nextResourcesToRead(skipAndReportOffline(resources)));
         LeaseChange change = new LeaseChange(gateway, journal);
         reading.found().forEach(configs::take);
         configs.list(listed);
         configs.need(ThrottledReplicas.brokers(moves), movingLogDirs);
-        reading.found().forEach((resource, current) -> hold(resource, current, change));
-        unread(reading, listed.keySet());
+        reading.found().forEach((resource, current) -> addNeededWrites(resource, current, change));
+        handleFailedReads(reading, listed.keySet());
         report.missing(change.apply());
         return report.status(this::isOffline);
     }
 
-    private void hold(ConfigResource resource, Map<String, String> current, LeaseChange change) {
+    private void addNeededWrites(ConfigResource resource, Map<String, String> current, LeaseChange change) {
         for (HeldConfig config : configs.of(resource)) {
             String key = config.key();
-            HeldConfig.Look look = config.look(Optional.ofNullable(current.get(key)));
+            HeldConfig.Look observation = config.look(Optional.ofNullable(current.get(key)));
             Optional<String> wanted = config.wanted();
-            if (look.isReverted()) {
-                report.happened(new ThrottleEvent.Reasserted(resource, key, look.value(), config.reverted()));
+            if (observation.isReverted()) {
+                report.happened(new ThrottleEvent.Reasserted(resource, key, observation.value(), config.reverted()));
             }
-            if (config.needs(wanted, look)) {
+            if (config.needs(wanted, observation)) {
                 if (config instanceof HeldList list && list.needsWidening()) {
                     report.happened(new ThrottleEvent.Widened(resource, key, list.size()));
                 }
-                change.hold(config, wanted, look, rates);
+                change.hold(config, wanted, observation, rates);
             }
         }
     }
 
-    /** A topic that is gone has no throttle any more; anything else that does not answer is tried again. */
-    private void unread(Reading reading, Set<String> needed) {
+    /** A deleted topic that no move needs is journaled as restored. Any other failed read is reported, and tried again by the next call. */
+    private void handleFailedReads(Reading reading, Set<String> needed) {
         reading.failed().forEach((resource, error) -> {
             if (AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND && !needed.contains(resource.name())) {
                 LeaseChange.restored(journal, configs.owed(resource));
@@ -182,7 +183,7 @@ public final class ThrottleLease {
         return resource.type() == ConfigResource.Type.BROKER && !online.contains(Integer.valueOf(resource.name()));
     }
 
-    private List<ConfigResource> reachable(Collection<ConfigResource> resources) {
+    private List<ConfigResource> skipAndReportOffline(Collection<ConfigResource> resources) {
         List<ConfigResource> reachable = new ArrayList<>();
         for (ConfigResource resource : resources) {
             if (isOffline(resource)) {
@@ -194,22 +195,25 @@ public final class ThrottleLease {
         return reachable;
     }
 
-    /** Leaves out what was right the last time and has not its turn, so that a big cluster is not read whole at each poll. */
-    private List<ConfigResource> inTurn(List<ConfigResource> resources) {
-        Set<ConfigResource> look = new LinkedHashSet<>(resources);
+    /**
+     * Returns all unsettled resources and the next few settled ones in rotation, so that a renewal does not read the whole of a large
+     * cluster.
+     */
+    private List<ConfigResource> nextResourcesToRead(List<ConfigResource> resources) {
+        Set<ConfigResource> toRead = new LinkedHashSet<>(resources);
         Set<ConfigResource> settled = new LinkedHashSet<>(resources);
         settled.removeIf(resource -> !configs.isSettled(resource));
-        look.removeAll(settled);
-        turn.retainAll(settled);
-        settled.removeAll(turn);
-        turn.addAll(settled);
-        for (int i = Math.min(turn.size(), SETTLED_IN_ONE_LOOK); i > 0; i--) {
-            ConfigResource next = turn.iterator().next();
-            turn.remove(next);
-            turn.add(next);
-            look.add(next);
+        toRead.removeAll(settled);
+        settledRotation.retainAll(settled);
+        settled.removeAll(settledRotation);
+        settledRotation.addAll(settled);
+        for (int i = Math.min(settledRotation.size(), MAX_SETTLED_PER_READ); i > 0; i--) {
+            ConfigResource next = settledRotation.iterator().next();
+            settledRotation.remove(next);
+            settledRotation.add(next);
+            toRead.add(next);
         }
-        return List.copyOf(look);
+        return List.copyOf(toRead);
     }
 
     /**
@@ -221,7 +225,7 @@ public final class ThrottleLease {
      * @throws JournalException if the rate could not be written to the journal; the rate on the brokers was not changed
      */
     public synchronized ThrottleStatus changeRate(DataRate rate) {
-        rates.change(atLeast(lowest, rate));
+        rates.change(requireAtLeast(lowest, rate));
         return taken ? renew() : new ThrottleStatus(Map.of(), List.of());
     }
 
@@ -253,19 +257,19 @@ public final class ThrottleLease {
         taken = false;
         online = Set.copyOf(onlineBrokers);
         configs.list(new TreeMap<>());
-        Reading reading = gateway.read(reachable(configs.owed()));
+        Reading reading = gateway.read(skipAndReportOffline(configs.owed()));
         LeaseChange change = new LeaseChange(gateway, journal);
         List<HeldConfig> restored = new ArrayList<>();
         reading.found().forEach((resource, current) -> {
             for (HeldConfig config : configs.owed(resource)) {
-                HeldConfig.Look look = config.look(Optional.ofNullable(current.get(config.key())));
-                if (config.needs(config.others(), look)) {
-                    change.set(config, config.others(), look);
+                HeldConfig.Look observation = config.look(Optional.ofNullable(current.get(config.key())));
+                if (config.needs(config.others(), observation)) {
+                    change.set(config, config.others(), observation);
                 }
                 restored.add(config);
             }
         });
-        unread(reading, Set.of());
+        handleFailedReads(reading, Set.of());
         Map<ConfigResource, KafkaException> failed = change.apply();
         report.missing(failed);
         restored.removeIf(config -> failed.containsKey(config.resource()));
@@ -278,7 +282,7 @@ public final class ThrottleLease {
     }
 
     @CanIgnoreReturnValue
-    private static DataRate atLeast(DataRate lowest, DataRate rate) {
+    private static DataRate requireAtLeast(DataRate lowest, DataRate rate) {
         if (rate.compareTo(lowest) < 0) {
             throw new IllegalArgumentException("Throttle " + rate + " is below the minimum of " + lowest
                     + ": a replica never catches up below the write rate times the replication factor. Use a higher rate, or"
@@ -320,7 +324,7 @@ public final class ThrottleLease {
          * @throws IllegalArgumentException if the rate is below the minimum set by {@link #lowestRate}
          */
         public ThrottleLease build() {
-            atLeast(lowest, rate);
+            requireAtLeast(lowest, rate);
             return new ThrottleLease(this);
         }
     }

@@ -69,7 +69,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         return new ThrottleReport(left, gaps);
     }
 
-    /** A default of the cluster is needed by any broker that is at it. */
+    /** The cluster default, whose name is empty, is needed while any broker is busy. */
     private static boolean isNeeded(String broker, Set<Integer> busy) {
         return broker.isEmpty() ? !busy.isEmpty() : busy.contains(Integer.valueOf(broker));
     }

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 /**
  * The replicas of one topic that are throttled while its partitions move.
  *
- * @param leaders those that may send: who has the partition already
- * @param followers those that fetch: who gets it. Nobody else, because a throttled replica that falls out of the ISR for
+ * @param leaders the replicas that may send, because they already have the partition
+ * @param followers only the new replicas, because a throttled replica that falls out of the ISR for
  *     another reason has to catch up at the rate of the throttle.
  */
 record ThrottledReplicas(SortedSet<Replica> leaders, SortedSet<Replica> followers) {
