@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * Chooses which moves start now. Pure: the same candidates and traffic give the same choice.
  *
  * <ol>
- *   <li>Repairs before others, what is under-replicated last.
- *   <li>Among those, of the pairs of brokers that copy (leader to new replica) the one that is least busy, so that work is
+ *   <li>By {@link Urgency}: repairs first, and under-replicated partitions last.
+ *   <li>Within one urgency, the move whose leader and receivers are least busy, so that work is
  *       spread and no broker is a hot spot.
  *   <li>Among those, the order in which the candidates came.
  * </ol>
@@ -27,9 +27,9 @@ public final class Admission {
     public enum Urgency {
         /** The partition is at or under its min ISR and has a replica on a broker that is gone. */
         REPAIR,
-        /** Nothing is wrong with it. */
+        /** The partition is neither of the other two cases. */
         USUAL,
-        /** It is out of sync without having lost a broker: it catches up already, and is not to be disturbed. */
+        /** The partition is under-replicated without having lost a broker. It is already catching up, and should not be disturbed. */
         UNDER_REPLICATED
     }
 
@@ -39,9 +39,9 @@ public final class Admission {
      * @param move its number in the table
      * @param before the replicas that the partition has
      * @param target the replicas to ask for
-     * @param leader who the copy comes from
+     * @param leader the broker that the copy comes from
      * @param adding the brokers that it goes to
-     * @param bytes how large the partition is; less than 0 if nobody knows
+     * @param bytes how large the partition is; negative if that is unknown
      * @param urgency how urgent it is
      */
     public record Candidate(
@@ -62,8 +62,8 @@ public final class Admission {
 
     private Admission() {}
 
-    /** Adds what it chooses to the traffic. Every candidate that {@code reserve} accepts is chosen. */
-    static List<Candidate> choose(List<Candidate> candidates, Traffic traffic, int most, Predicate<Candidate> reserve) {
+    /** Chooses up to {@code maxMoves} candidates, and adds them to the traffic. Every candidate that {@code reserve} accepts is chosen. */
+    static List<Candidate> choose(List<Candidate> candidates, Traffic traffic, int maxMoves, Predicate<Candidate> reserve) {
         List<Candidate> chosen = new ArrayList<>();
         Comparator<Pair> byLoad = Comparator.comparingDouble((Pair pair) -> traffic.load(pair.leader(), pair.adding()))
                 .thenComparingDouble(pair -> traffic.sending(pair.leader()));
@@ -75,11 +75,11 @@ public final class Admission {
                             .add(each);
                 }
             }
-            while (chosen.size() < most && !waiting.isEmpty()) {
+            while (chosen.size() < maxMoves && !waiting.isEmpty()) {
                 var least = Collections.min(waiting.entrySet(), Map.Entry.comparingByKey(byLoad));
                 Candidate next = least.getValue().poll();
                 if (next == null || !traffic.hasRoom(next.leader(), next.adding(), next.bytes())) {
-                    // What is behind a large one waits with it: it would never get its turn otherwise.
+                    // The whole queue waits for room, or a large move at its head would never get its turn.
                     waiting.remove(least.getKey());
                 } else if (reserve.test(next)) {
                     traffic.add(next.leader(), next.adding(), next.bytes());

@@ -15,10 +15,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/** Since when brokers are there, or away. Not thread-safe. */
+/**
+ * Tracks since when each broker has been online or offline, so that a run can distinguish a broker that restarts from one that is lost.
+ * {@code MoveLoop} updates it at each poll. Not thread-safe.
+ */
 public final class BrokerWatch {
-    /** Who is seen for so long is back for sure: brokers hear of each other within moments. */
-    private static final Duration BACK = Duration.ofSeconds(5);
+    /** A broker that is listed for this long is certainly back, because brokers learn of each other within moments. */
+    private static final Duration BACK_ONLINE_AFTER = Duration.ofSeconds(5);
 
     /** An absent receiver is waited for as long as its copies would take again at this rate, the lowest default throttle. */
     private static final long BYTES_PER_SECOND = 1_000_000;
@@ -29,7 +32,7 @@ public final class BrokerWatch {
     /** A longer time between two polls counts as this much, because a broker may have been back meanwhile. */
     private static final Duration MAX_GAP = Duration.ofMinutes(2);
 
-    private final Map<Integer, Long> since = new HashMap<>();
+    private final Map<Integer, Long> changedAt = new HashMap<>();
     private final Set<Integer> goneBefore;
     private final Duration grace;
     private final FailedDisks failedDisks = new FailedDisks();
@@ -37,13 +40,13 @@ public final class BrokerWatch {
     private Set<Integer> usable = Set.of();
     private Set<Integer> awaitingUncordon = Set.of();
     private Map<Integer, Long> received = Map.of();
-    private boolean looked;
+    private boolean hasPolled;
     private long now;
 
     /**
      * Begins to watch.
      *
-     * @param goneBefore those that were away already when the plan was made: for these no time passes until they are lost
+     * @param goneBefore the brokers that were already offline when the plan was made; they count as lost without a grace period
      * @param grace how long a broker may be away, as in a restart, until it is lost
      */
     public BrokerWatch(Collection<Integer> goneBefore, Duration grace) {
@@ -51,23 +54,26 @@ public final class BrokerWatch {
         this.grace = grace;
     }
 
-    /** Takes a poll, and returns the nanoseconds before it that do not count. The brokers of the first poll count as steady. */
+    /**
+     * Records the online brokers of a poll. Returns the nanoseconds by which the time since the previous poll exceeds {@link #MAX_GAP};
+     * they do not count. The brokers of the first poll count as steady, unless they were offline when the plan was made.
+     */
     @CanIgnoreReturnValue
     public long look(Set<Integer> brokers, long nanos) {
-        long gap = looked ? Math.max(0, nanos - now - MAX_GAP.toNanos()) : 0;
-        since.replaceAll((node, time) -> time + gap);
+        long gap = hasPolled ? Math.max(0, nanos - now - MAX_GAP.toNanos()) : 0;
+        changedAt.replaceAll((node, time) -> time + gap);
         now = nanos;
         Set<Integer> changed = new HashSet<>(brokers);
         changed.removeAll(online);
         online.stream().filter(node -> !brokers.contains(node)).forEach(changed::add);
-        if (!looked) {
+        if (!hasPolled) {
             changed.retainAll(goneBefore);
         }
-        changed.forEach(node -> since.put(node, nanos));
-        looked = true;
+        changed.forEach(node -> changedAt.put(node, nanos));
+        hasPolled = true;
         online = Set.copyOf(brokers);
-        // A look may come from a broker that has not heard yet who is gone.
-        goneBefore.removeIf(node -> isSteady(node, BACK));
+        // One poll is not enough: it may come from a broker whose metadata still lists an offline one.
+        goneBefore.removeIf(node -> isSteady(node, BACK_ONLINE_AFTER));
         return gap;
     }
 
@@ -97,12 +103,15 @@ public final class BrokerWatch {
                 Math.min(received.getOrDefault(node, 0L) / BYTES_PER_SECOND, MAX_EXTRA_GRACE.toSeconds()));
     }
 
-    /** Returns those that the last look has shown. */
+    /** Returns the brokers that were online at the last poll. */
     public Set<Integer> online() {
         return online;
     }
 
-    /** Returns those that have been away for longer than a restart takes. One that was never seen is so from now on. */
+    /**
+     * Returns those of the brokers that have been offline for their grace period, or since before the plan. For a broker that no poll has
+     * listed, the first call starts the grace period.
+     */
     public Set<Integer> lost(Collection<Integer> brokers) {
         return awayFor(Duration.ZERO, brokers);
     }
@@ -113,7 +122,7 @@ public final class BrokerWatch {
         for (int node : brokers) {
             if (!online.contains(node)
                     && (goneBefore.contains(node)
-                            || now - since.computeIfAbsent(node, id -> now)
+                            || now - changedAt.computeIfAbsent(node, id -> now)
                                     >= Math.max(time.toNanos(), grace(node).toNanos()))) {
                 lost.add(node);
             }
@@ -125,7 +134,10 @@ public final class BrokerWatch {
         return failedDisks;
     }
 
-    /** Whether a partition lacks only replicas on lost brokers or failed disks, or only those could lead it. No wait helps it then. */
+    /**
+     * Whether waiting cannot heal a partition: all its out-of-sync replicas (all replicas, if the ISR is full) are on lost brokers or
+     * failed disks, or it is offline and all replicas that could lead it are.
+     */
     public boolean waitsForTheLost(TopicPartition name, Partition partition) {
         Set<Integer> gone = lost(partition.replicas());
         gone.addAll(failedDisks.lostReplicas(name, partition));
@@ -141,6 +153,6 @@ public final class BrokerWatch {
     }
 
     boolean isSteady(int node, Duration time) {
-        return online.contains(node) && (!since.containsKey(node) || now - since.get(node) >= time.toNanos());
+        return online.contains(node) && (!changedAt.containsKey(node) || now - changedAt.get(node) >= time.toNanos());
     }
 }

@@ -30,6 +30,7 @@ public final class DiskLedger {
     private final Function<LogDir, DiskSpace> spaceOf;
     private final Map<Place, Long> toCome = new HashMap<>();
     private final Map<Place, Long> largest = new HashMap<>();
+    /** The number of copies on each broker that have written nothing yet. */
     private final Map<Integer, Integer> uncreated = new HashMap<>();
 
     /** Where a copy goes. The log dir is empty while the broker has yet to choose it. */
@@ -123,15 +124,19 @@ public final class DiskLedger {
 
     /** Returns the {@link #refusal} if it is for lack of space. */
     Optional<String> shortage(Copy copy) {
-        return check(copy, DiskSpace::fits);
+        return findShortage(copy, DiskSpace::fits);
     }
 
     /** Returns why a running copy no longer fits. */
     public Optional<String> overflow(Copy copy) {
-        return check(copy, DiskSpace::stillFits);
+        return findShortage(copy, DiskSpace::stillFits);
     }
 
-    private Optional<String> check(Copy copy, Rule rule) {
+    /**
+     * Applies the rule to each working log dir that the copy may end up in, and describes the first that lacks space. Copies without a log
+     * dir count against every log dir that their broker may choose.
+     */
+    private Optional<String> findShortage(Copy copy, Rule rule) {
         if (copy.size() == 0) {
             return Optional.empty();
         }
@@ -144,6 +149,8 @@ public final class DiskLedger {
                 .toList();
         for (LogDir dir : own) {
             Place here = new Place(broker, Optional.of(dir.path()));
+            // The broker takes the log dir with the fewest replicas, so this one's turn comes only if the pending
+            // copies are enough to bring the others up to its count.
             boolean mayBeChosen = (allCordoned || !dir.cordoned())
                     && DiskSpace.placedBefore(dir.sizes().size(), open) <= uncreated.getOrDefault(broker, 0);
             List<Place> places = mayBeChosen ? List.of(here, anywhere) : List.of(here);
@@ -152,16 +159,16 @@ public final class DiskLedger {
             }
             long bytes = copy.remaining();
             long share = planned.getOrDefault(here, 0L) + planned.getOrDefault(anywhere, 0L) / own.size();
-            long one = Math.max(copy.size(), share / PART_OF_PLAN);
+            long reserveFor = Math.max(copy.size(), share / PART_OF_PLAN);
             for (Place place : places) {
                 bytes += toCome.getOrDefault(place, 0L);
-                one = Math.max(one, largest.getOrDefault(place, 0L));
+                reserveFor = Math.max(reserveFor, largest.getOrDefault(place, 0L));
             }
             DiskSpace space = spaceOf.apply(dir);
-            one = Math.max(one, space.minReserve());
-            if (!rule.holds(space, bytes, one)) {
+            reserveFor = Math.max(reserveFor, space.minReserve());
+            if (!rule.holds(space, bytes, reserveFor)) {
                 return Optional.of("log dir " + dir.path() + " of broker " + broker + " has " + Text.bytes(space.free())
-                        + " free, but needs " + Text.bytes(space.needed(bytes, one)) + " for " + Text.bytes(bytes)
+                        + " free, but needs " + Text.bytes(space.needed(bytes, reserveFor)) + " for " + Text.bytes(bytes)
                         + " still to copy and a reserve");
             }
         }

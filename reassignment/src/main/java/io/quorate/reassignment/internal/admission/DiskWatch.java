@@ -39,7 +39,10 @@ public final class DiskWatch {
     /** Kafka deletes a moved replica a minute late ({@code file.delete.delay.ms}), so a shorter lack of space may pass. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    /** Each new attempt counts as progress, so the stall timeout would never end them. */
+    /**
+     * How often a copy that runs out of space is tried. Each attempt counts as progress, so the stall timeout would never end them. It also
+     * limits the failed requests in a row for a broker's log dirs.
+     */
     public static final int MAX_ATTEMPTS = 3;
 
     /** In bytes per second: more than a broker is expected to write to one disk. */
@@ -55,10 +58,10 @@ public final class DiskWatch {
     private final Map<Replica, Integer> cancellations = new HashMap<>();
 
     /** The log dirs that the run, and not its plan, has chosen. */
-    private final Map<Replica, String> named = new HashMap<>();
+    private final Map<Replica, String> chosenLogDirs = new HashMap<>();
 
     /** How many requests for such log dirs have failed in a row, by broker. */
-    private final Map<Integer, Integer> namingFailures = new HashMap<>();
+    private final Map<Integer, Integer> logDirRequestFailures = new HashMap<>();
 
     private final List<String> uncancelled = new ArrayList<>();
     private Map<Integer, List<LogDir>> dirs = Map.of();
@@ -98,13 +101,16 @@ public final class DiskWatch {
             found.adding()
                     .forEach(broker -> copies.put(
                             new Replica(found.partition(), broker),
-                            requested(empty, found.partition(), leader, broker)));
+                            requestedCopy(empty, found.partition(), leader, broker)));
         }
-        return overflows(inFlight, move -> mayBeCancelled(move, view));
+        return allocateSpace(inFlight, move -> mayBeCancelled(move, view));
     }
 
-    /** The space goes to what cannot be cancelled, then to repairs, and then to the copies that are closest to their end. */
-    private List<Overflow> overflows(List<ObservedMove> inFlight, Predicate<ObservedMove> mayBeCancelled) {
+    /**
+     * Returns the copies to cancel, counts their cancellations, and keeps the others in {@link #copies}. The space goes first to copies
+     * that cannot be cancelled, then to repairs, and then to the copies that are closest to their end.
+     */
+    private List<Overflow> allocateSpace(List<ObservedMove> inFlight, Predicate<ObservedMove> mayBeCancelled) {
         record Running(ObservedMove move, boolean mayBeCancelled, Map<Replica, Copy> copies) {}
         List<Running> all = new ArrayList<>();
         for (ObservedMove move : inFlight) {
@@ -184,11 +190,14 @@ public final class DiskWatch {
             TopicPartition name = table.partition(step.move());
             step.adding()
                     .forEach(broker ->
-                            copies.put(new Replica(name, broker), requested(empty, name, step.leader(), broker)));
+                            copies.put(new Replica(name, broker), requestedCopy(empty, name, step.leader(), broker)));
         }
     }
 
-    /** Returns a new ledger of the copies under way. What was requested in vain for a move that stands still is not among them. */
+    /**
+     * Returns a new ledger of the copies under way. It first forgets the copies of {@code standing} moves, which were requested but are not
+     * running.
+     */
     DiskLedger ledger(List<ObservedMove> standing) {
         for (ObservedMove move : standing) {
             Route.without(move.route().to(), move.partition().replicas())
@@ -207,32 +216,32 @@ public final class DiskWatch {
     Copy copy(DiskLedger ledger, TopicPartition name, int leader, int broker) {
         Copy copy = ledger.copy(name, broker, plannedDir(name, broker), size(name, leader));
         // A broker remembers an earlier request until it creates the replica.
-        Optional<String> earlier = Optional.ofNullable(named.get(new Replica(name, broker)));
-        return mayName(name, broker)
+        Optional<String> earlier = Optional.ofNullable(chosenLogDirs.get(new Replica(name, broker)));
+        return mayChooseLogDir(name, broker)
                         && (earlier.isPresent() || ledger.shortage(copy).isPresent())
                 ? ledger.inLogDirWithRoom(copy, earlier).orElse(copy)
                 : copy;
     }
 
-    private boolean mayName(TopicPartition name, int broker) {
+    private boolean mayChooseLogDir(TopicPartition name, int broker) {
         return plannedDir(name, broker).isEmpty()
                 && ProgressMeter.size(dirs, broker, name) < 0
-                && namingFailures.getOrDefault(broker, 0) < MAX_ATTEMPTS;
+                && logDirRequestFailures.getOrDefault(broker, 0) < MAX_ATTEMPTS;
     }
 
     /** Adds an admitted {@link #copy} to the ledger, and keeps its log dir if the run chose it. */
     void reserve(DiskLedger ledger, TopicPartition name, Copy copy) {
         ledger.add(copy);
         Replica replica = new Replica(name, copy.place().broker());
-        named.remove(replica);
-        copy.place().logDir().filter(dir -> mayName(name, replica.broker())).ifPresent(dir -> named.put(replica, dir));
+        chosenLogDirs.remove(replica);
+        copy.place().logDir().filter(dir -> mayChooseLogDir(name, replica.broker())).ifPresent(dir -> chosenLogDirs.put(replica, dir));
     }
 
     /** Returns the log dirs that brokers must accept before an admitted step may start. */
     public List<LogDirMove> namedFor(PartitionMove step) {
         TopicPartition name = step.partition();
         return step.adding().stream()
-                .flatMap(broker -> Stream.ofNullable(named.get(new Replica(name, broker)))
+                .flatMap(broker -> Stream.ofNullable(chosenLogDirs.get(new Replica(name, broker)))
                         .map(dir -> new LogDirMove(name.topic(), name.partition(), broker, dir)))
                 .toList();
     }
@@ -240,11 +249,11 @@ public final class DiskWatch {
     /** Notes how a request for log dirs ended. A broker that keeps failing it chooses by itself again. */
     public void answered(Set<Integer> asked, Set<Integer> failed) {
         asked.forEach(broker ->
-                namingFailures.put(broker, failed.contains(broker) ? namingFailures.getOrDefault(broker, 0) + 1 : 0));
+                logDirRequestFailures.put(broker, failed.contains(broker) ? logDirRequestFailures.getOrDefault(broker, 0) + 1 : 0));
     }
 
-    private Copy requested(DiskLedger ledger, TopicPartition name, int leader, int broker) {
-        var dir = plannedDir(name, broker).or(() -> Optional.ofNullable(named.get(new Replica(name, broker))));
+    private Copy requestedCopy(DiskLedger ledger, TopicPartition name, int leader, int broker) {
+        var dir = plannedDir(name, broker).or(() -> Optional.ofNullable(chosenLogDirs.get(new Replica(name, broker))));
         return ledger.copy(name, broker, dir, size(name, leader));
     }
 

@@ -92,10 +92,13 @@ public final class LargeCopies {
     }
 
     /**
-     * To be called once, before the first step. Nothing waits for the writes of an endless copy. It keeps its slot, or a write peak would
-     * start more copies than can catch up afterwards.
+     * Finds the endless copies, and counts all running ones. Call it once, before the first step is admitted.
+     *
+     * <p>The writes of an endless copy are not counted, so no step waits for them. It keeps its slot, or a write peak would start more
+     * copies than can catch up afterwards.
      */
     void countRunning() {
+        // Assume that every measured copy is endless. Each one that catches up leaves more throttle to the rest.
         running.stream().filter(copy -> copy.writeRate.isPresent()).forEach(endless::add);
         boolean shrunk = true;
         while (shrunk) {
@@ -177,6 +180,7 @@ public final class LargeCopies {
         return admitted;
     }
 
+    /** Until its write rate is measured, a {@link #LONG} copy is assumed to take the whole throttle, so that no other copy joins it. */
     private double assumedWriteRate(long bytes) {
         return bytes >= rate * LONG.toSeconds() ? rate : 0;
     }

@@ -20,14 +20,14 @@ import java.util.stream.IntStream;
  * The order in which moves take their turns, repairs first, and the topics of those that come next. Not thread-safe.
  */
 public final class MoveOrder {
-    /** So many moves are looked at closely before some of them are started. */
+    /** The number of pending moves whose topics one poll reads. */
     private static final int WINDOW = 1_000;
 
     private final MoveTable table;
     private final int[] order;
     private final int[] rank;
     private int first;
-    private int window;
+    private int windowOffset;
     private final boolean oneTopicAtATime;
     private Optional<String> currentTopic = Optional.empty();
 
@@ -67,7 +67,7 @@ public final class MoveOrder {
                 .mapToObj(move -> table.partition(move).topic())
                 .collect(Collectors.toSet());
         if (busy.size() > 1) {
-            // Adopted copies: they finish first.
+            // Adopted copies can belong to several topics. They finish before anything starts.
             return List.of();
         }
         currentTopic = busy.stream().findAny().or(() -> currentTopic);
@@ -91,9 +91,9 @@ public final class MoveOrder {
         while (first < order.length && table.state(order[first]).isSettled()) {
             first++;
         }
-        Set<String> topics = topicsFrom(window);
-        if (topics.isEmpty() && window > 0) {
-            window = 0;
+        Set<String> topics = topicsFrom(windowOffset);
+        if (topics.isEmpty() && windowOffset > 0) {
+            windowOffset = 0;
             topics = topicsFrom(0);
         }
         currentTopic.ifPresent(topics::add);
@@ -113,12 +113,12 @@ public final class MoveOrder {
         return topics;
     }
 
-    /** Nothing of what was next can start: look further on, and from the front again when that was the end. */
+    /** Moves the window on to the next pending moves, because none in it could start. After the last, it returns to the front. */
     public void turnOver() {
-        window += WINDOW;
+        windowOffset += WINDOW;
     }
 
     public void restart() {
-        window = 0;
+        windowOffset = 0;
     }
 }

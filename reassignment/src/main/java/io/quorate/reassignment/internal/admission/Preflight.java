@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What keeps a plan from being begun. Pure. The controller takes any broker that is registered, dead ones too, and such a
- * reassignment hangs forever (seen on 4.3.1).
+ * Finds the problems that keep a plan from starting, for {@code StartCheck}. Pure. The controller accepts any registered broker as a
+ * receiver, even a dead one, and such a reassignment hangs forever (seen on 4.3.1).
  */
 public final class Preflight {
     private Preflight() {}

@@ -108,8 +108,8 @@ public final class ReplacementBrokers {
             }
             target.set(target.indexOf(broker), other.get());
         }
-        lost.forEach(node -> count(topic, node, -1));
-        Route.without(target, route.to()).forEach(node -> receive(topic, node, bytes));
+        lost.forEach(node -> adjustReplicaCount(topic, node, -1));
+        Route.without(target, route.to()).forEach(node -> bookReplica(topic, node, bytes));
         return Optional.of(List.copyOf(target));
     }
 
@@ -136,7 +136,7 @@ public final class ReplacementBrokers {
             }
             target.set(target.indexOf(broker), other.get());
         }
-        target.forEach(node -> count(name.topic(), node, 1));
+        target.forEach(node -> adjustReplicaCount(name.topic(), node, 1));
         return Optional.of(List.copyOf(target));
     }
 
@@ -188,7 +188,10 @@ public final class ReplacementBrokers {
         return plan.before().brokerIndex(node);
     }
 
-    /** Counts what each broker holds at the end of the run, with the reroutes of earlier processes. */
+    /**
+     * Returns the bytes that come to each broker. The first call also counts the replicas that each broker holds at the end of the run,
+     * with the reroutes of earlier processes.
+     */
     private IncomingBytes disks() {
         if (disks == null) {
             ReplicaMap before = plan.before();
@@ -199,21 +202,21 @@ public final class ReplacementBrokers {
                 List<Integer> original = before.replicas(partition);
                 int move = table.find(name);
                 for (int node : move < 0 ? original : table.route(move).to()) {
-                    receive(name.topic(), node, original.contains(node) ? 0 : before.size(partition));
+                    bookReplica(name.topic(), node, original.contains(node) ? 0 : before.size(partition));
                 }
             }
         }
         return disks;
     }
 
-    private void receive(String topic, int node, long bytes) {
-        count(topic, node, 1);
+    private void bookReplica(String topic, int node, long bytes) {
+        adjustReplicaCount(topic, node, 1);
         if (bytes > 0 && index(node) >= 0) {
             disks().addIncoming(index(node), bytes);
         }
     }
 
-    private void count(String topic, int node, int change) {
+    private void adjustReplicaCount(String topic, int node, int change) {
         replicas.merge(node, change, Integer::sum);
         if (request.limits().replicasPerTopicAndBroker().isPresent()) {
             replicasOfTopic.merge(new TopicOnBroker(topic, node), change, Integer::sum);

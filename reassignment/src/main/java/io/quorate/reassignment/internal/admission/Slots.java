@@ -7,12 +7,12 @@ package io.quorate.reassignment.internal.admission;
  * @param intoBroker how many replicas to one broker
  * @param outOfBroker how many replicas from one broker, the leader
  * @param partitions how many partitions of the whole cluster
- * @param withSmall how many if those are counted, too, that take no slot of a broker
+ * @param withSmall how many partitions of the whole cluster, including the small ones that take no slot of a broker
  * @param bytesIntoBroker how many bytes to one broker
  * @param free a replica of so many bytes, or fewer, takes no slot of a broker; if negative, each takes a whole one
  */
 public record Slots(int intoBroker, int outOfBroker, int partitions, int withSmall, long bytesIntoBroker, long free) {
-    /** What comes with one fetch ({@code replica.fetch.max.bytes}) is there at once: it is no load to speak of. */
+    /** A replica that fits in one fetch ({@code replica.fetch.max.bytes}) is copied at once, and causes hardly any load. */
     public static final long ONE_FETCH = 1L << 20;
 
     private static final long SINGLE_REPLICA_BYTES = 256L << 20;
@@ -30,8 +30,8 @@ public record Slots(int intoBroker, int outOfBroker, int partitions, int withSma
     }
 
     /**
-     * For partitions with a single replica: if its broker dies while it is copied, it is gone until the broker returns. Large
-     * ones go one at a time.
+     * Returns the lower limits for partitions with a single replica. Such a partition is offline if its broker dies during the copy, until
+     * the broker returns. Large ones go one at a time.
      */
     Slots careful() {
         Slots few = halved();

@@ -27,10 +27,10 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Decides which of the moves that stand still start now, and why others do not. The table learns who takes the place of a
- * broker that is gone or full; nothing else is changed, and nobody is asked.
+ * Decides at a poll which pending moves take their next step, and why others do not. It sends no request. If a
+ * receiver is lost or full, it redirects the move to another broker in the table.
  *
- * @param rollbackPatience present in a rollback, which leads to the originals and nowhere else: how long it waits for one of them
+ * @param rollbackPatience present only in a rollback, which never redirects a move: how long it waits for an offline original broker
  */
 public record StartDecision(
         MoveTable table,
@@ -40,7 +40,7 @@ public record StartDecision(
         ReplacementBrokers replacements,
         Optional<Duration> rollbackPatience,
         Pace pace) {
-    /** A single replica is copied only from a broker that has not just come. */
+    /** A large single replica is copied only from a broker that has been online for this long. */
     private static final Duration STEADY = Duration.ofSeconds(15);
 
     private static final int MOST_REASONS = 5;
@@ -50,8 +50,8 @@ public record StartDecision(
      *
      * @param start the steps to take now
      * @param redirected the moves that go elsewhere from now on, and where they went before
-     * @param impossible the moves that nothing can make, and why
-     * @param reasons why something that could start otherwise does not; a few
+     * @param impossible the moves that can never be made, and why
+     * @param reasons why moves are waiting; only the first few reasons
      * @param onlySingleReplicas whether large partitions with a single replica are all that is left
      */
     public record Decision(
@@ -61,29 +61,32 @@ public record StartDecision(
             Set<String> reasons,
             boolean onlySingleReplicas) {}
 
-    /** Decides about moves that stand still; of those at most so many start. */
-    public Decision decide(List<ObservedMove> standing, View view, Slots slots, LargeCopies large, int most) {
+    /**
+     * Decides about the {@code standing} moves, which have no reassignment in flight. At most {@code maxMoves} of them start. Large
+     * partitions with a single replica wait until no other move is left.
+     */
+    public Decision decide(List<ObservedMove> standing, View view, Slots slots, LargeCopies large, int maxMoves) {
 
-        boolean single = onlySingleReplicasAreLeft();
-        Traffic traffic = traffic(view.ongoing(), single ? slots.careful() : slots);
+        boolean onlySingleReplicas = onlySingleReplicasAreLeft();
+        Traffic traffic = traffic(view.ongoing(), onlySingleReplicas ? slots.careful() : slots);
         Decision found = new Decision(
-                new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashSet<>(), single);
+                new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashSet<>(), onlySingleReplicas);
         DiskLedger ledger = disks.ledger(standing);
         for (ObservedMove move : standing) {
-            if (single || !isDelicate(move.number())) {
-                consider(move, view, ledger, found);
+            if (onlySingleReplicas || !isLargeSingleReplica(move.number())) {
+                addNextStep(move, view, ledger, found);
             }
         }
         found.start().sort(Comparator.comparingInt(candidate -> order.rank(candidate.move())));
         large.countRunning();
         Predicate<Candidate> fitsOnDisk = step -> reserveSpace(step, ledger, found);
         List<Candidate> chosen = order.choose(
-                found.start(), steps -> Admission.choose(steps, traffic, most, step -> large.admit(step, fitsOnDisk)));
-        large.blocked(found.start(), single ? slots.careful() : slots, table).ifPresent(found.reasons()::add);
-        return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), single);
+                found.start(), steps -> Admission.choose(steps, traffic, maxMoves, step -> large.admit(step, fitsOnDisk)));
+        large.blocked(found.start(), onlySingleReplicas ? slots.careful() : slots, table).ifPresent(found.reasons()::add);
+        return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), onlySingleReplicas);
     }
 
-    /** What others copy takes room on the brokers, too. */
+    /** Counts all reassignments in flight, because those of other clients take slots on the brokers too. */
     private Traffic traffic(Ongoing ongoing, Slots slots) {
         Traffic traffic = new Traffic(slots);
         for (OngoingReassignment found : ongoing.all()) {
@@ -101,7 +104,7 @@ public record StartDecision(
         boolean left = false;
         for (int move = 0; move < table.size(); move++) {
             if (table.state(move) == MoveState.PENDING || table.state(move) == MoveState.IN_FLIGHT) {
-                if (!isDelicate(move)) {
+                if (!isLargeSingleReplica(move)) {
                     return false;
                 }
                 left = true;
@@ -110,8 +113,8 @@ public record StartDecision(
         return left;
     }
 
-    /** If its broker dies while it is copied, the partition is gone until the broker returns. Small ones are over at once. */
-    private boolean isDelicate(int move) {
+    /** Such a partition is offline if its broker dies during the copy. Small ones are left out, because their copy ends at once. */
+    private boolean isLargeSingleReplica(int move) {
         return table.isSingleReplica(move) && !isSmall(table.bytes(move));
     }
 
@@ -119,7 +122,8 @@ public record StartDecision(
         return bytes >= 0 && bytes <= Slots.ONE_FETCH;
     }
 
-    private void consider(ObservedMove observed, View view, DiskLedger ledger, Decision found) {
+    /** Works out the next step of a move, after any reroute, and adds it to the decision: as a candidate, as impossible, or as waiting. */
+    private void addNextStep(ObservedMove observed, View view, DiskLedger ledger, Decision found) {
         int move = observed.number();
         TopicPartition name = table.partition(move);
         Partition partition = observed.partition();
@@ -133,12 +137,12 @@ public record StartDecision(
         List<Integer> adding = Route.without(target, partition.replicas());
         Optional<String> impossible = adding.isEmpty()
                 ? Optional.empty()
-                : impossible(observed, adding, failed).or(() -> disks.givenUp(name, adding));
+                : reasonImpossible(observed, adding, failed).or(() -> disks.givenUp(name, adding));
         if (impossible.isPresent()) {
             found.impossible().put(move, impossible.get());
             return;
         }
-        Optional<String> refusal = (adding.isEmpty() ? Optional.<String>empty() : refusal(observed, adding))
+        Optional<String> refusal = (adding.isEmpty() ? Optional.<String>empty() : reasonToWait(observed, adding))
                 .or(() -> target.stream()
                         .filter(brokers::awaitsUncordon)
                         .findFirst()
@@ -168,7 +172,7 @@ public record StartDecision(
         return refusal.isEmpty();
     }
 
-    private Optional<String> impossible(ObservedMove observed, List<Integer> adding, List<Integer> failed) {
+    private Optional<String> reasonImpossible(ObservedMove observed, List<Integer> adding, List<Integer> failed) {
         Partition partition = observed.partition();
         List<Integer> lostCopies = brokers.failedDisks().lostCopies(observed.name(), adding);
         if (rollbackPatience.isPresent() && !lostCopies.isEmpty()) {
@@ -190,7 +194,7 @@ public record StartDecision(
                 : Optional.empty();
     }
 
-    private Optional<String> refusal(ObservedMove observed, List<Integer> adding) {
+    private Optional<String> reasonToWait(ObservedMove observed, List<Integer> adding) {
         TopicPartition name = observed.name();
         Partition partition = observed.partition();
         for (int node : adding) {
@@ -210,7 +214,7 @@ public record StartDecision(
         if (partition.isOffline()) {
             return Optional.of(name + " has no leader to copy from; start its brokers. " + LostBroker.ELECT);
         }
-        return isDelicate(observed.number()) && !brokers.isSteady(partition.leader(), STEADY)
+        return isLargeSingleReplica(observed.number()) && !brokers.isSteady(partition.leader(), STEADY)
                 ? Optional.of(
                         name + " has one replica, and its broker " + partition.leader() + " has only just come online")
                 : Optional.empty();
@@ -224,7 +228,10 @@ public record StartDecision(
         return partition.isUnderReplicated() && !gone ? Urgency.UNDER_REPLICATED : Urgency.USUAL;
     }
 
-    /** Somebody else takes the place of a broker that is gone or full, if the plan's request allows it. */
+    /**
+     * Replaces receivers that are lost or full, if the plan's request allows it, and records that in the table and the decision. Returns
+     * the route that applies from now on.
+     */
     private Route reroute(ObservedMove observed, long bytes, View view, DiskLedger ledger, Decision found) {
         Route route = observed.route();
         List<Integer> receivers = Route.without(route.to(), observed.partition().replicas());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
-/** How many reassignments may start, given so many in a second. Not thread-safe. */
+/** A token bucket that limits how many reassignments start per second. Not thread-safe. */
 public final class StartRate {
     private final int perSecond;
     private double allowance;

@@ -35,7 +35,8 @@ final class Traffic {
             return false;
         }
         for (int node : adding) {
-            // Alone, a replica may be larger than anything or a partition may need more slots than there are.
+            // A limit on bytes or on a leader's slots does not apply to an idle broker, because one replica or one
+            // partition alone may exceed it.
             if ((needed > 0 && in.getOrDefault(node, 0.0) + slots.share(bytes) > slots.intoBroker())
                     || (bytesIn(node) > 0 && bytesIn(node) > slots.bytesIntoBroker() - Math.max(0, bytes))) {
                 return false;

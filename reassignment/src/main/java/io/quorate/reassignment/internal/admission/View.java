@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
  *
  * @param state the cluster
  * @param ongoing all reassignments
- * @param logDirs the log dirs of the brokers, as they were told last
+ * @param logDirs the log dirs of the brokers, as last reported, which may have been at an earlier poll
  * @param minIsr {@code min.insync.replicas} by topic
  */
 public record View(

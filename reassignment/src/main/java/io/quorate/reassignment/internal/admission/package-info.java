@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What may start now: {@link io.quorate.reassignment.internal.admission.StartDecision} asks everything else here. Values in,
- * values out.
+ * Decides which moves may start now. {@link io.quorate.reassignment.internal.admission.StartDecision} combines the limits on slots, disk
+ * space and throttles. The classes here send no requests.
  */
 @NullMarked
 package io.quorate.reassignment.internal.admission;

@@ -49,7 +49,7 @@ public final class CsvRows {
 
     /** Passes on the fields of each row, in the order of the columns. */
     public void forEach(Consumer<String[]> row) throws IOException {
-        try (CsvReader reader = CsvReader.open(file, comments != null, this::wrongFile)) {
+        try (CsvReader reader = CsvReader.open(file, comments != null, this::invalidFile)) {
             Layout layout = layout(reader.start(columns.size()));
             separator = reader.separator();
             for (Line found = reader.next(); found != null; found = reader.next()) {
@@ -93,7 +93,10 @@ public final class CsvRows {
                 0, columns.size(), IntStream.range(0, columns.size()).boxed().toList());
     }
 
-    /** Every row has a number. Two words alone are more likely a mistyped row than a header. */
+    /**
+     * Throws if the first line is a header with other names. Every data row has a number, so a line without one is taken for a header,
+     * unless it has at most two fields: that is more likely a mistyped row.
+     */
     private void refuseOtherHeader(Line first) {
         List<String> fields = stripped(first);
         if (fields.size() > 2
@@ -154,10 +157,10 @@ public final class CsvRows {
 
     /** The exception for a problem in the current row. */
     public IllegalArgumentException wrong(String problem) {
-        return wrongFile("line " + line + ": " + problem);
+        return invalidFile("line " + line + ": " + problem);
     }
 
-    private IllegalArgumentException wrongFile(String problem) {
+    private IllegalArgumentException invalidFile(String problem) {
         return new IllegalArgumentException(file + ", " + problem + ". Expected " + String.join(",", columns));
     }
 

@@ -59,7 +59,10 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
                 .await("checking the replica placement");
     }
 
-    /** Reads the whole cluster. Moves of the plan that failed are not tried again. */
+    /**
+     * Reads all topics, and finds the replicas that are still misplaced. It chooses targets only for partitions that the plan has no move
+     * for, so moves of the plan that failed are not tried again.
+     */
     public Remainder remainder(MoveTable planned, ReplacementBrokers others) {
         ClusterState state = context.gateway().observe(Set.of(Section.TOPICS), name -> true);
 

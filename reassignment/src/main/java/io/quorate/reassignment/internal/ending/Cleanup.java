@@ -26,7 +26,7 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
 
     private record Attempt(List<String> pending, boolean refused) {}
 
-    /** Returns a sentence for each thing that is left behind. Without an {@code end} the same plan can resume the run. */
+    /** Returns a sentence for each thing that could not be cleaned up. Without an {@code end} the same plan can resume the run. */
     public List<String> run(Optional<JournalRecord.Ended.Outcome> end) {
         context.reporter().enter(ReassignmentPhase.CLEANING_UP);
         List<String> pending = new ArrayList<>(retry("throttles may still be set", () -> {

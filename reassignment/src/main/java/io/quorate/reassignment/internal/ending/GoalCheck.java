@@ -29,12 +29,18 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Checks the goal against the cluster, where finished moves do not prove it. Adds what it finds to {@code facts}. */
+/**
+ * The last steps of a run: checks that no hidden topic puts the goal in doubt, elects preferred leaders, and checks goals about leaders
+ * against the cluster. Adds what it finds to {@code facts}.
+ */
 public record GoalCheck(RunContext context, List<String> facts) {
     private static final int MAX_POLLS = 15;
     private static final int MAX_FACTS = 3;
 
-    /** Ends the run if hidden topics put its goal in doubt. Other goals are marked as partial. Returns whether none is hidden. */
+    /**
+     * Ends the run if hidden topics put its goal in doubt. Otherwise it adds a fact if they make the result partial. Returns whether no
+     * topic is known to be hidden; false also if the run was aborted.
+     */
     public boolean checkVisibility(MoveTable table) {
         ReassignmentRequest request = context.plan().request();
         boolean anyMissing = table.count(MoveState.SKIPPED_DELETED) > 0;
@@ -69,10 +75,10 @@ public record GoalCheck(RunContext context, List<String> facts) {
 
     /** Elects preferred leaders where a move has changed them. A cluster without the API elects them in its own time. */
     public void electMoved(MoveTable table) {
-        electIfSupported(moved(table), table);
+        electIfSupported(partitionsWithNewPreferredLeader(table), table);
     }
 
-    private static Set<TopicPartition> moved(MoveTable table) {
+    private static Set<TopicPartition> partitionsWithNewPreferredLeader(MoveTable table) {
         Set<TopicPartition> elections = new HashSet<>();
         for (int move = 0; move < table.size(); move++) {
             Route route = table.route(move);
@@ -107,7 +113,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                             && partition.isr().contains(partition.preferredLeader()),
                     table);
         }
-        Set<TopicPartition> elections = moved(table);
+        Set<TopicPartition> elections = partitionsWithNewPreferredLeader(table);
         if (awaitWindow(elections)) {
             electIfSupported(elections, table);
         }
@@ -115,7 +121,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
     }
 
     private boolean electUntilNone(Predicate<Partition> wronglyLed, MoveTable table) {
-        Set<TopicPartition> elections = new HashSet<>(find(wronglyLed).keySet());
+        Set<TopicPartition> elections = new HashSet<>(readMatchingPartitions(wronglyLed).keySet());
         // The broker that answered may not know the new order of replicas yet.
         IntStream.range(0, table.size())
                 .filter(move -> table.state(move) == MoveState.DONE)
@@ -125,7 +131,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
             return false;
         }
         elect(elections, table);
-        var left = context.control().retry(MAX_POLLS, () -> find(wronglyLed), Map::isEmpty);
+        var left = context.control().retry(MAX_POLLS, () -> readMatchingPartitions(wronglyLed), Map::isEmpty);
         left.entrySet().stream()
                 .limit(MAX_FACTS)
                 .forEach(entry -> facts.add(entry.getKey() + " is still led by broker "
@@ -150,7 +156,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         return !context.control().isAborted();
     }
 
-    private Map<TopicPartition, Partition> find(Predicate<Partition> wanted) {
+    private Map<TopicPartition, Partition> readMatchingPartitions(Predicate<Partition> wanted) {
         ReassignmentRequest request = context.plan().request();
         Map<TopicPartition, Partition> found = new LinkedHashMap<>();
         Supplier<RunControl.Look> poll = () -> {
@@ -179,7 +185,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                             : context.receivers()::checkElections;
             context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
             Map<TopicPartition, List<Integer>> expected = new LinkedHashMap<>();
-            moved(table)
+            partitionsWithNewPreferredLeader(table)
                     .forEach(name ->
                             expected.put(name, table.route(table.find(name)).to()));
             new LeaderElection(context.gateway(), context.control(), check)

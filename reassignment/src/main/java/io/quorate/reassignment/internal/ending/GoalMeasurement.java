@@ -38,13 +38,13 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
     List<String> violations() {
         ReplicaMap cluster = ReplicaMap.of(state);
         if (request.goal() instanceof ReassignmentGoal.RepairRacks) {
-            return racks(cluster);
+            return rackViolations(cluster);
         }
         List<String> found = RunControl.unseen(state.logDirs());
         if (request.goal() instanceof ReassignmentGoal.RelieveDisks relieve) {
-            disks(relieve.maxDiskUsage(), found);
+            addDiskViolations(relieve.maxDiskUsage(), found);
         } else if (request.goal() instanceof ReassignmentGoal.RelieveBrokers relieve) {
-            List<String> above = brokers(cluster, relieve.maxShare());
+            List<String> above = describeBrokersAboveShare(cluster, relieve.maxShare());
             if (!above.isEmpty() && !nothingCanMove()) {
                 found.addAll(above);
             }
@@ -54,15 +54,15 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
                             .anyMatch(cluster::isInFailedLogDir))
                     .mapToObj(cluster::name)
                     .filter(this::mayMove)
-                    .forEach(name -> found.add(inFailedLogDir(name)));
+                    .forEach(name -> found.add(describeFailedReplica(name)));
         }
         return found;
     }
 
-    /** Returns what a run without violations leaves above a share, which is no hard limit. */
+    /** Returns a warning for brokers that stay above their share because no move would help. A share is no hard limit. */
     List<String> warnings() {
         List<String> above = request.goal() instanceof ReassignmentGoal.RelieveBrokers relieve
-                ? brokers(ReplicaMap.of(state), relieve.maxShare())
+                ? describeBrokersAboveShare(ReplicaMap.of(state), relieve.maxShare())
                 : List.of();
         return above.isEmpty()
                 ? List.of()
@@ -86,7 +86,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
         return rest.problems().isEmpty() && rest.moves().isEmpty();
     }
 
-    private String inFailedLogDir(TopicPartition name) {
+    private String describeFailedReplica(TopicPartition name) {
         return name + " still has a replica in a failed log dir"
                 + (Ongoing.partition(state, name).filter(Partition::isOffline).isPresent()
                         ? ", and is impossible to repair without a leader: restore the disk, hold an unclean election if it has another replica, or delete the topic"
@@ -94,7 +94,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
     }
 
     /** The goal is the best spread that the brokers allow, which the planner knows. */
-    private List<String> racks(ReplicaMap cluster) {
+    private List<String> rackViolations(ReplicaMap cluster) {
         ReassignmentPlan rest = ReassignmentPlanner.plan(state.clusterId(), cluster, request);
         return IntStream.range(0, rest.moves().size())
                 .filter(move -> rest.reasons().get(move) == MoveReason.RACKS)
@@ -104,7 +104,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
     }
 
     /** Goes by free space, as the plan does. The tolerance never takes more than half of what the limit leaves free. */
-    private void disks(double limit, List<String> found) {
+    private void addDiskViolations(double limit, List<String> found) {
         state.logDirs()
                 .orElse(Map.of())
                 .forEach((broker, dirs) -> dirs.forEach(dir -> {
@@ -121,7 +121,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
                 }));
     }
 
-    private List<String> brokers(ReplicaMap cluster, double maxShare) {
+    private List<String> describeBrokersAboveShare(ReplicaMap cluster, double maxShare) {
         double[] capacities = BrokerRoles.capacities(cluster, request);
         Map<Integer, List<LogDir>> dirs = new TreeMap<>(state.logDirs().orElse(Map.of()));
         double capacity = dirs.keySet().stream()

@@ -24,10 +24,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Cancels what a run has in flight, and waits until that is so.
+ * Cancels the reassignments that a run has in flight, and waits until Kafka no longer lists them.
  *
- * <p>A partition of which not enough original replicas are in sync any more is left alone: going back would leave it without
- * a leader, or its producers waiting (KAFKA-14424).
+ * <p>A partition with too few of its original replicas in sync is left alone: a cancellation would leave it without a leader, or its
+ * producers waiting (KAFKA-14424).
  */
 public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     private static final String WHAT = "cancelling in-flight reassignments";
@@ -36,12 +36,12 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     /** Cancels the run's own reassignments of topics with these ids. Returns those that must stay in flight, and why. */
     public Map<TopicPartition, String> run(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine) {
         Map<TopicPartition, String> left = new LinkedHashMap<>();
-        // What asked the run to stop does not stop this, but letting go of it does.
-        control.until(WHAT, missing -> {}, () -> look(topics, mine, left), () -> control.requested() == Stop.DETACH);
+        // The run has usually been asked to stop already, so only a detach ends this wait early.
+        control.until(WHAT, missing -> {}, () -> pollAndCancel(topics, mine, left), () -> control.requested() == Stop.DETACH);
         return left;
     }
 
-    private Look look(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
+    private Look pollAndCancel(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
         ClusterState state = gateway.observe(SECTIONS, topics::containsKey);
         List<String> missing = RunControl.unseen(state.topics(), state.reassignments());
         Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
             }
         }
         if (!cancel.isEmpty()) {
-            gateway.reassign(cancel, FactorChange.ALLOWED).forEach(InFlightCancellation::refuseUnlessItMayPass);
+            gateway.reassign(cancel, FactorChange.ALLOWED).forEach(InFlightCancellation::throwUnlessRetriableOrDone);
         }
         return new Look(missing);
     }
@@ -80,7 +80,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
                 .isPresent();
     }
 
-    private static void refuseUnlessItMayPass(TopicPartition partition, KafkaException error) {
+    private static void throwUnlessRetriableOrDone(TopicPartition partition, KafkaException error) {
         if (AdminErrors.isFailedLogin(error)) {
             throw error;
         } else if (!CallErrors.mayPass(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {

@@ -45,12 +45,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settles what runs of other plans have left on the cluster when their processes ended: their throttles and cordons go back to
- * what they were, and what they have in flight is cancelled unless the new plan wants just that.
+ * Cleans up after earlier runs, from their journals. It restores their throttles and cordons, and cancels the reassignments of unfinished
+ * runs, unless the new plan wants the same ones.
  */
 public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, ReassignmentJournal journal, Time time) {
     private static final Logger LOGGER = LoggerFactory.getLogger(Leftovers.class);
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(250);
     private static final int MAX_NAMES = 20;
 
@@ -74,19 +74,19 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     }
 
     /**
-     * Ends all unfinished plans but the next one. Returns what could not be restored, a sentence each. {@code facts} hears
-     * what has become of the reassignments that the next plan does not want, and of restores that a broker has not confirmed.
+     * Ends all unfinished plans except the successor's. Returns a sentence for each setting that could not be restored. {@code facts}
+     * receives what has become of the reassignments that the successor does not want, and the restores that a broker has not confirmed.
      */
     public List<String> settle(String clusterId, Successor wanted, Consumer<String> facts) {
         List<String> owed = new ArrayList<>();
         for (String planId : journal.unfinished(clusterId)) {
             if (!planId.equals(wanted.planId())) {
                 try (JournalSession session = journal.open(clusterId, planId)) {
-                    RunControl control = new RunControl(time, LONGEST, POLL);
+                    RunControl control = new RunControl(time, STALL_TIMEOUT, POLL);
                     Map<TopicPartition, Fate> fates = new LinkedHashMap<>();
                     List<String> left = control.retry(
                             2, () -> control.retryOnce(() -> settle(session, wanted, fates, facts)), List::isEmpty);
-                    tell(fates, facts);
+                    reportFates(fates, facts);
                     LOGGER.warn("Cleaned up after an unfinished plan (planId: {}, cleanup pending: {})", planId, left);
                     owed.addAll(left);
                 }
@@ -116,7 +116,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return pending;
     }
 
-    private static void tell(Map<TopicPartition, Fate> fates, Consumer<String> facts) {
+    private static void reportFates(Map<TopicPartition, Fate> fates, Consumer<String> facts) {
         for (Fate fate : Fate.values()) {
             List<TopicPartition> partitions = fates.keySet().stream()
                     .filter(partition -> fates.get(partition) == fate)
@@ -155,7 +155,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
             }
             Set<LogDirMove> copies = new HashSet<>(logDirCopies(run));
             wanted.logDirMoves().forEach(copies::remove);
-            new LogDirCancellation(gateway, new RunControl(time, LONGEST, POLL), warnings)
+            new LogDirCancellation(gateway, new RunControl(time, STALL_TIMEOUT, POLL), warnings)
                     .run(copies)
                     .forEach(warnings);
             // Whatever cleanup stays pending, the plan must never be resumed.
@@ -194,7 +194,10 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return owed;
     }
 
-    /** Nothing is owed to a broker that was unregistered. Before Kafka 4.0, it cannot be told from one that is offline. */
+    /**
+     * Records the throttles and cordons of unregistered brokers as restored, since nothing is left to restore. Before Kafka 4.0 such a
+     * broker cannot be distinguished from an offline one.
+     */
     public static void dropUnregistered(JournalSession session, ClusterState state) {
         IntPredicate gone =
                 node -> state.brokers().isComplete() && state.broker(node).isEmpty();
@@ -223,7 +226,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return own;
     }
 
-    /** What a run requested before it ended says nothing about the reassignments of today. */
+    /** Returns the ongoing reassignments that this journal has requested. Requests before an {@code Ended} record do not count. */
     private static Map<OngoingReassignment, List<Integer>> inFlight(JournalSession session, Ongoing ongoing) {
         Map<OngoingReassignment, List<Integer>> own = new LinkedHashMap<>();
         session.replay(record -> {
@@ -245,7 +248,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return Route.same(listed, step.from()) ? step.from() : listed;
     }
 
-    /** A journal is of no more use once its run has ended and owes nothing. */
+    /** Deletes the journal if its run has ended and has nothing left to restore. A failure is only logged. */
     public static void forgetIfSettled(JournalSession session) {
         try {
             if (JournalState.of(session).isSettled()) {
@@ -262,7 +265,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         inFlight(session, Ongoing.in(state)).keySet().stream()
                 .filter(found -> history.route(found.partition()).isEmpty() && !wanted.continues(found))
                 .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));
-        var left = new InFlightCancellation(gateway, new RunControl(time, LONGEST, POLL))
+        var left = new InFlightCancellation(gateway, new RunControl(time, STALL_TIMEOUT, POLL))
                 .run(history.topicIds(), found -> {
                     boolean unwanted = history.route(found.partition())
                                     .filter(route -> route.owns(found))

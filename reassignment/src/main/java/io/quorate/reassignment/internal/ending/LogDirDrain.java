@@ -42,12 +42,12 @@ public record LogDirDrain(
 
     /** Returns whether no replica in scope is left, and adds what it found to {@code facts}. */
     public boolean run(List<String> facts) {
-        Round last = context.control().retry(MAX_ROUNDS, this::round, Round::isLast);
+        Round last = context.control().retry(MAX_ROUNDS, this::checkAndMoveRemaining, Round::isLast);
         facts.addAll(last.facts());
         return last.isEmpty();
     }
 
-    private Round round() {
+    private Round checkAndMoveRemaining() {
 
         // An empty log dir attracts the next new replica, so the check comes after the cleanup, as the last request of
         // the run.

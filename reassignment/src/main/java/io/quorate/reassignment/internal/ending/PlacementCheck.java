@@ -192,7 +192,7 @@ public final class PlacementCheck {
                 }
             }
         }
-        // With fewer replicas than brokers, a fair share is nothing.
+        // With fewer movable replicas than brokers, an empty broker is no violation.
         if (movable >= state.onlineBrokers().size()) {
             empty.forEach(broker -> found.add(0, "broker " + broker + " hosts 0 replicas"));
         }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Waits until disks show the space that a relief has freed. Kafka deletes a moved replica late, and until then it cannot be told from other
+ * Waits until disks show the space that a {@code RelieveDisks} run has freed. Kafka deletes a moved replica late, and until then it cannot be told from other
  * files: the goal check would fail, and the next plan would move as much again.
  */
 record ReplicaDeletion(RunContext context, double maxUsage) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Takes a broker that was emptied and stopped off the books of the cluster. */
+/** Unregisters a broker, after checking that it is stopped and hosts no replica, and that no topic is hidden. */
 public final class Unregistration {
     private Unregistration() {}
 

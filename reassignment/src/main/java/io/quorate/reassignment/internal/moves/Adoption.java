@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A plan counts reassignments in flight as finished. A run therefore takes over those that an earlier process left. Pure. */
+/**
+ * Adds to a run's table the reassignments that an earlier process left in flight. A plan counts them as finished, so its run must take them
+ * over. Pure.
+ */
 public final class Adoption {
     private Adoption() {}
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
- * Tells whether a copy gains on its leader. It counts only appended bytes, because retention shrinks the logs at different times.
+ * Determines whether a copy gains on its leader. It counts only appended bytes, because retention shrinks the logs at different times.
  * A copy gains when its lag is the lowest yet, or when it recovers: its mean lag is below that of the period before. Two polls
  * cannot tell, because a throttled copy comes in bursts. Not thread-safe.
  */
@@ -19,7 +19,7 @@ final class Lag {
     private final long began;
     private long readAt;
     private long written;
-    /** Relative to the start. */
+    /** The bytes by which the replicas are behind their leader, relative to the start; negative once they have gained. */
     private long lag;
 
     private long firstLag;
@@ -61,7 +61,7 @@ final class Lag {
         return Duration.ofNanos(nanos - gainedAt);
     }
 
-    /** The first burst looks like a gain. */
+    /** Whether the copy has been observed for long enough to judge it. Before that, its first burst looks like a gain. */
     boolean isKnown(long nanos) {
         return nanos - began >= BURSTS.toNanos();
     }

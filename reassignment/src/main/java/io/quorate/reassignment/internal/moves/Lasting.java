@@ -6,24 +6,24 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds out what lasts. Brokers do not all know the same at the same time, and each look may ask another one: what would have
- * consequences must have been seen several times in a row, for longer than a broker lags. Not thread-safe.
+ * Confirms that an observation is stable before {@link MoveTracker} acts on it. Each poll may be answered by another broker, whose metadata
+ * may lag, so a value counts only once several polls in a row have shown it, for longer than a broker lags. Not thread-safe.
  */
 final class Lasting<K> {
-    private static final int LOOKS = 3;
+    private static final int MIN_POLLS = 3;
 
     private final Map<K, Seen> seen = new HashMap<>();
 
     private record Seen(Object what, int looks, long since) {}
 
-    /** Takes what was seen of something, and tells whether it has been so for long enough. */
+    /** Records the value that a poll has shown for a key, and returns whether it has been the same for enough polls and for {@code lag}. */
     boolean lasts(K key, Object what, long nanos, Duration lag) {
         Seen before = seen.get(key);
         Seen now = before != null && before.what().equals(what)
                 ? new Seen(what, before.looks() + 1, before.since())
                 : new Seen(what, 1, nanos);
         seen.put(key, now);
-        return now.looks() >= LOOKS && nanos - now.since() >= lag.toNanos();
+        return now.looks() >= MIN_POLLS && nanos - now.since() >= lag.toNanos();
     }
 
     void forget(K key) {

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 
-/** Compares future replicas with the replicas that they copy. Kafka queues these copies, so one is judged once it grows. Not thread-safe. */
+/**
+ * Measures the progress of copies between log dirs, by comparing each future replica with its source. Kafka queues these copies, so the lag
+ * of one is tracked only once it grows. Not thread-safe.
+ */
 public final class LogDirMeter {
     private final TransferRate rate = new TransferRate();
     private final Map<Integer, TransferRate> net = new HashMap<>();
@@ -110,7 +113,7 @@ public final class LogDirMeter {
         return behind;
     }
 
-    /** The slowest broker decides the end. There is none while a broker does not gain, or a copy falls behind. */
+    /** The slowest broker decides the ETA. There is no ETA while a broker does not gain on its producers, or a copy falls behind. */
     public ReassignmentProgress progress(Instant at, Map<MoveState, Integer> moves, long nanos) {
         Map<Integer, Long> left = new HashMap<>();
         copies.forEach((move, copy) ->

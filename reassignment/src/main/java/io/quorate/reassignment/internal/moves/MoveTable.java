@@ -26,13 +26,12 @@ import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The moves of a run with what has become of each, by number. A big plan is kept in arrays: a move is an object only while
- * somebody looks at it.
+ * The moves of a run with their states, indexed by number. The states and sizes are kept in arrays, because a plan can be large.
  *
  * <p>Not thread-safe.
  */
 public final class MoveTable {
-    /** The size of a partition that nobody has read yet. */
+    /** The size of a partition that has not been read yet. */
     public static final long UNKNOWN_SIZE = ReplicaMap.UNKNOWN_SIZE;
 
     /**
@@ -146,7 +145,7 @@ public final class MoveTable {
                 sizes[i] = cluster.size(index);
                 repairs.set(i, isRepair(cluster, index, topic.minInSyncReplicas()));
             }
-            extend(topics, partition.topic(), id, i);
+            addToTopicRange(topics, partition.topic(), id, i);
         }
         return new MoveTable(moves, topics, sizes, repairs);
     }
@@ -172,12 +171,15 @@ public final class MoveTable {
         return gone && inSync <= minInSyncReplicas;
     }
 
-    private static void extend(Map<String, TopicMoves> topics, String name, Uuid id, int move) {
+    private static void addToTopicRange(Map<String, TopicMoves> topics, String name, Uuid id, int move) {
         TopicMoves before = topics.get(name);
         topics.put(name, new TopicMoves(name, id, before == null ? move : before.first(), move + 1));
     }
 
-    /** The way back: every partition returns to what it had, in order. What is skipped stays skipped. */
+    /**
+     * Returns the table for a rollback, in which every partition returns to its original replicas in their order. Moves that were skipped
+     * or have drifted keep that state.
+     */
     public MoveTable back() {
         List<PartitionMove> reversed = new ArrayList<>(moves.size());
         for (int i = 0; i < moves.size(); i++) {
@@ -252,7 +254,7 @@ public final class MoveTable {
         states[move] = state;
     }
 
-    /** Nothing more is done about a move, and this is why if it is not done. */
+    /** Sets the state of a move, with a {@code detail} that says why it is not done. */
     void settle(int move, MoveState state, String detail) {
         set(move, state);
         if (!detail.isEmpty()) {
@@ -260,10 +262,10 @@ public final class MoveTable {
         }
     }
 
-    /** What was in flight has been taken back, but for some partitions. */
-    public void takenBack(Set<TopicPartition> left) {
+    /** Records that the moves in flight were cancelled, except those of the partitions that are {@code stillInFlight}. */
+    public void takenBack(Set<TopicPartition> stillInFlight) {
         for (int i = 0; i < states.length; i++) {
-            if (states[i] == MoveState.IN_FLIGHT && !left.contains(partition(i))) {
+            if (states[i] == MoveState.IN_FLIGHT && !stillInFlight.contains(partition(i))) {
                 settle(i, MoveState.PENDING, "cancelled before it completed");
             }
         }
@@ -306,12 +308,12 @@ public final class MoveTable {
         return Math.max(-1, Arrays.binarySearch(indexes, topic.first(), topic.end(), partition.partition()));
     }
 
-    /** It lost a broker before the plan was made, and stands at or under its min ISR since. */
+    /** Whether the partition had a replica on an offline broker, and was at or under its min ISR, when the plan was made. */
     public boolean isRepair(int move) {
         return repairs.get(move);
     }
 
-    /** If its broker dies while it is copied, the partition is gone until the broker returns. */
+    /** Whether the move takes a partition off its only replica. */
     public boolean isSingleReplica(int move) {
         PartitionMove planned = moves.get(move);
         return planned.from().size() == 1 && !planned.to().containsAll(planned.from());

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Compares what was seen with what is wanted, and keeps the states of the moves. Nothing that the process remembers counts,
- * but for one thing: what a broker shows may be older than the last request.
+ * Updates the state of each move from what a poll shows. The cluster decides, and not what the process remembers, with one exception: a
+ * broker's metadata may be older than the last request, so an unexpected observation counts only once it is stable.
  *
  * <p>Not thread-safe.
  */
@@ -32,9 +32,9 @@ public final class MoveTracker {
     private final MoveTable table;
     private final Lasting<Integer> moves = new Lasting<>();
     private final Lasting<String> topics = new Lasting<>();
-    /** Where the last request leads, until that has been seen. */
-    private final Map<Integer, List<Integer>> asked = new HashMap<>();
-    /** In flight, waiting for others, or in doubt: these are looked at whatever else happens. */
+    /** The replicas that the last request for a move leads to, until a poll has shown them. */
+    private final Map<Integer, List<Integer>> requestedReplicas = new HashMap<>();
+    /** The moves that every poll reads: those in flight, those that wait for other clients, and those whose state is not confirmed yet. */
     private final TreeSet<Integer> active = new TreeSet<>();
 
     /** Moves for which this run has seen or sent a request. */
@@ -42,10 +42,18 @@ public final class MoveTracker {
 
     private long now;
 
-    /** A move about which nothing more is done. */
+    /** A move that has reached a final state. */
     public record Settled(int move, MoveState state, String detail) {}
 
-    /** What one look has brought: the moves by what can be done about them. */
+    /**
+     * The moves of one poll, by what can be done about them.
+     *
+     * @param inFlight moves whose step is being copied
+     * @param standing moves that have nothing in flight and need another step
+     * @param foreign moves whose partition is being reassigned to somewhere else
+     * @param wedged moves whose reassignment adds and removes the same broker, and so never ends
+     * @param settled moves that have reached a final state with this poll
+     */
     public record Observation(
             List<ObservedMove> inFlight,
             List<ObservedMove> standing,
@@ -62,40 +70,40 @@ public final class MoveTracker {
         this.table = table;
     }
 
-    /** Kafka is going to be asked to give these replicas to a partition. */
+    /** Marks a move as in flight to these replicas. It is called before the request is sent, and for a reassignment that a poll shows. */
     public void asked(int move, List<Integer> target) {
         begun.set(move);
-        asked.put(move, target);
-        set(move, MoveState.IN_FLIGHT);
+        requestedReplicas.put(move, target);
+        setState(move, MoveState.IN_FLIGHT);
     }
 
-    /** Kafka is going to be asked to cancel, which gives a partition back what it had. */
+    /** Notes that a cancellation is about to be sent, which gives the partition the replicas that it had {@code before}. */
     public void cancelled(int move, List<Integer> before) {
         begun.set(move);
-        asked.put(move, before);
+        requestedReplicas.put(move, before);
     }
 
-    /** The controller did not do it, or says so. */
+    /** Makes a move pending again, because the controller answered its request with an error. */
     public void refused(int move) {
-        asked.remove(move);
-        set(move, MoveState.PENDING);
+        requestedReplicas.remove(move);
+        setState(move, MoveState.PENDING);
     }
 
-    /** Nothing more is done about a move. */
+    /** Puts a move into a final state. */
     public Settled settle(int move, MoveState state, String detail) {
-        set(move, state);
+        setState(move, state);
         table.settle(move, state, detail);
-        asked.remove(move);
+        requestedReplicas.remove(move);
         moves.forget(move);
         return new Settled(move, state, detail);
     }
 
-    /** Returns the moves to look at in any case. */
+    /** Returns the moves that every poll must read. */
     public Collection<Integer> active() {
         return active;
     }
 
-    private void set(int move, MoveState state) {
+    private void setState(int move, MoveState state) {
         table.set(move, state);
         if (state == MoveState.IN_FLIGHT || state == MoveState.WAITING_FOR_OTHERS) {
             active.add(move);
@@ -104,16 +112,16 @@ public final class MoveTracker {
         }
     }
 
-    /** Takes a look at topics, of which at least those in {@code looked} were asked for. */
-    public Observation look(ClusterState state, Ongoing ongoing, Iterable<String> looked, long nanos) {
+    /** Updates the moves of the {@code polledTopics}, all of which must have been requested for {@code state}. */
+    public Observation look(ClusterState state, Ongoing ongoing, Iterable<String> polledTopics, long nanos) {
         now = nanos;
         Observation observation = new Observation();
-        for (String name : looked) {
+        for (String name : polledTopics) {
             MoveTable.TopicMoves topic = table.topic(name);
             Optional<Topic> seen = state.topic(name);
             if (seen.isPresent() && seen.get().id().equals(topic.id())) {
                 topics.forget(name);
-                look(topic, seen.get(), ongoing, observation);
+                updateTopic(topic, seen.get(), ongoing, observation);
             } else if (seen.isPresent() && topics.lasts(name, seen.get().id(), now, USUAL_LAG)) {
                 String detail = "topic " + name + " was deleted and recreated with id "
                         + seen.get().id();
@@ -133,17 +141,17 @@ public final class MoveTracker {
         }
     }
 
-    private void look(MoveTable.TopicMoves topic, Topic seen, Ongoing ongoing, Observation observation) {
+    private void updateTopic(MoveTable.TopicMoves topic, Topic seen, Ongoing ongoing, Observation observation) {
         for (int move = topic.first(); move < topic.end(); move++) {
             TopicPartition name = table.partition(move);
             if (!table.state(move).isSettled() && name.partition() < seen.partitionCount()) {
                 Partition partition = seen.partition(name.partition());
-                look(new ObservedMove(move, name, table.route(move), partition, ongoing.of(name)), observation);
+                updateMove(new ObservedMove(move, name, table.route(move), partition, ongoing.of(name)), observation);
             }
         }
     }
 
-    private void look(ObservedMove observed, Observation observation) {
+    private void updateMove(ObservedMove observed, Observation observation) {
         int move = observed.number();
         Standing standing = observed.route().standing(observed.partition(), observed.ongoing());
         if (standing == Standing.FOREIGN && table.isAdopted(move, observed.reassignment())) {
@@ -151,23 +159,23 @@ public final class MoveTracker {
         }
         switch (standing) {
             case ARRIVED -> {
-                if (isInSync(observed) || lasts(move, standing, USUAL_LAG)) {
+                if (isInSync(observed) || confirmStable(move, standing, USUAL_LAG)) {
                     observation.settled().add(settle(move, MoveState.DONE, ""));
                 }
             }
             case DRIFTED -> {
-                if (lasts(move, standing, USUAL_LAG)) {
-                    observation.settled().add(settle(move, MoveState.DRIFTED, drift(observed)));
+                if (confirmStable(move, standing, USUAL_LAG)) {
+                    observation.settled().add(settle(move, MoveState.DRIFTED, describeDrift(observed)));
                 }
             }
             case ON_THE_WAY -> {
                 if (!begun.get(move) && (hasExtraReplicas(observed) || lacksReplicas(observed))) {
                     // No step of a route ends with these: the replication factor was changed after the plan was made.
-                    if (lasts(move, observed.partition().replicas(), BUSY_LAG)) {
-                        observation.settled().add(settle(move, MoveState.DRIFTED, drift(observed)));
+                    if (confirmStable(move, observed.partition().replicas(), BUSY_LAG)) {
+                        observation.settled().add(settle(move, MoveState.DRIFTED, describeDrift(observed)));
                     }
-                } else if (!mayBeOld(observed)) {
-                    set(move, MoveState.PENDING);
+                } else if (!mayBeOutdated(observed)) {
+                    setState(move, MoveState.PENDING);
                     observation.standing().add(observed);
                 }
             }
@@ -178,7 +186,7 @@ public final class MoveTracker {
             }
             case WEDGED, FOREIGN -> {
                 moves.forget(move);
-                set(move, MoveState.WAITING_FOR_OTHERS);
+                setState(move, MoveState.WAITING_FOR_OTHERS);
                 (standing == Standing.WEDGED ? observation.wedged() : observation.foreign()).add(observed);
             }
         }
@@ -196,43 +204,43 @@ public final class MoveTracker {
                 < Math.min(route.from().size(), route.to().size());
     }
 
-    private static String drift(ObservedMove observed) {
+    private static String describeDrift(ObservedMove observed) {
         return "found replicas " + observed.partition().replicas() + ", but the plan expects "
                 + observed.route().from() + " -> " + observed.route().to();
     }
 
     /**
-     * A partition that only grows has its last replicas from the moment of the request on. Who has just cancelled that may be
-     * shown them by a broker that lags, with nothing going on any more. What is in sync has arrived for sure.
+     * Whether all target replicas are in sync, which proves that the move is done. The replica list alone does not: a partition that only
+     * gains replicas lists them from the request on, and a lagging broker may still show them after a cancellation.
      */
     private static boolean isInSync(ObservedMove observed) {
         return observed.partition().isr().containsAll(observed.route().to());
     }
 
-    private boolean lasts(int move, Object what, Duration lag) {
-        // It is looked at again even if it is in nobody's way.
+    private boolean confirmStable(int move, Object what, Duration lag) {
+        // The next polls must read this move, even if it is not in flight.
         active.add(move);
         return moves.lasts(move, what, now, lag);
     }
 
     /**
-     * A broker that lags shows the replicas of before the last request, or of while it was carried out. Asking once more for
-     * what is over already would copy data back, and the replicas of both together are nobody's. So only what was asked for
-     * counts at once; anything else counts when it lasts.
+     * Whether the observed replicas may be outdated, so that no step must be based on them. A lagging broker shows the replicas from before
+     * the last request, or the old and new ones together, and a step from those could copy data back. So the requested replicas count at
+     * once, and any others only once they are stable. The request is forgotten as soon as the replicas count.
      */
-    private boolean mayBeOld(ObservedMove observed) {
+    private boolean mayBeOutdated(ObservedMove observed) {
         int move = observed.number();
         Route route = observed.route();
         List<Integer> seen = observed.partition().replicas();
         boolean tooMany = hasExtraReplicas(observed);
-        List<Integer> target = asked.getOrDefault(move, tooMany ? route.to() : seen);
+        List<Integer> target = requestedReplicas.getOrDefault(move, tooMany ? route.to() : seen);
         if (Route.same(target, seen)
-                || lasts(move, seen, tooMany && table.state(move) == MoveState.IN_FLIGHT ? BUSY_LAG : USUAL_LAG)) {
-            asked.remove(move);
+                || confirmStable(move, seen, tooMany && table.state(move) == MoveState.IN_FLIGHT ? BUSY_LAG : USUAL_LAG)) {
+            requestedReplicas.remove(move);
             moves.forget(move);
             return false;
         }
-        asked.put(move, target);
+        requestedReplicas.put(move, target);
         return true;
     }
 }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** A move, by its number in the table, with its partition as one look has shown it. */
+/** A move, by its number in the table, with its partition as one poll has shown it. */
 public record ObservedMove(
         int number, TopicPartition name, Route route, Partition partition, Optional<OngoingReassignment> ongoing) {
-    /** Returns what is going on; only for moves that were found so. */
+    /** Returns the reassignment in flight; throws if the poll has shown none. */
     public OngoingReassignment reassignment() {
         return ongoing.orElseThrow();
     }

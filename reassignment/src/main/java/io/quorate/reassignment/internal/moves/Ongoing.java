@@ -31,7 +31,7 @@ public final class Ongoing {
         return byPartition.values();
     }
 
-    /** Whether enough of the replicas that are left would be in sync (KAFKA-14424). */
+    /** Whether enough of the original replicas, which a cancellation leaves, are in sync (KAFKA-14424). */
     public static boolean mayBeCancelled(Partition partition, OngoingReassignment ongoing, int minInSyncReplicas) {
         List<Integer> originals = Route.without(ongoing.replicas(), ongoing.adding());
         long inSync = originals.stream().filter(partition.isr()::contains).count();
@@ -40,7 +40,7 @@ public final class Ongoing {
         return inSync >= Math.max(1, required);
     }
 
-    /** Finds a partition in a look. */
+    /** Finds a partition in the state of a poll. */
     public static Optional<Partition> partition(ClusterState state, TopicPartition name) {
         return state.topic(name.topic())
                 .filter(topic -> name.partition() < topic.partitionCount())

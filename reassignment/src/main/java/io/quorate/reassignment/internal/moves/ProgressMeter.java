@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Counts bytes: what a new replica has, at most as much as its leader has. {@code offsetLag} is not looked at: it is always
- * 0 for a replica that catches up (seen on 4.3.1).
+ * Measures the progress of copies between brokers from the sizes in their log dirs: bytes, rates, the ETA, and which copies fall behind. A
+ * new replica counts with at most its leader's size. {@code offsetLag} is not used, because it is always 0 for a replica that catches up
+ * (seen on 4.3.1).
  *
  * <p>Not thread-safe.
  */
@@ -47,7 +48,7 @@ public final class ProgressMeter {
 
     private double throttle = Double.POSITIVE_INFINITY;
 
-    /** The bytes that go one way. */
+    /** The bytes that go into one broker, out of one broker, or through the whole run. */
     private static final class Flow {
         private final TransferRate rate = new TransferRate();
         /** How fast what is left shrinks: the rate, less what producers add. The pause between two copies must not add hours to an ETA. */
@@ -91,7 +92,7 @@ public final class ProgressMeter {
         this.lacking = lacking;
         this.copied = new long[table.size()];
         for (int move = 0; move < table.size(); move++) {
-            expect(move, table.route(move), whole(move));
+            addExpectedBytes(move, table.route(move), partitionSize(move));
         }
     }
 
@@ -101,8 +102,8 @@ public final class ProgressMeter {
         reached.ifPresent(forward -> {
             meter.all.carry(forward.copied().bytes());
             for (BrokerProgress broker : forward.brokers()) {
-                meter.of(broker.broker()).in.carry(broker.bytesIn());
-                meter.of(broker.broker()).out.carry(broker.bytesOut());
+                meter.flowsOf(broker.broker()).in.carry(broker.bytesIn());
+                meter.flowsOf(broker.broker()).out.carry(broker.bytesOut());
             }
         });
         return meter;
@@ -112,33 +113,33 @@ public final class ProgressMeter {
     public void seen(ObservedMove observed) {
         lacking.ifPresent(all -> {
             int move = observed.number();
-            expect(move, observed.route(), -whole(move));
+            addExpectedBytes(move, observed.route(), -partitionSize(move));
             Set<Integer> nodes = all.computeIfAbsent(move, any -> new HashSet<>());
             nodes.addAll(
                     Route.without(observed.route().to(), observed.partition().replicas()));
             observed.ongoing().ifPresent(ongoing -> nodes.addAll(ongoing.adding()));
-            expect(move, observed.route(), whole(move));
+            addExpectedBytes(move, observed.route(), partitionSize(move));
         });
     }
 
-    private long whole(int move) {
+    private long partitionSize(int move) {
         return Math.max(0, table.bytes(move));
     }
 
-    private void expect(int move, Route route, long bytes) {
+    private void addExpectedBytes(int move, Route route, long bytes) {
         flows(move, route).forEach(flow -> flow.total += bytes);
     }
 
     /** The flows that a byte of a partition passes through, for each new replica. */
     private Stream<Flow> flows(int move, Route route) {
         return adding(move, route).stream()
-                .flatMap(node -> Stream.of(of(node).in, of(route.from().get(0)).out, all));
+                .flatMap(node -> Stream.of(flowsOf(node).in, flowsOf(route.from().get(0)).out, all));
     }
 
-    /** A partition goes elsewhere; what it had copied to where it went before was copied all the same. */
+    /** Moves the expected bytes of a redirected move to its new receivers. The bytes that it has already copied still count. */
     public void redirected(int move, Route before) {
-        expect(move, before, -whole(move));
-        expect(move, table.route(move), whole(move));
+        addExpectedBytes(move, before, -partitionSize(move));
+        addExpectedBytes(move, table.route(move), partitionSize(move));
     }
 
     private List<Integer> adding(int move, Route route) {
@@ -148,18 +149,18 @@ public final class ProgressMeter {
                 .toList();
     }
 
-    private Flows of(int node) {
+    private Flows flowsOf(int node) {
         return brokers.computeIfAbsent(node, id -> new Flows(new Flow(), new Flow()));
     }
 
-    /** Takes the sizes of one look. */
+    /** Updates the progress and the lag of one copy from the sizes of a poll. It also records the leader's size in the table. */
     public void measure(ObservedMove observed, Map<Integer, List<LogDir>> dirs, long nanos) {
         int move = observed.number();
-        long known = whole(move);
+        long known = partitionSize(move);
         long leaderSize = size(dirs, observed.partition().leader(), observed.name());
         table.grown(move, leaderSize);
-        long whole = whole(move);
-        expect(move, observed.route(), whole - known);
+        long whole = partitionSize(move);
+        addExpectedBytes(move, observed.route(), whole - known);
         List<Integer> copying = observed.reassignment().adding();
         Copy before = copies.get(move);
         Map<Integer, Long> sizes = new HashMap<>();
@@ -195,31 +196,31 @@ public final class ProgressMeter {
         copies.put(move, new Copy(progress, observed, leaderSize, sizes, lag, lag.fallsBehind(nanos)));
     }
 
-    /** Never goes back: what was cancelled was copied all the same. */
+    /** Counts the bytes that a move has copied. The count never falls, so the bytes of a cancelled copy stay in it. */
     private void advance(int move, long done) {
         List<Integer> adding = adding(move, table.route(move));
         long more = done - copied[move];
         if (more > 0) {
             copied[move] = done;
-            adding.forEach(node -> of(node).in.done += more / adding.size());
-            of(table.route(move).from().get(0)).out.done += more;
+            adding.forEach(node -> flowsOf(node).in.done += more / adding.size());
+            flowsOf(table.route(move).from().get(0)).out.done += more;
             all.done += more;
         }
     }
 
-    /** To be called once for a move. */
+    /** Completes the totals of a move that has reached a final state. Call it once for each move. */
     public void settled(int move) {
         copies.remove(move);
         int replicas = adding(move, table.route(move)).size();
         if (table.state(move) == MoveState.DONE) {
-            advance(move, replicas * whole(move));
+            advance(move, replicas * partitionSize(move));
         } else if (replicas > 0) {
-            // What will never be copied is not left to copy.
-            expect(move, table.route(move), Math.min(0, copied[move] / replicas - whole(move)));
+            // Takes the bytes that will never be copied out of the totals.
+            addExpectedBytes(move, table.route(move), Math.min(0, copied[move] / replicas - partitionSize(move)));
         }
     }
 
-    /** The copy is not going on any more. */
+    /** Forgets the copy of a move that has no reassignment in flight. */
     public void ended(int move) {
         copies.remove(move);
     }
@@ -229,12 +230,15 @@ public final class ProgressMeter {
         throttle = (double) rate.bytesPerSecond();
     }
 
-    /** Reads the rates off, once for each look at log dirs. A broker that has nothing to do is not called slow. */
+    /**
+     * Updates the rates; call it once for each reading of the log dirs. The time in which a broker has nothing to copy does not lower its
+     * rate.
+     */
     public void tick(long nanos) {
         Set<Flow> busy = new HashSet<>();
         copies.forEach((move, copy) -> {
-            busy.addAll(List.of(all, of(table.route(move).from().get(0)).out));
-            copy.progress.adding().forEach(node -> busy.add(of(node).in));
+            busy.addAll(List.of(all, flowsOf(table.route(move).from().get(0)).out));
+            copy.progress.adding().forEach(node -> busy.add(flowsOf(node).in));
         });
         flows().forEach(flow -> {
             if (busy.contains(flow) || flow.rate.differsFrom(flow.done)) {
@@ -281,8 +285,8 @@ public final class ProgressMeter {
             int followers = copy.seen.reassignment().replicas().size()
                     - copy.progress.adding().size()
                     - 1;
-            inSync.merge(of(copy.seen.partition().leader()).out, followers * copy.lag.writeRate(), Double::sum);
-            throttled(copy).forEach(flow -> sharing.computeIfAbsent(flow, any -> new ArrayList<>())
+            inSync.merge(flowsOf(copy.seen.partition().leader()).out, followers * copy.lag.writeRate(), Double::sum);
+            throttledFlows(copy).forEach(flow -> sharing.computeIfAbsent(flow, any -> new ArrayList<>())
                     .add(copy.lag.writeRate()));
         }
         Map<PartitionProgress, Double> behind = new HashMap<>();
@@ -290,7 +294,7 @@ public final class ProgressMeter {
             if (copy.fallsBehind
                     && copy.progress.sinceGrowth().compareTo(time) >= 0
                     && online.containsAll(copy.progress.adding())) {
-                throttled(copy).forEach(flow -> {
+                throttledFlows(copy).forEach(flow -> {
                     double shares = sharing.getOrDefault(flow, List.of()).stream()
                             .mapToDouble(rate -> Math.max(rate, copy.lag.writeRate()))
                             .sum();
@@ -311,17 +315,17 @@ public final class ProgressMeter {
     public boolean sharesBroker(Set<PartitionProgress> some) {
         Map<Flow, Integer> counts = new HashMap<>();
         copies.values()
-                .forEach(copy -> throttled(copy).distinct().forEach(flow -> counts.merge(flow, 1, Integer::sum)));
+                .forEach(copy -> throttledFlows(copy).distinct().forEach(flow -> counts.merge(flow, 1, Integer::sum)));
         return copies.values().stream()
                 .filter(copy -> some.contains(copy.progress))
-                .flatMap(this::throttled)
+                .flatMap(this::throttledFlows)
                 .anyMatch(flow -> counts.getOrDefault(flow, 0) > 1);
     }
 
     /** The flows of the present leader and the receiver, for each new replica. */
-    private Stream<Flow> throttled(Copy copy) {
+    private Stream<Flow> throttledFlows(Copy copy) {
         return copy.progress.adding().stream()
-                .flatMap(node -> Stream.of(of(copy.seen.partition().leader()).out, of(node).in));
+                .flatMap(node -> Stream.of(flowsOf(copy.seen.partition().leader()).out, flowsOf(node).in));
     }
 
     /** Rises whenever a copy grows, also one that falls behind, or was started again and is below its earlier size. */
@@ -329,7 +333,7 @@ public final class ProgressMeter {
         return growth;
     }
 
-    /** Returns what each broker has received of the copies in flight. One that a repair waits for is left out. */
+    /** Returns what each broker has received of the copies in flight. A broker that a repair waits for is left out. */
     public Map<Integer, Long> received() {
         Map<Integer, Long> bytes = new HashMap<>();
         Set<Integer> repairing = new HashSet<>();
@@ -390,7 +394,7 @@ public final class ProgressMeter {
         }
         long[] left = IntStream.range(0, table.size())
                 .filter(move -> !table.state(move).isSettled())
-                .mapToLong(move -> adding(move, table.route(move)).size() * whole(move) - copied[move])
+                .mapToLong(move -> adding(move, table.route(move)).size() * partitionSize(move) - copied[move])
                 .sorted()
                 .toArray();
         return IntStream.range(0, left.length)

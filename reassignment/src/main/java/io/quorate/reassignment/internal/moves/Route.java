@@ -14,12 +14,11 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * Where one partition comes from, and where it goes.
+ * The original and the target replicas of one partition. It classifies what a poll shows of the partition, and chooses its next step.
  *
  * @param from the replicas before the run, in order
  * @param to the replicas that it should have, in order
- * @param own every node that this run may have put a replica on, or may still: those of before, of the plan, and of what
- *     the plan was changed to
+ * @param own every node that this run may have put a replica on, or may still: the original ones, the planned ones, and those of reroutes
  */
 public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
     /** Copies the collections. */
@@ -35,7 +34,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         return new Route(from, to, own);
     }
 
-    /** The same partition with another end; what was on the way before still is. */
+    /** Returns the route with another target. The nodes of the earlier target stay in {@code own}. */
     public Route redirected(List<Integer> target) {
         return of(from, target).via(own);
     }
@@ -63,7 +62,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         return own.containsAll(ongoing.target());
     }
 
-    /** The way back. */
+    /** Returns the route for a rollback. */
     public Route back() {
         return new Route(to, from, own);
     }
@@ -84,7 +83,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         DRIFTED
     }
 
-    /** Decides from what was seen and from nothing else. */
+    /** Classifies a partition from one poll alone. */
     public Standing standing(Partition seen, Optional<OngoingReassignment> ongoing) {
         if (ongoing.isPresent()) {
             OngoingReassignment found = ongoing.get();
@@ -125,6 +124,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         leaving.sort(Comparator.comparing((Integer node) -> from.contains(node) ? from.indexOf(node) : from.size())
                 .reversed());
 
+        // Builds a step for each choice of replica to drop and to add, the preferred choice first.
         List<List<Integer>> steps = new ArrayList<>();
         for (int drop = 0; drop < Math.max(1, leaving.size()); drop++) {
             for (int add = 0; add < missing.size(); add++) {
@@ -136,6 +136,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
             }
             Collections.rotate(leaving, -1);
         }
+        // The first step that loses the fewest racks wins; among those, the one with the fewest unusable brokers.
         int enough = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
         return Collections.min(
                 steps,

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
- * A rate that is smoothed: what was seen half a minute ago counts for less than a half, and the first reading for no more
- * than any other. Not thread-safe.
+ * An exponentially weighted average of bytes per second, with a half-life of at least 20 s. The first reading weighs no more than any
+ * other. Not thread-safe.
  */
 final class TransferRate {
     private static final double HALF_LIFE_SECONDS = 20;
-    /** What one or two readings say is chance: a copy that has just begun has not its speed yet. */
+    /** Fewer readings give no estimate, because a copy that has just begun has not reached its speed. */
     private static final int FEWEST_READINGS = 3;
 
     private final double maxHalfLifeSeconds;
@@ -19,7 +19,7 @@ final class TransferRate {
     private long lastNanos;
     private boolean begun;
     private int readings;
-    /** Bytes per second times weight, and the weights: what is not known yet must not count as nothing. */
+    /** The weighted sum of the rates. It is divided by {@link #weights}, so that the time before the first reading does not count as 0. */
     private double weighted;
 
     private double weights;
@@ -38,7 +38,7 @@ final class TransferRate {
         if (begun && seconds <= 0) {
             return;
         }
-        // Until something comes, it has not begun.
+        // The measurement starts with the first bytes that arrive.
         if (begun && (readings > 0 || bytes > lastBytes)) {
             measuredSeconds += seconds;
             double halfLife = Math.max(HALF_LIFE_SECONDS, Math.min(maxHalfLifeSeconds, measuredSeconds / 10));
@@ -56,7 +56,7 @@ final class TransferRate {
         skip(bytes, nanos);
     }
 
-    /** Nothing was to be copied since the last reading: that says nothing about the rate. */
+    /** Starts the next interval without measuring this one, as when there was nothing to copy. */
     void skip(long bytes, long nanos) {
         begun = true;
         lastBytes = bytes;
@@ -71,7 +71,7 @@ final class TransferRate {
         return weights > 0 ? weighted / weights : 0;
     }
 
-    /** How long so many bytes take; empty while the rate is not known, and where it is as good as nothing. */
+    /** Returns how long these bytes take; empty while the rate is unknown, or below one byte per second. */
     OptionalDouble seconds(long bytes) {
         return readings < FEWEST_READINGS || bytesPerSecond() < 1
                 ? OptionalDouble.empty()

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What moves: the partitions of a run, what each look at the cluster says of them, and how far the copies are. Values in,
- * values out.
+ * Tracks the moves of a run: their routes, their states as the polls show them, and the progress of their copies. The classes here send no
+ * requests.
  */
 @NullMarked
 package io.quorate.reassignment.internal.moves;

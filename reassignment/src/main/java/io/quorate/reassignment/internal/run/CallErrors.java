@@ -6,7 +6,10 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import org.apache.kafka.common.KafkaException;
 
-/** What a run does about each kind of {@link AdminErrors}. */
+/**
+ * Classifies the errors of Admin calls for a run: retriable ones, which the next poll may get past, and fatal ones, for which waiting
+ * cannot help.
+ */
 public final class CallErrors {
     private CallErrors() {}
 

@@ -10,7 +10,10 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
-/** Names the copies that fall behind, and a higher throttle of which a third is left to catch up with. Not thread-safe. */
+/**
+ * Writes the advice for copies that fall behind their producers. It recommends about 1.5 times the rate at which they just keep up, which
+ * leaves a third to catch up with. Not thread-safe.
+ */
 final class CatchUpAdvice {
     private long advised;
 
@@ -20,7 +23,8 @@ final class CatchUpAdvice {
             return Optional.empty();
         }
         double needed = Collections.max(behind.values());
-        // Listeners hear of each change, so the advice stays while it is good, and the minutes make it repeat.
+        // Listeners get an event whenever the text changes, so the advised rate is kept while it is close enough. The
+        // minutes in the text make the advice repeat.
         if (advised < 1.25 * needed || advised > 2 * needed) {
             advised = (long) Math.ceil(1.5 * needed);
         }

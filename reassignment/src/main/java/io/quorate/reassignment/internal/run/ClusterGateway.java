@@ -23,7 +23,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** All that a run does to a cluster. One implementation speaks to brokers, one in the tests breaks at every call. */
+/**
+ * The calls that a run makes to a cluster, apart from those for throttles. {@link AdminGateway} sends them to brokers, and the tests have
+ * an implementation that can fail at each call.
+ */
 public interface ClusterGateway {
     /** Whether a reassignment may change how many replicas a partition has (KIP-860). */
     enum FactorChange {
@@ -104,9 +107,9 @@ public interface ClusterGateway {
 
     void addVoter(String clusterId, DurabilityStep.AddVoter voter);
 
-    /** Takes a vote in the quorum away. Does nothing if there is no such vote. */
+    /** Removes a voter from the controller quorum. Does nothing if there is no such voter. */
     void removeVoter(String clusterId, int node, Uuid directory);
 
-    /** Makes the cluster forget a broker. One that still runs would be shut out. */
+    /** Unregisters a broker. One that still runs would be shut out. */
     void unregister(int broker);
 }

@@ -29,16 +29,17 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks at what a run needs to know and no more: the topics that it is at, and of the rest of a big cluster one page with
- * each look, for the health of partitions that the run has no hand in. Pages that were skipped while it only waited are read before it starts more.
+ * Polls the cluster for {@link MoveLoop}, and reads no more than it needs. A full poll reads the topics that the run is working on, and one
+ * page of the other topics, whose health decides the {@link HealthGate}. While the run only waits for copies, a cheaper poll reads just
+ * their topics and brokers; the next full poll makes up for the pages that were skipped.
  *
  * <p>Not thread-safe.
  */
 final class ClusterView {
-    /** So many partitions of the rest of the cluster are read with each look, roughly. */
+    /** The approximate number of partitions on one page. */
     private static final int PAGE = 5_000;
 
-    // Configs and sizes cost the brokers more than the rest, so not every look reads them.
+    // Configs and sizes cost the brokers more than the rest, so not every poll reads them.
     private static final Duration CONFIGS_EVERY = Duration.ofSeconds(20);
     private static final Duration SIZES_EVERY = Duration.ofSeconds(2);
 
@@ -58,7 +59,7 @@ final class ClusterView {
 
     private int page;
     private long skippedPages;
-    /** What was under way when all log dirs were read, unless it has changed since. */
+    /** The reassignments, their topics and the online brokers when all log dirs were last read; empty if a full poll found them changed. */
     private Optional<Copying> baseline = Optional.empty();
 
     private record Copying(Set<OngoingReassignment> all, Set<String> topics, Set<Integer> online) {
@@ -83,14 +84,14 @@ final class ClusterView {
     /** Polls the run's topics, and the pages that are due. */
     View look(Predicate<String> topics, long nanos) {
         page = (page + 1) % pages;
-        Set<Section> sections = due(fullyReadAt, SIZES_EVERY, nanos);
+        Set<Section> sections = dueSections(fullyReadAt, SIZES_EVERY, nanos);
         ClusterState state = gateway.observe(sections, topics.or(this::isOnPage));
         sections.forEach(section -> fullyReadAt.put(section, nanos));
         baseline = state.logDirs()
                 .value()
                 .map(dirs -> Copying.in(state))
                 .or(() -> baseline.filter(Copying.in(state)::equals));
-        return view(state, sections, nanos);
+        return recordPoll(state, sections, nanos);
     }
 
     /** Polls only the topics and brokers of the reassignments. Empty if those have changed, which calls for {@link #look}. */
@@ -102,15 +103,15 @@ final class ClusterView {
                     .sum();
             Duration age =
                     Collections.min(List.of(SIZES_PER_REPLICA.multipliedBy(replicas), maxSizeAge, CONFIGS_EVERY));
-            Set<Section> sections = due(readAt, Collections.max(List.of(SIZES_EVERY, age)), nanos);
+            Set<Section> sections = dueSections(readAt, Collections.max(List.of(SIZES_EVERY, age)), nanos);
             ClusterState state = gateway.observeOnly(sections, before.topics(), before.brokers());
             page = (page + 1) % pages;
             skippedPages++;
-            return before.equals(Copying.in(state)) ? Optional.of(view(state, sections, nanos)) : Optional.empty();
+            return before.equals(Copying.in(state)) ? Optional.of(recordPoll(state, sections, nanos)) : Optional.empty();
         });
     }
 
-    private static Set<Section> due(Map<Section, Long> readAt, Duration sizesEvery, long nanos) {
+    private static Set<Section> dueSections(Map<Section, Long> readAt, Duration sizesEvery, long nanos) {
         Set<Section> sections = EnumSet.of(Section.TOPICS, Section.REASSIGNMENTS);
         Map.of(Section.TOPIC_CONFIGS, CONFIGS_EVERY, Section.LOG_DIRS, sizesEvery)
                 .forEach((section, interval) -> {
@@ -121,7 +122,7 @@ final class ClusterView {
         return sections;
     }
 
-    private View view(ClusterState state, Set<Section> sections, long nanos) {
+    private View recordPoll(ClusterState state, Set<Section> sections, long nanos) {
         sections.forEach(section -> readAt.put(section, nanos));
         for (String topic : state.topicConfigs().orElse(Map.of()).keySet()) {
             state.minInSyncReplicas(topic).ifPresent(value -> minIsr.put(topic, value));
@@ -149,7 +150,7 @@ final class ClusterView {
         return Math.floorMod((long) page - topic.hashCode(), pages) <= skippedPages;
     }
 
-    /** Returns the gate after a look. Partitions that are {@code ignored} have no say in whether more may start. */
+    /** Updates the sets of unhealthy partitions from a full poll, and returns the new gate. {@code ignored} partitions do not count. */
     HealthGate examine(
             HealthGate gate, ClusterState state, BiPredicate<TopicPartition, Partition> ignored, long nanos) {
         Predicate<TopicPartition> seenAgain = name ->

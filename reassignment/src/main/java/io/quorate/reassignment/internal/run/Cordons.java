@@ -97,7 +97,7 @@ public final class Cordons {
         return own.contains(broker);
     }
 
-    /** From now on the brokers stay in use. */
+    /** Notes that no broker is leaving any more, so that {@link #liftUnwanted} lifts all cordons of the run. */
     public void rollBack() {
         wanted = Set.of();
     }

@@ -18,20 +18,20 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Lets preferred replicas lead where they are in sync. A partition whose replicas or their order were changed keeps its
- * leader until an election (seen on 4.3.1).
+ * Elects the preferred leaders that are in sync, and polls until they lead. A partition whose replicas or their order were changed keeps
+ * its leader until an election (seen on 4.3.1).
  *
  * @param check is given the elections that are due, and may throw
  */
 public record LeaderElection(
         ClusterGateway gateway, RunControl control, BiConsumer<ClusterState, List<TopicPartition>> check) {
-    /** Gives up after so many looks. */
-    private static final int MOST_LOOKS = 50;
+    /** The number of polls after which it gives up, plus one for each full batch of elections. */
+    private static final int MAX_POLLS = 50;
 
     /** After this many polls, unexpected replicas are another client's change, and not outdated metadata. */
     private static final int MAX_OUTDATED_POLLS = 15;
 
-    /** Elects until none is missing. Returns a sentence for each that still is. */
+    /** Elects until no election is due, or the polls are used up. Returns a sentence for each election that is still due. */
     public List<String> run(Set<TopicPartition> partitions) {
         return run(partitions, Map.of());
     }
@@ -41,12 +41,12 @@ public record LeaderElection(
         AtomicInteger polls = new AtomicInteger();
         return control.retry(
                 "electing leaders",
-                MOST_LOOKS + partitions.size() / PreferredLeaders.MOST_AT_ONCE,
-                () -> look(partitions, polls.incrementAndGet() <= MAX_OUTDATED_POLLS ? expected : Map.of()),
+                MAX_POLLS + partitions.size() / PreferredLeaders.MOST_AT_ONCE,
+                () -> pollAndElect(partitions, polls.incrementAndGet() <= MAX_OUTDATED_POLLS ? expected : Map.of()),
                 missing -> control.requested() == Stop.DETACH ? List.of() : missing);
     }
 
-    private List<String> look(Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> expected) {
+    private List<String> pollAndElect(Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> expected) {
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         try {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);

@@ -66,7 +66,7 @@ final class LeaderEpochRenewal {
             ClusterState state =
                     context.gateway().observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics::contains);
             if (RunControl.unseen(state.topics(), state.reassignments()).isEmpty()) {
-                handOverAndBack(detours(state));
+                handOverAndBack(chooseTemporaryOrders(state));
             }
         }
         return due.keySet().stream()
@@ -80,7 +80,7 @@ final class LeaderEpochRenewal {
     }
 
     /** The replicas of each partition with an in-sync follower first. */
-    private Map<TopicPartition, Optional<List<Integer>>> detours(ClusterState state) {
+    private Map<TopicPartition, Optional<List<Integer>>> chooseTemporaryOrders(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
         Map<TopicPartition, Optional<List<Integer>>> detours = new HashMap<>();
         for (TopicPartition name :
@@ -118,7 +118,10 @@ final class LeaderEpochRenewal {
                 : Set.copyOf(order).equals(Set.copyOf(partition.replicas()));
     }
 
-    /** The controller applies these requests in order, so none waits for the brokers. */
+    /**
+     * Reorders the replicas, elects the follower, and does both again with the original order. The controller applies these requests in
+     * order, so none waits for the brokers.
+     */
     private void handOverAndBack(Map<TopicPartition, Optional<List<Integer>>> detours) {
         if (detours.isEmpty()) {
             return;

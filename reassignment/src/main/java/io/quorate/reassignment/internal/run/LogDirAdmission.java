@@ -32,7 +32,7 @@ final class LogDirAdmission {
      */
     private static final int COPIES_PER_BROKER = 4;
 
-    /** It gets more while all of them take only this long, so that small replicas do not wait for polls. */
+    /** A broker gets more requests while its whole queue takes only this long, so that small replicas do not wait for polls. */
     private static final long QUEUE_SECONDS = 5;
 
     private static final long UNTHROTTLED_BYTES_PER_SECOND = 200_000_000;
@@ -105,7 +105,7 @@ final class LogDirAdmission {
             Decision decision) {
         Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
         Map<Integer, LongSummaryStatistics> queues = new HashMap<>();
-        Map<LogDirMove, String> dangerous = new LinkedHashMap<>();
+        Map<LogDirMove, String> overflowing = new LinkedHashMap<>();
         // Running copies get the space first, and of those the ones that are closest to their end.
         var ordered = new ArrayList<>(copies.entrySet());
         ordered.sort(Comparator.comparingLong(
@@ -122,10 +122,12 @@ final class LogDirAdmission {
                     COPIES_PER_BROKER,
                     dirs.getOrDefault(move.broker(), List.of()).size());
             Optional<String> objection;
+            // A running copy goes on unless it overflows. A new one is considered only if no copy to its log dir has
+            // overflowed, and its broker's queue has a free slot or is short.
             if (running.contains(move)) {
                 objection = ledger.overflow(copy);
-                objection.ifPresent(why -> dangerous.put(move, why));
-            } else if (dangerous.keySet().stream()
+                objection.ifPresent(why -> overflowing.put(move, why));
+            } else if (overflowing.keySet().stream()
                             .noneMatch(other -> place(other).equals(copy.place()))
                     && (queue.getCount() < slots || queue.getSum() + copy.size() <= queueBytes)) {
                 objection = ledger.refusal(copy);
@@ -140,20 +142,20 @@ final class LogDirAdmission {
                 LogDirCancellation.current(state, move).ifPresent(any -> queue.accept(copy.remaining()));
             }
         }
-        return dangerous;
+        return overflowing;
     }
 
-    private void cancel(Map<LogDirMove, String> dangerous, ClusterState state, Decision decision) {
-        if (dangerous.isEmpty()) {
+    private void cancel(Map<LogDirMove, String> overflowing, ClusterState state, Decision decision) {
+        if (overflowing.isEmpty()) {
             return;
         }
         // Only a replica that has a size can be a danger, so its log dir is known.
         UnaryOperator<LogDirMove> back =
                 move -> LogDirCancellation.current(state, move).orElseThrow();
         Map<LogDirMove, KafkaException> errors =
-                cancellation.request(dangerous.keySet().stream().map(back).toList());
-        boolean costly = cancellation.stopsRetention();
-        dangerous.forEach((move, why) -> {
+                cancellation.request(overflowing.keySet().stream().map(back).toList());
+        boolean stopsRetention = cancellation.stopsRetention();
+        overflowing.forEach((move, why) -> {
             KafkaException error = errors.get(back.apply(move));
             if (error != null) {
                 decision.reasons()
@@ -167,7 +169,7 @@ final class LogDirAdmission {
             }
             // A request without an answer may have been carried out.
             if ((error == null || CallErrors.mayPass(error))
-                    && (costly || cancellations.merge(move, 1, Integer::sum) >= DiskWatch.MAX_ATTEMPTS)) {
+                    && (stopsRetention || cancellations.merge(move, 1, Integer::sum) >= DiskWatch.MAX_ATTEMPTS)) {
                 givenUp.add(move);
             }
         });

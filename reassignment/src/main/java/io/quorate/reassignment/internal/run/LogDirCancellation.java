@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * Cancels copies between log dirs, whichever process started them. A request for the log dir in which a replica is cancels its copy.
  *
- * @param warnings hears of the replicas whose retention stays off
+ * @param warnings receives a warning about the replicas whose retention stays off
  */
 public record LogDirCancellation(ClusterGateway gateway, RunControl control, Consumer<String> warnings) {
     /** Cancels those of the moves that are in progress. Returns a sentence for each that may continue. */
@@ -107,7 +107,10 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
                 .findFirst();
     }
 
-    /** A plan also names the log dirs of new replicas. None is copied between log dirs before it has arrived on its broker. */
+    /**
+     * Selects the moves whose replica has arrived on its broker. A plan also names the log dirs of new replicas, but none of those is
+     * copied between log dirs before it has arrived.
+     */
     private List<LogDirMove> mayHaveStarted(List<LogDirMove> moves) {
         if (moves.isEmpty()) {
             return moves;

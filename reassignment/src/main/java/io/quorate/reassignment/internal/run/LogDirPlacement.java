@@ -93,12 +93,12 @@ public final class LogDirPlacement {
         return new TopicPartitionReplica(move.topic(), move.partition(), move.broker());
     }
 
-    /** Returns what the brokers will never do, a sentence for each. Empty if the run was stopped before the end. */
+    /** Polls until each move is done or refused. Returns a sentence for each refused move; empty if the run was stopped before the end. */
     public Optional<List<String>> run() {
         RunControl control = context.control();
         BooleanSupplier stopped = () ->
                 control.requested() == Stop.DRAIN ? inFlight.isEmpty() && epochs.isDone() : control.requested() != null;
-        boolean done = moves.isEmpty() || control.until(ACTIVITY, missing -> {}, this::look, stopped);
+        boolean done = moves.isEmpty() || control.until(ACTIVITY, missing -> {}, this::poll, stopped);
         return done ? Optional.of(List.copyOf(refused.values())) : Optional.empty();
     }
 
@@ -167,42 +167,46 @@ public final class LogDirPlacement {
             return left;
         }
         moves.retainAll(running);
-        control.until(ACTIVITY, missing -> {}, this::look, () -> control.requested() == Stop.DETACH);
+        control.until(ACTIVITY, missing -> {}, this::poll, () -> control.requested() == Stop.DETACH);
         return List.of("Kafka refused to cancel " + Text.count(moves.size(), "copy", "copies")
                 + " between log dirs, as it does if the source is cordoned, so the run kept the throttle for them.");
     }
 
-    private Look look() {
+    /**
+     * One poll: finds the moves that are not done, admits those that fit on their disks, claims and throttles their brokers, requests them,
+     * and reports the progress. Outside the time window, and while the run is paused or stopping, it requests no new copy.
+     */
+    private Look poll() {
         ClusterState state = context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false);
         RunControl.requireLogDirs(state);
-        List<LogDirMove> ask = new ArrayList<>(moves);
+        List<LogDirMove> toRequest = new ArrayList<>(moves);
         if (!context.plan().moves().isEmpty()
                 && !(context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
             // The planner chose these for new replicas. One that was rerouted or not copied needs no log dir here.
             Set<Integer> silent = new HashSet<>(state.onlineBrokers());
             silent.removeAll(state.logDirs().orElse(Map.of()).keySet());
-            ask.removeIf(move -> current(state, move).isEmpty() && !silent.contains(move.broker()));
+            toRequest.removeIf(move -> current(state, move).isEmpty() && !silent.contains(move.broker()));
             // Nor does one that is in another log dir because the planned one has failed or been cordoned.
-            diverted = diverted(ask, state);
-            ask.removeAll(diverted);
+            diverted = diverted(toRequest, state);
+            toRequest.removeAll(diverted);
         } else {
-            moves.removeAll(unassigned(ask.stream()
+            moves.removeAll(unassigned(toRequest.stream()
                     .filter(move ->
                             !refused.containsKey(move) && current(state, move).isEmpty())
                     .toList()));
-            ask.retainAll(moves);
+            toRequest.retainAll(moves);
         }
-        int expected = ask.size();
-        ask.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
+        int expected = toRequest.size();
+        toRequest.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
         epochs.note(inFlight, state);
-        inFlight.retainAll(Set.copyOf(ask));
+        inFlight.retainAll(Set.copyOf(toRequest));
         inFlight.removeAll(idle);
-        placed = expected - refused.size() - ask.size();
-        List<LogDirMove> pending = List.copyOf(ask);
-        List<String> missing = Stream.concat(ask.stream().map(move -> move + " is pending"), epochs.attempt().stream())
+        placed = expected - refused.size() - toRequest.size();
+        List<LogDirMove> pending = List.copyOf(toRequest);
+        List<String> missing = Stream.concat(toRequest.stream().map(move -> move + " is pending"), epochs.attempt().stream())
                 .toList();
         Set<Integer> online = state.onlineBrokers();
-        Set<Integer> brokers = ask.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
+        Set<Integer> brokers = toRequest.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
         Set<Integer> reporting = new HashSet<>(brokers);
         reporting.retainAll(state.logDirs().orElse(Map.of()).keySet());
         Map<LogDirMove, ReplicaInfo> futures =
@@ -222,14 +226,14 @@ public final class LogDirPlacement {
         List<String> closed = context.control().windowReasons();
         if (!closed.isEmpty()) {
             holding.addAll(closed);
-            context.reporter().holding(ask.isEmpty() ? List.of() : holding);
-            slowDown(brokers, online);
+            context.reporter().holding(toRequest.isEmpty() ? List.of() : holding);
+            throttleOutsideWindow(brokers, online);
             claim(inFlight, online);
             meter.excuse(pending);
-            measure(state, pending, futures);
+            reportProgress(state, pending, futures);
             return new Look(missing, RunControl.WAITING, Optional.empty());
         }
-        claim(ask, online);
+        claim(toRequest, online);
         brokers.removeIf(id -> online.contains(id) && !context.claims().covers(Set.of(id)));
         var unthrottled = context.throttle()
                 .renew(lease -> lease.renewLogDirs(brokers, online), online)
@@ -240,14 +244,14 @@ public final class LogDirPlacement {
         if (paused) {
             holding.add("the run is paused");
         } else if (context.control().requested() == null) {
-            ask.removeIf(move ->
+            toRequest.removeIf(move ->
                     !brokers.contains(move.broker()) || !decided.admitted().contains(move));
-            request(ask, futures.keySet());
+            request(toRequest, futures.keySet());
         }
         List<LogDirMove> offline =
                 pending.stream().filter(move -> !online.contains(move.broker())).toList();
         meter.excuse(offline);
-        measure(state, pending, futures);
+        reportProgress(state, pending, futures);
         holding.addAll(context.claims().reasons());
         offline.stream().limit(3).forEach(move -> holding.add(move + " waits for its broker, which is offline"));
         advice.describe(context, meter.behindFor(context.limits().stalledAfter(), context.nanos()), "")
@@ -331,7 +335,7 @@ public final class LogDirPlacement {
     }
 
     /** Reports the progress. */
-    private void measure(ClusterState state, List<LogDirMove> pending, Map<LogDirMove, ReplicaInfo> futures) {
+    private void reportProgress(ClusterState state, List<LogDirMove> pending, Map<LogDirMove, ReplicaInfo> futures) {
         List<LogDirMove> left =
                 pending.stream().filter(move -> !refused.containsKey(move)).toList();
         meter.excuse(stalls.caughtUp());
@@ -358,8 +362,11 @@ public final class LogDirPlacement {
                 .size()));
     }
 
-    /** The brokers are asked, too, because a killed process may have started copies. */
-    private void slowDown(Set<Integer> brokers, Set<Integer> online) {
+    /**
+     * Outside the time window, throttles the brokers if a copy may be running, and otherwise suspends the throttle. The brokers are asked
+     * for their copies too, because a killed process may have started some.
+     */
+    private void throttleOutsideWindow(Set<Integer> brokers, Set<Integer> online) {
         Set<Integer> alive = brokers.stream().filter(online::contains).collect(Collectors.toSet());
         if (inFlight.stream().allMatch(move -> alive.contains(move.broker()))
                 && (alive.isEmpty() || context.gateway().futureReplicas(alive).isEmpty())) {

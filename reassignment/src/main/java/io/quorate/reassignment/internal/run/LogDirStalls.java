@@ -49,7 +49,10 @@ final class LogDirStalls {
         return Map.copyOf(advancedAt);
     }
 
-    /** The restart comes second: at startup, a broker promotes even an incomplete copy if the controller has recorded its log dir. */
+    /**
+     * Returns advice for each broker whose copies have not advanced for {@code limit}. The advice is to restart the broker only after the
+     * run has ended: at startup, a broker promotes even an incomplete copy if the controller has recorded its log dir.
+     */
     List<String> describe(List<LogDirMove> own, Duration limit, long now) {
         return own.stream()
                 .filter(before::containsKey)

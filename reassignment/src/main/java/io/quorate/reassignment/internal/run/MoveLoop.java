@@ -46,9 +46,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Brings the partitions of a table to where they should be: looks, decides, asks, and looks again, until every move is
- * settled. It does not matter who started what is in flight, or whether an answer was lost: each look begins from what the
- * cluster shows.
+ * The main loop of a run, and of its rollback. Each poll reads the cluster, updates the states of the moves, cancels those that cannot end
+ * or no longer fit, and starts the next ones, until every move is settled. It does not matter who started what is in flight, or whether an
+ * answer was lost: each poll begins from what the cluster shows.
  */
 public final class MoveLoop {
     private final RunContext context;
@@ -66,7 +66,7 @@ public final class MoveLoop {
     private final ReassignmentRequests requests;
     private final StartRate rate;
     private final Set<TopicPartition> wedged = new HashSet<>();
-    /** Why own reassignments that can never end were not cancelled in the last look. The stall timeout runs for them. */
+    /** Why own reassignments that can never end were not cancelled in the last poll. The stall timeout runs for them. */
     private final List<String> uncancelled = new ArrayList<>();
 
     private final StallWatch stalls;
@@ -74,7 +74,7 @@ public final class MoveLoop {
     private final RateClaims.Claim claim;
 
     private HealthGate gate = HealthGate.open();
-    private boolean first = true;
+    private boolean isFirstPoll = true;
     /** Whether the last poll had nothing to start, and only waited for its copies. */
     private boolean onlyWaits;
 
@@ -129,63 +129,66 @@ public final class MoveLoop {
     public boolean run() {
         reporter.enter(phase);
         boolean done = table.isSettled()
-                || context.control().until("moving replicas", missing -> {}, this::look, this::isStopped);
+                || context.control().until("moving replicas", missing -> {}, this::poll, this::isStopped);
         reporter.holding(List.of());
         return done;
     }
 
+    /** A drain ends the loop once a poll has found nothing in flight. Any other stop ends it at once, but only a detach ends a rollback. */
     private boolean isStopped() {
         Stop requested = context.control().requested();
         if (requested == Stop.DRAIN) {
-            return !isGoingBack() && !first && table.count(MoveState.IN_FLIGHT) == 0;
+            return !isGoingBack() && !isFirstPoll && table.count(MoveState.IN_FLIGHT) == 0;
         }
         return requested == Stop.DETACH || (requested != null && !isGoingBack());
     }
 
-    private Look look() {
-        Set<String> topics = topics();
+    private Look poll() {
+        Set<String> topics = topicsToPoll();
         long now = context.nanos();
         List<Object> controls = controls();
         boolean mayStart =
                 table.count(MoveState.PENDING) > 0 && (now - reconsiderAt >= 0 || !controls.equals(lastControls));
-        Optional<View> copies = stalls.maxSizeAge(now)
+        // The cheap poll is enough if the run only waits for its copies, and no stall is near.
+        Optional<View> cheapPoll = stalls.maxSizeAge(now)
                 .filter(age -> onlyWaits && !mayStart)
                 .flatMap(age -> view.pollCopies(Collections.min(List.of(age, disks.safeFor())), now));
         waitingSince = onlyWaits ? waitingSince : now;
         onlyWaits = false;
-        View cluster = copies.orElseGet(() -> view.look(topics::contains, now));
-        if (copies.isEmpty()) {
+        View cluster = cheapPoll.orElseGet(() -> view.look(topics::contains, now));
+        if (cheapPoll.isEmpty()) {
             lastControls = controls;
             reconsiderAt = now + Math.min(now - waitingSince, RunControl.THROTTLE_PAUSE.toNanos());
         } else {
             // A topic that was not asked for must not look deleted.
             topics.removeIf(name -> cluster.state().topic(name).isEmpty());
         }
-        long lookNanos = context.nanos() - now;
+        long readNanos = context.nanos() - now;
         ClusterState state = cluster.state();
         if (!claim.brokers().isEmpty()) {
             RunControl.requireLogDirs(state);
         }
-        List<String> unseen = RunControl.unseen(state.reassignments());
+        List<String> gaps = RunControl.unseen(state.reassignments());
         if (state.topics().value().isEmpty()) {
-            unseen.addAll(RunControl.unseen(state.topics()));
+            gaps.addAll(RunControl.unseen(state.topics()));
         }
-        if (!unseen.isEmpty()) {
-            return Look.blind(unseen, unseen.size());
+        if (!gaps.isEmpty()) {
+            return Look.blind(gaps, gaps.size());
         }
-        first = false;
+        isFirstPoll = false;
         stalls.excuse(brokers.look(state.onlineBrokers(), now));
         updateCordons(cluster);
         Observation seen = tracker.look(state, cluster.ongoing(), topics, now);
+        // Some moves in flight were not observed, and the topics could not all be read.
         boolean undescribed = !state.topics().isComplete()
                 && table.count(MoveState.IN_FLIGHT) > seen.inFlight().size();
         context.control().setCopying(undescribed || !seen.inFlight().isEmpty());
         state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, seen.inFlight(), now));
-        if (copies.isEmpty()) {
+        if (cheapPoll.isEmpty()) {
             gate = view.examine(
-                    gate, state, (name, found) -> hasAHandIn(name) || brokers.waitsForTheLost(name, found), now);
+                    gate, state, (name, found) -> hasUnsettledMove(name) || brokers.waitsForTheLost(name, found), now);
         }
-        seen.settled().forEach(this::settled);
+        seen.settled().forEach(this::reportSettled);
         seen.standing().forEach(meter::seen);
         seen.inFlight().forEach(meter::seen);
         seen.standing().forEach(move -> meter.ended(move.number()));
@@ -194,10 +197,10 @@ public final class MoveLoop {
         List<ObservedMove> inFlight = new ArrayList<>(seen.inFlight());
         inFlight.removeAll(cancelWhatCannotEnd(seen));
         inFlight.removeAll(requests.cancelForSpace(disks.poll(cluster, inFlight, now)));
-        List<String> holding = new ArrayList<>(gate.reasons());
-        disks.uncancelled().stream().limit(3).forEach(holding::add);
-        stalls.fallingBehind(brokers.online()).ifPresent(holding::add);
-        StallWatch.offlineReplicas(inFlight, brokers.online()).ifPresent(holding::add);
+        List<String> holdReasons = new ArrayList<>(gate.reasons());
+        disks.uncancelled().stream().limit(3).forEach(holdReasons::add);
+        stalls.fallingBehind(brokers.online()).ifPresent(holdReasons::add);
+        StallWatch.offlineReplicas(inFlight, brokers.online()).ifPresent(holdReasons::add);
         inFlight.stream()
                 .flatMap(move ->
                         brokers
@@ -206,27 +209,27 @@ public final class MoveLoop {
                                 .or(() -> stalls.awaitsIsr(move, brokers.online()))
                                 .stream())
                 .limit(3)
-                .forEach(holding::add);
-        uncancelled.stream().limit(3).forEach(holding::add);
+                .forEach(holdReasons::add);
+        uncancelled.stream().limit(3).forEach(holdReasons::add);
         List<Candidate> admitted =
-                admit(seen.standing(), inFlight, copies.isEmpty() ? Optional.of(cluster) : Optional.empty(), holding);
-        List<Candidate> chosen = claimed(admitted, inFlight);
+                admit(seen.standing(), inFlight, cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(), holdReasons);
+        List<Candidate> chosen = claimBrokers(admitted, inFlight);
         checkReceivers(state, chosen, inFlight);
-        holding.addAll(context.claims().reasons());
+        holdReasons.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
-        conflict.ifPresent(holding::add);
+        conflict.ifPresent(holdReasons::add);
         disks.starting(chosen);
         Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
         rate.started(started.count());
-        started.refused().forEach(this::settled);
-        holding.addAll(started.reasons());
+        started.refused().forEach(this::reportSettled);
+        holdReasons.addAll(started.reasons());
         onlyWaits = gate.opening() == HealthGate.Opening.OPEN
                 && table.count(MoveState.IN_FLIGHT) == inFlight.size()
                 && table.count(MoveState.WAITING_FOR_OTHERS) == 0
                 && admitted.isEmpty()
                 && !inFlight.isEmpty();
-        int flying = inFlight.size() + started.count();
-        if (flying == 0) {
+        int inFlightCount = inFlight.size() + started.count();
+        if (inFlightCount == 0) {
             order.turnOver();
         } else {
             context.control().setCopying(true);
@@ -235,26 +238,27 @@ public final class MoveLoop {
 
         seen.foreign().stream()
                 .limit(3)
-                .forEach(move -> holding.add(move.name() + " is being reassigned to "
+                .forEach(move -> holdReasons.add(move.name() + " is being reassigned to "
                         + move.reassignment().target() + " by another client"));
-        reporter.holding(holding);
+        reporter.holding(holdReasons);
         reporter.advanced(meter.progress(context.now(), reporter.phase()));
-        // Slots are refilled once a quarter of the copies have ended. With nothing left to start, only the end is
-        // news, and looks take no more than a twentieth of the time: busy brokers have better things to do.
+        // Polls again early once a quarter of the copies have ended, to refill their slots. With nothing left to
+        // start, only the end of all copies does that, and the next poll may be put off for 20 times as long as this
+        // one took to read, to spare busy brokers.
         var news = hasMoreToStart(inFlight, chosen)
-                ? new RunControl.News(() -> areInFlightAtMost(flying * 3 / 4), 0)
-                : new RunControl.News(() -> areInFlightAtMost(0), 20 * lookNanos);
-        List<String> missing = table.isSettled() ? List.of() : missing(inFlight, holding);
+                ? new RunControl.News(() -> areInFlightAtMost(inFlightCount * 3 / 4), 0)
+                : new RunControl.News(() -> areInFlightAtMost(0), 20 * readNanos);
+        List<String> missing = table.isSettled() ? List.of() : describeMissing(inFlight, holdReasons);
         Object mark =
-                conflict.isPresent() || (flying == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : mark();
-        return new Look(missing, mark, flying > 0 ? Optional.of(news) : Optional.empty())
+                conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : progressMark();
+        return new Look(missing, mark, inFlightCount > 0 ? Optional.of(news) : Optional.empty())
                 .without(
                         undescribed
                                 ? Optional.of("the topics of some copies cannot be described")
                                 : view.unmeasured(inFlight, brokers.online()));
     }
 
-    /** What can let a move start although the cluster has not changed. */
+    /** Returns the values whose change can let a move start although the cluster has not changed. */
     private List<Object> controls() {
         RunControl control = context.control();
         return List.of(
@@ -264,7 +268,7 @@ public final class MoveLoop {
                 rate.allowed(context.nanos()) > 0);
     }
 
-    /** A rollback returns to the original brokers, whatever they keep. */
+    /** Halts the run if a receiver would delete records. A rollback is not checked: it returns to the original brokers in any case. */
     private void checkReceivers(ClusterState state, List<Candidate> chosen, List<ObservedMove> inFlight) {
         if (!isGoingBack()) {
             var starting =
@@ -276,8 +280,8 @@ public final class MoveLoop {
         }
     }
 
-    /** Returns the steps whose brokers the run holds. */
-    private List<Candidate> claimed(List<Candidate> steps, List<ObservedMove> inFlight) {
+    /** Updates the run's claims to the brokers of these steps and copies, and returns the steps whose brokers it holds. */
+    private List<Candidate> claimBrokers(List<Candidate> steps, List<ObservedMove> inFlight) {
         if (!context.claims().isEnabled()) {
             return steps;
         }
@@ -309,9 +313,9 @@ public final class MoveLoop {
         return context.throttle().conflict(claim, requests.steps(chosen), others, brokers.online());
     }
 
-    private Set<String> topics() {
+    private Set<String> topicsToPoll() {
         Set<String> topics = new LinkedHashSet<>();
-        if (first) {
+        if (isFirstPoll) {
             table.topics().forEach(topic -> topics.add(topic.name()));
         } else {
             tracker.active().forEach(move -> topics.add(table.partition(move).topic()));
@@ -320,12 +324,12 @@ public final class MoveLoop {
         return topics;
     }
 
-    private boolean hasAHandIn(TopicPartition partition) {
+    private boolean hasUnsettledMove(TopicPartition partition) {
         int move = table.find(partition);
         return move >= 0 && !table.state(move).isSettled();
     }
 
-    private void settled(Settled move) {
+    private void reportSettled(Settled move) {
         meter.settled(move.move());
         order.restart();
         String detail = isGoingBack() && move.state() == MoveState.DONE
@@ -341,7 +345,11 @@ public final class MoveLoop {
         stalls.poll(now);
     }
 
-    /** What can never end, or leads back to where the run comes from, is cancelled if it is its own; never overwritten. */
+    /**
+     * Cancels and returns the run's own reassignments that are wedged, lead away from the target of a rollback, go to a lost broker or
+     * disk, or copy in vain. One with too few original replicas in sync is left alone. They are cancelled, and never overwritten with
+     * another target.
+     */
     private List<ObservedMove> cancelWhatCannotEnd(Observation seen) {
         List<ObservedMove> cancel = new ArrayList<>();
         uncancelled.clear();
@@ -362,19 +370,19 @@ public final class MoveLoop {
                     .filter(move -> move.route().owns(move.reassignment()))
                     .toList();
             seen.foreign().removeAll(own);
-            own.stream().filter(this::mayGoBack).forEach(cancel::add);
+            own.stream().filter(this::mayBeCancelled).forEach(cancel::add);
         }
-        cancel.addAll(goingToLostBrokers(seen.inFlight()));
+        cancel.addAll(reportCopiesToLostBrokers(seen.inFlight()));
         // An adopted copy to a broker that this plan does not want would be deleted as soon as it is complete.
         seen.inFlight().stream()
-                .filter(move -> move.copiesInVain() && mayGoBack(move) && !cancel.contains(move))
+                .filter(move -> move.copiesInVain() && mayBeCancelled(move) && !cancel.contains(move))
                 .forEach(cancel::add);
         requests.cancel(cancel);
         return cancel;
     }
 
-    /** What is being copied to a broker or disk that is gone would hang forever: the controller waits for it. */
-    private List<ObservedMove> goingToLostBrokers(List<ObservedMove> inFlight) {
+    /** Reports and returns the copies to a lost broker or disk that may be cancelled. The controller would wait for them forever. */
+    private List<ObservedMove> reportCopiesToLostBrokers(List<ObservedMove> inFlight) {
         Set<Integer> receivers = new HashSet<>();
         inFlight.forEach(move -> receivers.addAll(move.reassignment().adding()));
         Set<ObservedMove> all = new LinkedHashSet<>();
@@ -384,7 +392,7 @@ public final class MoveLoop {
                     .filter(move -> move.reassignment().adding().contains(broker))
                     .filter(move ->
                             lost.contains(broker) || brokers.failedDisks().lostCopy(move.name(), broker))
-                    .filter(this::mayGoBack)
+                    .filter(this::mayBeCancelled)
                     .toList();
             if (!copies.isEmpty()) {
                 all.addAll(copies);
@@ -395,7 +403,7 @@ public final class MoveLoop {
         return List.copyOf(all);
     }
 
-    private boolean mayGoBack(ObservedMove move) {
+    private boolean mayBeCancelled(ObservedMove move) {
         int least = view.minIsr(move.name().topic());
         return Ongoing.mayBeCancelled(move.partition(), move.reassignment(), least);
     }
@@ -431,7 +439,7 @@ public final class MoveLoop {
                     context.journal(),
                     table,
                     decided.redirected().keySet().stream().mapToInt(move -> move));
-            tell(decided);
+            applyDecision(decided);
             pendingReasons = decided.reasons();
             holding.addAll(pendingReasons);
             return decided.start();
@@ -445,7 +453,7 @@ public final class MoveLoop {
                 || !chosen.stream().allMatch(step -> table.route(step.move()).endsAt(step.target()));
     }
 
-    private void tell(Decision decided) {
+    private void applyDecision(Decision decided) {
         if (phase == ReassignmentPhase.MOVING && !table.isSettled()) {
             reporter.enter(decided.onlySingleReplicas() ? ReassignmentPhase.MOVING_SINGLE_REPLICAS : phase);
         }
@@ -453,25 +461,25 @@ public final class MoveLoop {
             meter.redirected(move, before);
             reporter.tell(new ReassignmentEvent.Redirected(table.move(move), before.to()));
         });
-        decided.impossible().forEach((move, reason) -> settled(tracker.settle(move, MoveState.IMPOSSIBLE, reason)));
+        decided.impossible().forEach((move, reason) -> reportSettled(tracker.settle(move, MoveState.IMPOSSIBLE, reason)));
     }
 
-    /** Asks the controller alone. */
+    /** Whether at most this many of the run's moves are still in flight. It costs a single request to the controller. */
     private boolean areInFlightAtMost(int moves) {
         try {
             Set<TopicPartition> all = context.gateway().reassigning();
-            return all.stream().filter(this::hasAHandIn).count() <= moves;
+            return all.stream().filter(this::hasUnsettledMove).count() <= moves;
         } catch (ClusterObservationException | KafkaException e) {
             if (CallErrors.isFatal(e)) {
                 throw e;
             }
-            // The next look will meet the same, and knows what to do about it.
+            // The next poll meets the same error, and handles it.
             return false;
         }
     }
 
-    /** A few of what is missing, for messages. */
-    private List<String> missing(List<ObservedMove> inFlight, List<String> holding) {
+    /** Describes what the loop is waiting for, for the messages of a stall or a timeout. */
+    private List<String> describeMissing(List<ObservedMove> inFlight, List<String> holding) {
         List<String> missing = new ArrayList<>();
         inFlight.stream()
                 .limit(5)
@@ -492,10 +500,11 @@ public final class MoveLoop {
     }
 
     /**
-     * Whoever pauses a run, or waits for others or for the health of the cluster, is not to be called stalled. A rollback
-     * waits only for the time window and for a restart. Growth counts even if the lag rises, because a write peak may pass.
+     * Returns a value that changes whenever the run makes progress, or {@link RunControl#WAITING} if the stall timeout must not run: while
+     * the time window is closed or a receiver restarts, and, except in a rollback, while the run is paused, the health gate is closed, or
+     * moves wait for other clients. A copy that grows is progress even if its lag rises, because a write peak may pass.
      */
-    private Object mark() {
+    private Object progressMark() {
         boolean waits = !isGoingBack()
                 && (context.control().isPaused()
                         || gate.opening() == HealthGate.Opening.CLOSED

@@ -37,8 +37,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 
 /**
- * Asks the controller, in this order: the journal first, then the throttle, then the reassignment. What is not throttled is
- * not started.
+ * Starts and cancels reassignments for {@link MoveLoop}. To start a step, it writes the journal, then sets the throttle, and then sends the
+ * reassignment. A step whose throttle could not be set is not started.
  */
 public final class ReassignmentRequests {
     /** The controller learns from a broker's heartbeat that a cordon was lifted. This outlasts the default session of 9 s. */
@@ -54,11 +54,11 @@ public final class ReassignmentRequests {
     private final Map<TopicPartition, List<LogDirMove>> logDirs;
 
     /**
-     * What has come of a request.
+     * The outcome of {@link #start}.
      *
-     * @param count how many moves were started
-     * @param refused what the controller will never do
-     * @param reasons why something was not started
+     * @param count how many moves were requested
+     * @param refused the moves that the controller has refused for good
+     * @param reasons why other moves were not started
      */
     record Started(int count, List<Settled> refused, List<String> reasons) {}
 
@@ -71,7 +71,7 @@ public final class ReassignmentRequests {
                 .collect(Collectors.groupingBy(move -> new TopicPartition(move.topic(), move.partition())));
     }
 
-    /** Cancels. Who asks has made sure that the partitions can live without what was being added. */
+    /** Cancels reassignments. The caller must have checked that the partitions can do without the replicas that were being added. */
     void cancel(List<ObservedMove> moves) {
         if (moves.isEmpty()) {
             return;
@@ -135,7 +135,7 @@ public final class ReassignmentRequests {
                 .filter(step -> throttle.isComplete() || throttle.covers(InFlightMove.of(step), online))
                 .toList();
         List<String> reasons = new ArrayList<>();
-        List<PartitionMove> ready = nameLogDirs(covered, reasons);
+        List<PartitionMove> ready = requestChosenLogDirs(covered, reasons);
         Started started = new Started(ready.size(), new ArrayList<>(), reasons);
         if (covered.size() < steps.size()) {
             started.reasons()
@@ -143,9 +143,9 @@ public final class ReassignmentRequests {
                             + " waiting for the throttle: " + throttle.missing());
         }
         if (!ready.isEmpty()) {
-            chooseLogDirs(ready);
+            requestPlannedLogDirs(ready);
             context.reporter().tell(new ReassignmentEvent.MovesStarted(ready));
-            request(ready).forEach((partition, error) -> refused(table.find(partition), error, started));
+            request(ready).forEach((partition, error) -> handleRefusal(table.find(partition), error, started));
         }
         return started;
     }
@@ -166,10 +166,11 @@ public final class ReassignmentRequests {
     }
 
     /**
-     * A broker that is told the log dir of a replica before it has one creates it there, though it answers that it has none
-     * (ReplicaManager.alterReplicaLogDirs of 4.3.1). Whatever comes of it, the log dirs are looked at in the end.
+     * Requests the log dirs that the plan names for new replicas. A broker that gets this request before it has the replica creates it
+     * there, though it answers that it has none (ReplicaManager.alterReplicaLogDirs of 4.3.1). Only fatal errors matter, because {@link
+     * LogDirPlacement} checks the log dirs after the moves.
      */
-    private void chooseLogDirs(List<PartitionMove> steps) {
+    private void requestPlannedLogDirs(List<PartitionMove> steps) {
         List<LogDirMove> chosen = new ArrayList<>();
         for (PartitionMove step : steps) {
             logDirs.getOrDefault(step.partition(), List.of()).stream()
@@ -186,7 +187,7 @@ public final class ReassignmentRequests {
      * Requests the log dirs that the run has chosen, and returns the steps that may start. This comes just before the reassignment, because
      * a broker cannot be told to forget a log dir. Both need ALTER on the cluster.
      */
-    private List<PartitionMove> nameLogDirs(List<PartitionMove> steps, List<String> reasons) {
+    private List<PartitionMove> requestChosenLogDirs(List<PartitionMove> steps, List<String> reasons) {
         var named =
                 steps.stream().flatMap(step -> disks.namedFor(step).stream()).toList();
         if (named.isEmpty()) {
@@ -218,10 +219,10 @@ public final class ReassignmentRequests {
         return moves.stream().map(LogDirMove::broker).collect(Collectors.toSet());
     }
 
-    private void refused(int move, KafkaException error, Started started) {
+    private void handleRefusal(int move, KafkaException error, Started started) {
         CallErrors.throwIfFatal(error);
         tracker.refused(move);
-        // An unknown error may hide anything, even that it was done: the next look tells.
+        // After an unknown error the request may even have been applied. The next poll shows that.
         if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error) || mayBeUncordoned(error)) {
             started.reasons()
                     .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());

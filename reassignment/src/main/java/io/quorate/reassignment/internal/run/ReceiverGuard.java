@@ -50,7 +50,7 @@ public final class ReceiverGuard {
         this.readAt = time.nanos();
     }
 
-    /** Why a plan must not start. It may have been made long ago, or without a look at the records. */
+    /** Why a plan must not start. It may have been made long ago, or without reading the records. */
     public List<String> beforeStart(Set<Integer> online, List<PartitionMove> moves, Set<TopicPartition> elections) {
         Set<TopicPartition> unmoved = new HashSet<>(elections);
         Set<Integer> involved = new HashSet<>();
@@ -88,7 +88,7 @@ public final class ReceiverGuard {
             return;
         }
         // Brokers that were read before and after a change of the cluster's default only seem to differ.
-        forget();
+        clearCaches();
         List<String> refusals = refusals(state, handovers);
         if (!refusals.isEmpty()) {
             throw new HaltException("checking the retention of brokers", refusals);
@@ -101,7 +101,7 @@ public final class ReceiverGuard {
         brokers.forEach((node, settings) -> settings.ifPresent(found -> known.put(node, found)));
         Stream<Handover> copies = inFlight.stream().flatMap(move -> move.reassignment().adding().stream()
                 .map(node -> new Handover(move.name(), move.partition().leader(), node, -1)));
-        Predicate<String> isTiered = topic -> read(topics, Set.of(topic), gateway::topicConfigs).values().stream()
+        Predicate<String> isTiered = topic -> readCached(topics, Set.of(topic), gateway::topicConfigs).values().stream()
                 .anyMatch(configs -> Tiering.isTiered(configs.values()));
         return ReceiverTiering.findReceiversWithoutTiering(known, () -> copies, isTiered).stream()
                 .map(ReceiverRetention.Difference::describe)
@@ -110,7 +110,7 @@ public final class ReceiverGuard {
 
     private List<String> refusals(ClusterState state, List<Handover> handovers) {
         if (time.nanos() - readAt >= READ_EVERY.toNanos()) {
-            forget();
+            clearCaches();
         }
         Set<Integer> online = state.onlineBrokers();
         // A broker may come back with another file.
@@ -123,8 +123,8 @@ public final class ReceiverGuard {
                 .judge(
                         state,
                         handovers.stream().filter(one -> !allowed.contains(one.receiver())),
-                        names -> read(topics, names, gateway::topicConfigs),
-                        partitions -> read(oldest, partitions, gateway::oldestRecords))
+                        names -> readCached(topics, names, gateway::topicConfigs),
+                        partitions -> readCached(oldest, partitions, gateway::oldestRecords))
                 .stream()
                 .filter(ReceiverRetention.Difference::refuses)
                 .map(ReceiverRetention.Difference::describe)
@@ -132,16 +132,16 @@ public final class ReceiverGuard {
     }
 
     private ReceiverRetention retention(Set<Integer> nodes) {
-        return new ReceiverRetention(read(brokers, nodes, gateway::brokerSettings), allowed);
+        return new ReceiverRetention(readCached(brokers, nodes, gateway::brokerSettings), allowed);
     }
 
-    private void forget() {
+    private void clearCaches() {
         Stream.of(brokers, topics, oldest).forEach(Map::clear);
         readAt = time.nanos();
     }
 
     /** Also remembers what had no answer, so that a denied call is not repeated at every poll. */
-    private static <K, V> Map<K, V> read(Map<K, Optional<V>> known, Set<K> keys, Function<Set<K>, Map<K, V>> call) {
+    private static <K, V> Map<K, V> readCached(Map<K, Optional<V>> known, Set<K> keys, Function<Set<K>, Map<K, V>> call) {
         Set<K> missing = new HashSet<>(keys);
         missing.removeIf(known::containsKey);
         Map<K, V> answers = missing.isEmpty() ? Map.of() : call.apply(missing);

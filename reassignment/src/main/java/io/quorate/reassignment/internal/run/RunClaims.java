@@ -104,7 +104,10 @@ public final class RunClaims implements AutoCloseable {
         claims.forEach(HeldClaim::requireHeld);
     }
 
-    /** A write must not rest on what was read under an expired claim. A run reads again after a timeout. */
+    /**
+     * Like {@link #beforePoll}, but throws a timeout if the claims had to be taken anew, which makes the run read again. A write must not
+     * rest on what was read under an expired claim.
+     */
     public void beforeWrite() {
         List<HeldClaim> before = List.copyOf(claims);
         beforePoll();
@@ -146,6 +149,7 @@ public final class RunClaims implements AutoCloseable {
             release();
         }
         refusal = extendTo(brokers(work, List.of()));
+        // If another tool holds some of the brokers, claims at least the work that does not involve them.
         if (waitsForRival()) {
             var unused = extendTo(brokers(work, refusal.orElseThrow().rivals()));
         }
@@ -158,6 +162,7 @@ public final class RunClaims implements AutoCloseable {
         }
         used.forEach(broker -> lastUsed.put(broker, now));
         lastUsed.values().removeIf(time -> now - time >= LINGER.toNanos());
+        // To give up the unused brokers, releases all claims and takes the others again.
         if (!lastUsed.keySet().containsAll(held)) {
             if (lastUsed.isEmpty()) {
                 run.throttle().suspend(online);

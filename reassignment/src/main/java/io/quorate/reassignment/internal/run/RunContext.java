@@ -16,10 +16,10 @@ import java.time.Instant;
  * @param plan what is to be done
  * @param gateway the cluster
  * @param journal what must survive the process
- * @param control who ends the run
+ * @param control paces the polls, and ends the run
  * @param limits how much at a time, and for how long
- * @param throttle how fast
- * @param reporter who hears of it
+ * @param throttle limits how fast the run copies
+ * @param reporter passes events to the listener
  * @param claims which brokers it may work on
  * @param receivers which brokers keep what they receive
  */

@@ -31,54 +31,54 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps a run going, and what ends it: somebody asked it to stop, or nothing has moved for too long. As long as things
- * move it looks often, and else once in a poll interval.
+ * Paces the polls of a run, and ends its waits when a stop is requested or nothing has progressed for the stall timeout. It polls often
+ * right after progress, and slows down to the poll interval while nothing happens. It also holds the run's pause and time window.
  *
  * <p>{@link #stop} may be called by any thread, the rest by the thread of the run.
  */
 public final class RunControl {
-    /** The writes that rest on a check, which is out of date after a wait for a login. */
+    /** The gateway methods that are not repeated after a wait for a login, because the check that they rest on is then out of date. */
     static final Set<String> NOT_REPEATED = Set.of("reassign", "addVoter", "removeVoter", "setMinIsr", "unregister");
 
     /** A throttled copy comes in bursts, which are up to Kafka's quota window of 11 s apart. */
     static final Duration THROTTLE_PAUSE = Duration.ofSeconds(15);
 
-    private static final Duration SHORTEST = Duration.ofMillis(10);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(10);
 
-    /** A pause is this part of the time since something moved, which bounds how late the end is noticed. */
-    private static final int PART_OF_WAIT = 6;
+    /** A pause is the time since the last progress divided by this, which bounds how late the end is noticed. */
+    private static final int WAIT_DIVISOR = 6;
 
-    /** The same between two questions for news, which cost far less than a look. */
-    private static final int PART_OF_WAIT_FOR_NEWS = 20;
+    /** The divisor for the pause between two {@link News} checks, which cost far less than a poll. */
+    private static final int WAKE_UP_DIVISOR = 20;
 
-    /** It is also this part of the whole run: who has copied for hours does not look ten times a second. */
-    private static final int PART_OF_RUN = 100;
+    /** A pause is at least the run's age divided by this, up to the poll interval, so that a long run does not poll ten times a second. */
+    private static final int RUN_AGE_DIVISOR = 100;
 
     /** For this many stall timeouts, a run waits to see its copies again. It could neither cancel nor clean up meanwhile. */
     private static final int BLIND_TIMEOUTS = 6;
 
-    /** How long to wait after the n-th look in a row that got no answer: a cluster in trouble is not to be hammered. */
+    /** The pause after the n-th poll in a row that got no answer, which spares a cluster in trouble. */
     private static final IntervalFunction BACKOFF = RequiredJar.RESILIENCE4J.call(
             () -> IntervalFunction.ofExponentialRandomBackoff(Duration.ofMillis(250), 1.5, 0.3, Duration.ofSeconds(5)));
 
-    /** Why a run ends before its end. Each overrides the ones above it. */
+    /** How a run is asked to stop early. Each overrides the ones above it. */
     public enum Stop {
         /** Start nothing more, wait for what is in flight, then end. */
         DRAIN,
-        /** Take back what is in flight, keep what is done, then end. */
+        /** Cancel what is in flight, keep what is done, then end. */
         ABANDON,
-        /** Take everything back, then end. */
+        /** Roll everything back, then end. */
         CANCEL,
         /** Leave everything to Kafka, and end. */
         DETACH
     }
 
     /**
-     * What one look found.
+     * The result of one poll.
      *
-     * @param missing what is missing
-     * @param mark what changes when something has moved
-     * @param news tells, at little cost, whether it is worth looking again before the poll interval is over
+     * @param missing a sentence for each thing that is still awaited; the wait ends when there is none
+     * @param mark a value that differs from the previous poll's if there was progress, or {@code WAITING}
+     * @param news a cheap check whether the next poll is worth making early
      */
     public record Look(List<String> missing, Object mark, Optional<News> news) {
         public Look(List<String> missing) {
@@ -98,10 +98,10 @@ public final class RunControl {
 
     private record Blind(Object mark) {}
 
-    /** A question that is cheap to ask, and how long the next look may be put off while the answer is no. */
+    /** A cheap check whether to poll again, and how long the next poll may be put off while the answer is no. */
     public record News(BooleanSupplier isThere, long patienceNanos) {}
 
-    /** The mark of a look that has found a reason to wait, for however long: nothing is stalled then. */
+    /** The progress mark of a poll that has found a reason to wait without a limit. It resets the stall timeout. */
     static final Object WAITING = new Object();
 
     private final Time time;
@@ -158,12 +158,14 @@ public final class RunControl {
         return stallWarningAfter;
     }
 
-    /** The listener hears once what a wait without progress is missing, and an empty list when that is over. */
+    /** The listener is called once with what a stalled wait is missing, and with an empty list when the stall is over. */
     public void reportStallsTo(Consumer<List<String>> listener) {
         stalls = listener;
     }
 
-    /** For a run that has started, and so has logged in. The waits are reported as stalls. */
+    /**
+     * Lets calls wait out a failed login, and reports those waits as stalls. It is for a run that has started, and so has logged in once.
+     */
     public void allowLoginWaits() {
         logins.allowWhile(() -> true, why -> stalls.accept(why.isEmpty() ? List.of() : List.of(why)));
     }
@@ -231,7 +233,7 @@ public final class RunControl {
                 .toList();
     }
 
-    /** Waits until the time window is open, or the run is asked to stop. {@code holding} hears when a wait begins and ends. */
+    /** Waits until the time window is open, or the run is asked to stop. {@code holding} is called when a wait begins and ends. */
     public void awaitWindow(Consumer<List<String>> holding) {
         List<String> reasons = windowReasons();
         if (!reasons.isEmpty() && requested == null) {
@@ -245,23 +247,23 @@ public final class RunControl {
     }
 
     /**
-     * Looks again and again until nothing is missing.
+     * Polls until nothing is missing.
      *
-     * @param waiting hears what is missing, each time that something has moved
+     * @param waiting receives what is missing, after each poll that shows progress
      * @return {@code false} if the run was asked to stop
-     * @throws HaltException if nothing has moved for the stall time-out
+     * @throws HaltException if there was no progress for the stall timeout
      */
-    public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> look) {
-        return until(what, waiting, look, () -> requested != null);
+    public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> nextPoll) {
+        return until(what, waiting, nextPoll, () -> requested != null);
     }
 
     /** The same, with its own condition for stopping. */
-    public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> look, BooleanSupplier stopped) {
+    public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> nextPoll, BooleanSupplier stopped) {
         Wait wait = new Wait(what, waiting, stopped);
         try {
             return detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> wait.nextPause(), time)
                     .cancelWhen(stopped)
-                    .until(what, () -> wait.poll(look), done -> done)
+                    .until(what, () -> wait.poll(nextPoll), done -> done)
                     .isMet());
         } finally {
             wait.reportStall(List.of());
@@ -277,7 +279,7 @@ public final class RunControl {
             last.set(result);
             return result;
         };
-        detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> pause(first, 3), time)
+        detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> pauseLength(first, 3), time)
                 .maxPolls(tries)
                 .until("the next attempt", recorded, isGood)
                 .isMet());
@@ -290,7 +292,7 @@ public final class RunControl {
         try {
             return retry(tries, attempt, result -> {
                 List<String> left = missing.apply(result);
-                wait.note(new Look(left, left.size(), Optional.empty()));
+                wait.trackProgress(new Look(left, left.size(), Optional.empty()));
                 return left.isEmpty();
             });
         } finally {
@@ -343,16 +345,16 @@ public final class RunControl {
         private final Consumer<List<String>> waiting;
         private final BooleanSupplier stopped;
         private @Nullable Object mark;
-        private long lastMoved = time.nanos();
-        private long lastExcused = lastMoved;
-        private long lastPoll = lastMoved;
+        private long lastProgressAt = time.nanos();
+        private long lastExcused = lastProgressAt;
+        private long lastPoll = lastProgressAt;
 
         /** The nanoseconds without progress that count towards the timeout. */
         private long idle;
 
         private int unanswered;
         private int loginPauses = logins.pauses();
-        private boolean waitedForNews;
+        private boolean waitedForWakeUp;
         private boolean stalled;
 
         Wait(String what, Consumer<List<String>> waiting, BooleanSupplier stopped) {
@@ -361,9 +363,9 @@ public final class RunControl {
             this.stopped = stopped;
         }
 
-        boolean poll(Supplier<Look> look) {
+        boolean poll(Supplier<Look> nextPoll) {
 
-            Look found = logins.repeat(() -> attempt(look), Look::missing);
+            Look found = logins.repeat(() -> attempt(nextPoll), Look::missing);
             if (loginPauses != logins.pauses()) {
                 loginPauses = logins.pauses();
                 lastPoll = time.nanos(); // a wait for a login is no stall
@@ -374,7 +376,7 @@ public final class RunControl {
             logins.givenUp().ifPresent(why -> {
                 throw HaltException.blind(what, List.of(why));
             });
-            note(found);
+            trackProgress(found);
             boolean blind = copying && found.mark() instanceof Blind;
             Duration limit = stallTimeout.multipliedBy(blind ? BLIND_TIMEOUTS : 1);
             if (Duration.ofNanos(idle).compareTo(limit) > 0) {
@@ -383,18 +385,18 @@ public final class RunControl {
                 found.missing().stream().limit(10).forEach(reasons::add);
                 throw blind ? HaltException.blind(what, reasons) : new HaltException(what, reasons);
             }
-            waitedForNews = found.news().isPresent();
-            found.news().ifPresent(this::awaitNews);
+            waitedForWakeUp = found.news().isPresent();
+            found.news().ifPresent(this::awaitWakeUp);
             return false;
         }
 
-        void note(Look found) {
+        void trackProgress(Look found) {
             long now = time.nanos();
             if (found.mark() == WAITING) {
                 lastExcused = now;
             } else if (!found.mark().equals(mark)) {
                 mark = found.mark();
-                lastMoved = now;
+                lastProgressAt = now;
                 lastExcused = now;
                 waiting.accept(found.missing());
             }
@@ -406,6 +408,7 @@ public final class RunControl {
         }
 
         void reportStall(List<String> missing) {
+            // Reports only a change: a stall that begins, or one that ends.
             if (stalled == missing.isEmpty()) {
                 stalled = !stalled;
                 String headline = "no progress for " + Text.duration(stallWarningAfter) + " while " + what;
@@ -419,9 +422,9 @@ public final class RunControl {
             }
         }
 
-        private Look attempt(Supplier<Look> look) {
+        private Look attempt(Supplier<Look> nextPoll) {
             try {
-                Look found = look.get();
+                Look found = nextPoll.get();
                 unanswered = 0;
                 return found;
             } catch (ClusterObservationException | KafkaException e) {
@@ -441,11 +444,11 @@ public final class RunControl {
             if (unanswered > 0) {
                 return Duration.ofMillis(BACKOFF.apply(unanswered));
             }
-            return waitedForNews ? Duration.ZERO : pause(lastMoved, PART_OF_WAIT);
+            return waitedForWakeUp ? Duration.ZERO : pauseLength(lastProgressAt, WAIT_DIVISOR);
         }
 
         /** Waits for one to four poll intervals. A full poll precedes and follows, so no request is sent at either end. */
-        private void awaitNews(News news) {
+        private void awaitWakeUp(News news) {
             long limit = Math.max(poll.toNanos(), Math.min(news.patienceNanos(), 4 * poll.toNanos()));
             long end = time.nanos() + limit;
             AtomicBoolean hasPaused = new AtomicBoolean();
@@ -453,21 +456,21 @@ public final class RunControl {
                     && end - time.nanos() > 0
                     && news.isThere().getAsBoolean();
             Poller poller = Poller.pacedBy(
-                            (polls, elapsed) -> SHORTEST.plus(pause(lastMoved, PART_OF_WAIT_FOR_NEWS)), time)
+                            (polls, elapsed) -> MIN_PAUSE.plus(pauseLength(lastProgressAt, WAKE_UP_DIVISOR)), time)
                     .timeout(Duration.ofNanos(limit))
                     .cancelWhen(stopped);
             if (poller.until(what, check, found -> found).isMet()) {
-                lastMoved = time.nanos();
+                lastProgressAt = time.nanos();
             }
         }
     }
 
-    private Duration pause(long since, int part) {
-        long pause = Math.max((time.nanos() - since) / part, (time.nanos() - began) / PART_OF_RUN);
-        return Duration.ofNanos(Math.min(Math.max(pause, SHORTEST.toNanos()), poll.toNanos()));
+    private Duration pauseLength(long since, int part) {
+        long pause = Math.max((time.nanos() - since) / part, (time.nanos() - began) / RUN_AGE_DIVISOR);
+        return Duration.ofNanos(Math.min(Math.max(pause, MIN_PAUSE.toNanos()), poll.toNanos()));
     }
 
-    /** Returns what is missing where a section could not be read. Ends the run if it is denied or unsupported. */
+    /** Returns a sentence for each gap of these sections. Throws a {@link HaltException} if a gap is fatal, such as a denial. */
     public static List<String> unseen(Observed<?>... sections) {
         List<String> missing = new ArrayList<>();
         for (Observed<?> section : sections) {

@@ -51,6 +51,7 @@ public final class RunHistory {
             if (!part.topicId().equals(topicIds.put(part.topic(), part.topicId()))) {
                 amended.keySet().removeIf(name -> name.topic().equals(part.topic()));
             }
+            // Moves that follow the complete plan are amendments.
             if (state.isWhole()) {
                 part.moves()
                         .forEach(move -> amended.put(
@@ -64,7 +65,7 @@ public final class RunHistory {
                 part.moves().forEach(move -> planned.put(move.partition(), move));
             }
         } else if (record instanceof JournalRecord.Intent intent) {
-            intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> follow(route, step)));
+            intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> amendRouteFromStep(route, step)));
         }
         state.accept(record);
         if (record instanceof JournalRecord.PhaseEntered
@@ -76,7 +77,7 @@ public final class RunHistory {
     }
 
     /** Earlier releases wrote no amendments. There, a last step to a broker that the plan does not name is a reroute. */
-    private void follow(Route route, PartitionMove step) {
+    private void amendRouteFromStep(Route route, PartitionMove step) {
         if (!route.own().containsAll(step.to()) || !route.own().containsAll(step.from())) {
             boolean rerouted = !route.own().containsAll(step.adding())
                     && step.to().size() == route.to().size()

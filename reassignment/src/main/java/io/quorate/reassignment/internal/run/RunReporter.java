@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells listeners in order, on the thread of the run, and keeps what {@code progress()} and the report at the end show.
+ * Passes the events of a run to its listener, in order and on the thread of the run. It also keeps the progress, timeline and warnings for
+ * {@code progress()} and the result.
  */
 public final class RunReporter {
     private static final Logger LOGGER = LoggerFactory.getLogger(RunReporter.class);
 
-    /** A curve of so many points is smooth; a run of weeks must not fill the heap. */
+    /** At this size the timeline is thinned out by half, so that a run of weeks does not fill the heap. */
     private static final int MOST_SAMPLES = 500;
 
     private final ReassignmentListener listener;
@@ -39,8 +40,8 @@ public final class RunReporter {
     private final Map<Integer, Set<String>> cancelledForSpace = new HashMap<>();
     private List<String> holding = List.of();
     private List<String> stall = List.of();
-    private List<String> told = List.of();
-    private int every = 1;
+    private List<String> lastReportedReasons = List.of();
+    private int sampleEvery = 1;
     private int offered;
     private volatile ReassignmentPhase phase = ReassignmentPhase.PREPARING;
     private volatile @Nullable ReassignmentProgress last;
@@ -64,7 +65,7 @@ public final class RunReporter {
         warnings.put(warning, warning);
     }
 
-    /** Logs a warning, tells the listener at once, and keeps it for the result. */
+    /** Logs a warning, reports it to the listener at once, and keeps it for the result. */
     void alert(String warning) {
         alert(warning, warning);
     }
@@ -98,22 +99,22 @@ public final class RunReporter {
             ReassignmentProgress before = last;
             if (before != null) {
                 // What was done is still to be rolled back.
-                boolean turns = next == ReassignmentPhase.GOING_BACK && before.total() > 0;
+                boolean beginsRollback = next == ReassignmentPhase.GOING_BACK && before.total() > 0;
                 last = copy(
-                        before, turns ? Map.of(MoveState.PENDING, before.total()) : before.moves(), before.inFlight());
+                        before, beginsRollback ? Map.of(MoveState.PENDING, before.total()) : before.moves(), before.inFlight());
             }
             tell(new ReassignmentEvent.PhaseChanged(next));
         }
     }
 
-    /** Marks the run as over, also if it never looked. What was taken back since the last look is no longer in flight. */
+    /** Marks the run as over, also if it never polled. Moves that were cancelled since the last poll are no longer in flight. */
     public ReassignmentProgress ended(ReassignmentProgress end, MoveTable table) {
         last = copy(end, table.counts(), table.count(MoveState.IN_FLIGHT) > 0 ? end.inFlight() : List.of());
         enter(ReassignmentPhase.ENDED);
         return last().orElseThrow();
     }
 
-    /** Copies progress into the current phase. No time is left once every move is settled. */
+    /** Copies progress into the current phase. There is no ETA once every move is settled. */
     private ReassignmentProgress copy(
             ReassignmentProgress of, Map<MoveState, Integer> moves, List<PartitionProgress> inFlight) {
         var eta = of.eta().filter(any -> !moves.keySet().stream().allMatch(MoveState::isSettled));
@@ -124,7 +125,7 @@ public final class RunReporter {
         return phase;
     }
 
-    /** Tells only when it has changed. */
+    /** Sets the reasons why moves are held back. The listener gets an event only if they have changed. */
     public void holding(List<String> reasons) {
         holding = List.copyOf(reasons);
         stalled(stall);
@@ -134,8 +135,8 @@ public final class RunReporter {
     public void stalled(List<String> reasons) {
         stall = Collections.disjoint(holding, reasons) ? reasons : List.of();
         List<String> all = Stream.concat(holding.stream(), stall.stream()).toList();
-        if (!all.equals(told)) {
-            told = all;
+        if (!all.equals(lastReportedReasons)) {
+            lastReportedReasons = all;
             tell(new ReassignmentEvent.Holding(all));
         }
     }
@@ -157,14 +158,14 @@ public final class RunReporter {
     }
 
     private void sample(ReassignmentProgress progress) {
-        if (offered++ % every == 0) {
+        if (offered++ % sampleEvery == 0) {
             // Without the partitions: the curve does not show them.
             timeline.add(copy(progress, progress.moves(), List.of()));
             if (timeline.size() == MOST_SAMPLES) {
                 for (int i = MOST_SAMPLES - 1; i > 0; i -= 2) {
                     timeline.remove(i);
                 }
-                every *= 2;
+                sampleEvery *= 2;
             }
         }
     }

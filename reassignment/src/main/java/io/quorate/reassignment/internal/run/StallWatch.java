@@ -19,7 +19,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** Tells copies that are stuck from copies that are held back on purpose, or whose receiver restarts. Not thread-safe. */
+/**
+ * Reports copies between brokers that are stuck, and explains why. It excuses those that are held back on purpose, or whose receiver
+ * restarts. Not thread-safe.
+ */
 final class StallWatch {
     private static final String FEWER =
             ". Or copy fewer at a time: close the run, cancel its copies (Reassignments.cancel), and resume it"
@@ -75,7 +78,10 @@ final class StallWatch {
         grownAt = Math.min(grownAt + nanos, context.nanos());
     }
 
-    /** Returns how old sizes may get without causing a stall; empty if one is near, which the cluster's health may excuse. */
+    /**
+     * Returns how old the sizes may get without causing a stall. Empty if a stall is near: the run then needs a full poll, because the
+     * cluster's health may excuse the stall.
+     */
     Optional<Duration> maxSizeAge(long now) {
         Duration third = Collections.min(List.of(
                         context.limits().stalledAfter(), context.control().stallTimeout()))

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** A broker has one rate. Two runs would overwrite each other's, and the last to end would restore that of the first. */
+/**
+ * Finds another throttled reassignment on the brokers that a run needs. A broker has one rate, so two runs would overwrite each other's,
+ * and the last to end would restore that of the first.
+ */
 public final class ThrottleConflict {
     private ThrottleConflict() {}
 

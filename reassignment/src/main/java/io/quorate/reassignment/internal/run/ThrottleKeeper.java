@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The throttle of a run, if it has one. The rate may be changed by any thread; the cluster hears of it from the thread of
- * the run.
+ * Sets, renews and releases the replication throttle of a run, if it has one, and notes the throttles of other clients that remain
+ * afterwards. Any thread may change the wanted rate; the thread of the run writes it to the cluster.
  */
 public final class ThrottleKeeper {
     /** The remedy for a setting that stays on an offline broker. */
@@ -141,7 +141,7 @@ public final class ThrottleKeeper {
         RateClaims.release(this);
     }
 
-    /** Makes the throttle fit. Without a rate, everything may be copied. */
+    /** Journals and applies the current rate, and runs the renewal. Without a rate it sets nothing, and returns a complete status. */
     ThrottleStatus renew(Function<ThrottleLease, ThrottleStatus> renewal, Set<Integer> online) {
         record();
         Optional<DataRate> rate = rate();
@@ -154,12 +154,12 @@ public final class ThrottleKeeper {
         }
         ThrottleLease held = lease(rate.get());
         if (!held.rate().equals(rate.get())) {
-            tell(held.changeRate(rate.get()));
+            reportEvents(held.changeRate(rate.get()));
         }
 
         suspended = false;
         releasing = false;
-        return checked(renewal.apply(held));
+        return reportAndThrowIfFatal(renewal.apply(held));
     }
 
     /** Restores the previous values until the next renewal. A run that waits for hours must leave the brokers' rates to others. */
@@ -167,7 +167,7 @@ public final class ThrottleKeeper {
         record();
         if (!suspended) {
 
-            suspended = checked(lease(lowest).release(online)).isComplete();
+            suspended = reportAndThrowIfFatal(lease(lowest).release(online)).isComplete();
         }
         releaseClaim();
     }
@@ -181,8 +181,8 @@ public final class ThrottleKeeper {
         return lease;
     }
 
-    private ThrottleStatus checked(ThrottleStatus status) {
-        tell(status);
+    private ThrottleStatus reportAndThrowIfFatal(ThrottleStatus status) {
+        reportEvents(status);
         if (fatal.isPresent()) {
             throw fatal.get();
         }
@@ -198,17 +198,17 @@ public final class ThrottleKeeper {
             ThrottleStatus status = held.release(online.get());
             for (ThrottleEvent event : status.events()) {
                 if (event instanceof ThrottleEvent.LeftToOthers left) {
-                    left.found().ifPresent(value -> kept(left.resource(), left.key(), value));
+                    left.found().ifPresent(value -> noteKeptRate(left.resource(), left.key(), value));
                 }
             }
-            return tell(status);
+            return reportEvents(status);
         }
         return JournalState.of(journal).throttlesOwed().isEmpty()
                 ? new ThrottleStatus(Map.of(), List.of())
-                : tell(ThrottleLease.restore(gateway, journal, online.get()));
+                : reportEvents(ThrottleLease.restore(gateway, journal, online.get()));
     }
 
-    private void kept(ConfigResource resource, String key, String value) {
+    private void noteKeptRate(ConfigResource resource, String key, String value) {
         if (resource.type() == ConfigResource.Type.BROKER) {
             keptRates.put("broker " + resource.name() + " keeps " + key, value);
             keptByBroker.computeIfAbsent(resource, any -> new HashMap<>()).put(key, value);
@@ -249,7 +249,7 @@ public final class ThrottleKeeper {
         now.forEach((resource, values) -> values.forEach((key, value) -> {
             if (!value.isEmpty() && watched.getOrDefault(resource, Map.of()).containsKey(key)) {
                 if (resource.type() == ConfigResource.Type.BROKER) {
-                    kept(resource, key, value);
+                    noteKeptRate(resource, key, value);
                 } else {
                     keptLists.add(resource.name());
                 }
@@ -273,7 +273,7 @@ public final class ThrottleKeeper {
         return fatal.isPresent();
     }
 
-    private ThrottleStatus tell(ThrottleStatus status) {
+    private ThrottleStatus reportEvents(ThrottleStatus status) {
         status.events().forEach(event -> reporter.tell(new ReassignmentEvent.ThrottleNoticed(event)));
         return status;
     }
@@ -309,7 +309,7 @@ public final class ThrottleKeeper {
             note(failures);
             changes.forEach((resource, values) -> values.forEach((key, change) -> {
                 if (releasing && change.kind() == ConfigChange.Kind.SET && !failures.containsKey(resource)) {
-                    kept(resource, key, change.value());
+                    noteKeptRate(resource, key, change.value());
                 }
             }));
             return failures;

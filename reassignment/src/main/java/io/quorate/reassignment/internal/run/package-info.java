@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes the moves: {@code MoveLoop} reads the cluster, asks admission what may start, and sends the requests. */
+/**
+ * Carries out the moves: {@code MoveLoop} polls the cluster, lets the {@code admission} package decide what may start, and sends the
+ * requests.
+ */
 @NullMarked
 package io.quorate.reassignment.internal.run;
 

@@ -35,21 +35,24 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** The steps that move no replica. Each look changes what is not yet as it should be, and tells what is missing. */
+/**
+ * Carries out the steps of a durability plan that move no replica: waits, changes of the controller quorum, and changes of {@code
+ * min.insync.replicas}. Each poll makes the change that is still needed, and returns what is missing.
+ */
 public record ClusterSteps(String clusterId, ClusterGateway gateway) {
 
     private static final String MIN_ISR = ElrImpact.CONFIG;
     private static final Set<Section> MIN_ISR_SECTIONS =
             Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS, Section.FEATURES);
 
-    /** Whether a step changes {@code min.insync.replicas}: neighbours that do are one change. */
+    /** Whether a step changes {@code min.insync.replicas}: consecutive steps of this kind are applied together. */
     public static boolean isMinIsr(DurabilityStep step) {
         return step instanceof DurabilityStep.RaiseMinIsr
                 || step instanceof DurabilityStep.RaiseDefaultMinIsr
                 || step instanceof DurabilityStep.LowerMinIsr;
     }
 
-    /** Returns what to do again and again until nothing is missing: for one step, or for several of {@link #isMinIsr}. */
+    /** Returns the poll to repeat until nothing is missing: for one step, or for several for which {@link #isMinIsr} holds. */
     public Supplier<Look> look(List<DurabilityStep> together) {
         DurabilityStep step = together.get(0);
         if (step instanceof DurabilityStep.AwaitBrokers brokers) {
@@ -74,7 +77,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             return () -> addVoter(replace.successor(), Optional.of(replace.replaced()));
         }
         if (step instanceof ForgetNode gone) {
-            return () -> forget(gone);
+            return () -> forgetNode(gone);
         }
         if (isMinIsr(step)) {
             Set<ConfigResource> written = new HashSet<>();
@@ -83,7 +86,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         throw new IllegalStateException("Unsupported step: " + step.describe());
     }
 
-    /** Adds a voter; if it got a new disk, the vote of the old one goes first. */
+    /**
+     * Adds a voter once it has caught up as an observer. If it has a new disk, the voter with the {@code replaced} directory is removed
+     * first.
+     */
     private Look addVoter(DurabilityStep.AddVoter step, Optional<Uuid> replaced) {
         ClusterState state = gateway.observe(Set.of(Section.QUORUM), name -> false);
         Optional<MetadataQuorum> quorum = state.quorum().value();
@@ -134,7 +140,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         return new Look(List.of("controller " + step.nodeId() + " is not a voter yet"));
     }
 
-    private Look forget(ForgetNode gone) {
+    private Look forgetNode(ForgetNode gone) {
         Observed<MetadataQuorum> quorum =
                 gateway.observe(Set.of(Section.QUORUM), name -> false).quorum();
         if (gone.voter().isPresent() && quorum.value().isEmpty()) {
@@ -152,11 +158,11 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     }
 
     /**
-     * Changes all that belongs together in one call, and only while every ISR that it is about is full: looked at again right
-     * here, because a topic may have lost a replica since the ISRs were awaited. Each write makes the controller forget
-     * eligible leader replicas ({@link ElrImpact}), so nothing is written twice because a broker has not heard of it yet.
+     * Applies the steps in one call, and only while every affected ISR is full. The ISRs are read again here, because a topic may have lost
+     * a replica since they were awaited. Each write makes the controller forget eligible leader replicas ({@link ElrImpact}), so a value is
+     * not written again just because a broker does not show it yet.
      *
-     * @param written what Kafka has confirmed; it grows
+     * @param written the resources whose write Kafka has confirmed; this method adds to it
      */
     private Look changeMinIsr(List<DurabilityStep> steps, Set<ConfigResource> written) {
         Set<String> topics = new HashSet<>();
@@ -183,13 +189,13 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             if (step instanceof DurabilityStep.RaiseMinIsr raise) {
                 refuseTooFewReplicas(sameTopic(state, raise.topic(), raise.topicId()), raise);
                 int now = state.minIsr().lowest(raise.topic()).orElse(0);
-                change(raise.topic(), now, Math.max(now, raise.to()), changes, missing);
+                addTopicChange(raise.topic(), now, Math.max(now, raise.to()), changes, missing);
             } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
                 sameTopic(state, lower.topic(), lower.topicId());
                 int now = state.minIsr().highest(lower.topic()).orElse(0);
-                change(lower.topic(), now, Math.min(now, lower.to()), changes, missing);
+                addTopicChange(lower.topic(), now, Math.min(now, lower.to()), changes, missing);
             } else if (step instanceof DurabilityStep.RaiseDefaultMinIsr raise) {
-                raiseDefault(state, raise.to(), changes, missing);
+                addDefaultChanges(state, raise.to(), changes, missing);
             }
         }
         changes.keySet().removeAll(written);
@@ -228,7 +234,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         return polled.toBuilder().topicVisibility(visibility).build();
     }
 
-    private static void change(
+    private static void addTopicChange(
             String topic, int now, int wanted, Map<ConfigResource, Integer> changes, List<String> missing) {
         if (now != wanted) {
             changes.put(new ConfigResource(ConfigResource.Type.TOPIC, topic), wanted);
@@ -236,8 +242,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         }
     }
 
-    /** What is set on a broker itself counts more than the default, so it is raised, too. */
-    private static void raiseDefault(
+    /** Adds the changes that raise the cluster's default. A broker's own value overrides the default, so it is raised too. */
+    private static void addDefaultChanges(
             ClusterState state, int to, Map<ConfigResource, Integer> changes, List<String> missing) {
         state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> {
             int now = configs.intValue(MIN_ISR).orElse(0);
@@ -261,7 +267,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         }
     }
 
-    /** Finds a topic in a complete look. Throws if it is gone, or is another one of the same name. */
+    /** Finds a topic in a complete poll. Throws if it is gone, or is another one of the same name. */
     static Topic sameTopic(ClusterState state, String name, Uuid id) {
         Topic topic = state.topic(name).orElseThrow(() -> stale("topic " + name + " was deleted"));
         if (!topic.id().equals(id)) {

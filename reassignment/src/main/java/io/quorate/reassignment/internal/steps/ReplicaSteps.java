@@ -38,8 +38,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The steps that add replicas, take them away, or change their order: each is a reassignment like any other, with the same
- * admission, throttle, health gate and journal.
+ * Turns the steps of a durability plan that add, remove or reorder replicas into reassignment plans, so that they run with the same
+ * admission, throttle, health gate and journal as any other reassignment.
  */
 public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integer> dataLossAllowedOn) {
     /** Plans what is left to do of steps that add or remove replicas. Empty if the run was asked to stop. */
@@ -68,7 +68,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                 : now.replicas().containsAll(move.to());
     }
 
-    /** Plans the new order of replicas. A partition that somebody else has changed is skipped: its leader is no matter of safety. */
+    /** Plans the new order of replicas. A partition that somebody else has changed is skipped: its leader does not affect safety. */
     public Optional<ReassignmentPlan> reorder(DurabilityStep.SpreadLeaders step) {
         Set<String> topics =
                 step.reorders().stream().map(move -> move.partition().topic()).collect(Collectors.toSet());
@@ -117,7 +117,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                 .toList());
         var plan = ReassignmentPlanner.plan(
                 state.clusterId(),
-                map(state, moves),
+                mapBeforeMoves(state, moves),
                 ReassignmentRequest.builder(goal)
                         .allowDataLossOn(dataLossAllowedOn)
                         .build());
@@ -130,10 +130,10 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
         return plan;
     }
 
-    /** The topics of the moves as they were before these: what is under way already began there. */
-    private static ReplicaMap map(ClusterState state, List<PartitionMove> moves) {
+    /** Returns the polled topics, with each moved partition on its original replicas, even if its reassignment is already under way. */
+    private static ReplicaMap mapBeforeMoves(ClusterState state, List<PartitionMove> moves) {
         Map<TopicPartition, PartitionMove> byPartition = new HashMap<>();
-        // One that is away for a moment is waited for.
+        // Offline receivers count as available, so that the run waits for them.
         Set<Integer> brokers = new TreeSet<>(state.onlineBrokers());
         for (PartitionMove move : moves) {
             byPartition.put(move.partition(), move);

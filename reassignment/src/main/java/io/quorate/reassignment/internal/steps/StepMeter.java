@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** Hears how a reassignment goes that several steps make together, and tells how far each of them is. */
+/** Listens to one reassignment that carries out several durability steps, and reports the progress of each step. */
 public final class StepMeter implements ReassignmentListener {
     private final List<Position> steps;
     private final Consumer<DurabilityEvent> listener;
     /** What is still to be copied, of partitions that are not done. */
     private final Map<TopicPartition, Long> left = new HashMap<>();
 
-    private final Map<Position, StepProgress> told = new HashMap<>();
+    private final Map<Position, StepProgress> lastReported = new HashMap<>();
 
     public StepMeter(List<Position> steps, ReassignmentPlan plan, Consumer<DurabilityEvent> listener) {
         this.steps = steps;
@@ -41,14 +41,14 @@ public final class StepMeter implements ReassignmentListener {
             left.remove(settled.partition());
         } else if (event instanceof ReassignmentEvent.Advanced advanced) {
 
-            advanced(advanced.progress().inFlight());
+            reportStepProgress(advanced.progress().inFlight());
         } else if (event instanceof ReassignmentEvent.Holding holding
                 && !holding.reasons().isEmpty()) {
             listener.accept(new DurabilityEvent.StepWaiting(steps.get(0), holding.reasons()));
         }
     }
 
-    private void advanced(List<PartitionProgress> inFlight) {
+    private void reportStepProgress(List<PartitionProgress> inFlight) {
         Map<String, Long> bytes = new HashMap<>();
         Map<String, Integer> partitions = new HashMap<>();
         left.forEach((partition, size) -> {
@@ -62,7 +62,7 @@ public final class StepMeter implements ReassignmentListener {
             long missing = Math.min(step.bytes(), Math.max(0, bytes.getOrDefault(step.topic(), 0L)));
             StepProgress now = new StepProgress(
                     all - partitions.getOrDefault(step.topic(), 0), all, step.bytes() - missing, step.bytes());
-            if (!now.equals(told.put(position, now))) {
+            if (!now.equals(lastReported.put(position, now))) {
                 listener.accept(new DurabilityEvent.StepAdvanced(position, now));
             }
         }
