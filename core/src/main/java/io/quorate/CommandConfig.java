@@ -24,7 +24,7 @@ final class CommandConfig {
         try {
             settings = new HashMap<>(DataFile.parse(TextFile.readProperties(file)));
         } catch (IOException e) {
-            throw new UncheckedIOException("Could not read " + file + ": " + TextFile.why(e), e);
+            throw new UncheckedIOException("Could not read " + file + ": " + TextFile.describeReadFailure(e), e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
         }

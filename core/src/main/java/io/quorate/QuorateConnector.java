@@ -39,7 +39,7 @@ public final class QuorateConnector {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public QuorateConnector callTimeout(Duration timeout) {
-        this.callTimeout = Durations.positive("callTimeout", timeout);
+        this.callTimeout = Durations.requirePositive("callTimeout", timeout);
         return this;
     }
 
@@ -89,7 +89,7 @@ public final class QuorateConnector {
     private Quorate open(Map<String, Object> settings) {
         ClientSettings clients = new ClientSettings(settings);
         Duration timeout = callTimeout == null ? clients.callTimeout(Quorate.CALL_TIMEOUT) : callTimeout;
-        Admin admin = ClientSettings.create(() -> clients.admin("admin", timeout));
+        Admin admin = ClientSettings.createOrThrowIllegalArgument(() -> clients.createAdmin("admin", timeout));
         try {
             Quorate.Builder builder =
                     Quorate.builder(admin).callTimeout(timeout).time(time);

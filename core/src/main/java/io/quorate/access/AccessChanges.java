@@ -92,7 +92,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      */
     public Map<AccessStep, String> waiting(AccessState before, Collection<AccessStep> done) {
         List<AclBinding> acls = before.access().acls().orElse(List.of());
-        PlanBasis basis = PlanBasis.of(steps, acls);
+        AccessPlanBasis basis = AccessPlanBasis.of(steps, acls);
         AclGuard guard = new AclGuard(AclGuard.after(acls, done), steps, basis, before.withoutAcls());
         QuotaEffect effect = new QuotaEffect(before.access().quotas().orElse(List.of()), steps);
         Map<AccessStep, String> reasons = new HashMap<>();
@@ -155,18 +155,18 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     private Optional<String> warning(AccessStep step) {
-        return PlannedSteps.basis(steps, PlanBasis.class)
+        return PlannedSteps.basisOf(steps, AccessPlanBasis.class)
                 .map(basis -> basis.warnings().get(step));
     }
 
     /** {@return the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return PlannedSteps.approval(steps)
-                .write(PlanFacts.json(isExecutable(), facts())
+        return PlannedSteps.approvalOf(steps)
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId)
-                        .put("steps", JsonParts.each(steps, step -> JsonObject.of("text", text(step))))
-                        .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
+                        .put("steps", JsonParts.array(steps, step -> JsonObject.of("text", text(step))))
+                        .put("leftOut", JsonParts.array(leftOut, left -> JsonObject.of(
                                         "subject", left.drift().subject())
                                 .put("risk", left.drift().risk())
                                 .put("text", left.drift().describe())
@@ -188,7 +188,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
 
     @Override
     public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(PlannedSteps.approval(steps).differences(facts(), approvedJson));
+        PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
     }
 
     @Override
@@ -196,11 +196,11 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         PlanFacts facts = new PlanFacts("access", clusterId);
         for (AccessStep step : steps) {
             if (step instanceof AccessStep.CreateAcl create) {
-                facts.acl(create.acl(), "create");
+                facts.putAcl(create.acl(), "create");
             } else if (step instanceof AccessStep.RemoveAcl remove) {
-                facts.acl(remove.acl(), "remove");
+                facts.putAcl(remove.acl(), "remove");
             } else if (step instanceof AccessStep.ChangeLimit limit) {
-                facts.quota(limit.entity(), limit.key(), limit.from(), limit.to());
+                facts.putQuotaChange(limit.entity(), limit.key(), limit.from(), limit.to());
             }
         }
         return facts.toMap();

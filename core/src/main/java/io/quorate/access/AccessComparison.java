@@ -77,7 +77,7 @@ final class AccessComparison {
         }
         return switch (gap.kind()) {
             case DENIED ->
-                FailedLogins.remedyOr(gap, "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster");
+                FailedLogins.remedyForDenial(gap, "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster");
             case UNSUPPORTED -> howToEnable + ", or remove them from the policy";
             default -> "retry when the brokers respond";
         };

@@ -59,13 +59,13 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
                 .sorted(Comparator.comparing(AccessDrift::subject))
                 .toList();
         int violations = violations().size();
-        return DriftText.counts(violations, drifts.size() - violations) + " in the ACLs, quotas and users of cluster "
+        return DriftText.describeCounts(violations, drifts.size() - violations) + " in the ACLs, quotas and users of cluster "
                 + state.clusterId()
                 + Repeats.underNames(Repeats.sameWithNames(
                         ordered,
                         AccessDrift::subject,
                         drift -> drift.isViolation()
-                                ? DriftText.violation(drift.describe(), drift.risks(), drift.remedy())
-                                : DriftText.remark(drift.describe(), drift.remedy())));
+                                ? DriftText.violationLines(drift.describe(), drift.risks(), drift.remedy())
+                                : DriftText.remarkLines(drift.describe(), drift.remedy())));
     }
 }

@@ -35,42 +35,42 @@ public enum AccessRole {
     READ_TOPICS("read") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.TOPIC, name, READ);
+            needs.allow(ResourceType.TOPIC, name, READ);
         }
     },
     /** Writes records to topics. */
     WRITE_TOPICS("write") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.TOPIC, name, WRITE);
+            needs.allow(ResourceType.TOPIC, name, WRITE);
         }
     },
     /** Joins groups of any type and commits their offsets. */
     GROUPS("groups") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.GROUP, name, READ);
+            needs.allow(ResourceType.GROUP, name, READ);
         }
     },
     /** Produces transactionally with the given transactional ids. */
     TRANSACTIONS("transactions") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.TRANSACTIONAL_ID, name, WRITE);
+            needs.allow(ResourceType.TRANSACTIONAL_ID, name, WRITE);
         }
     },
     /** Creates, changes and deletes topics, without reading or writing their records. */
     MANAGE_TOPICS("manage") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.TOPIC, name, CREATE, ALTER, ALTER_CONFIGS, DELETE);
+            needs.allow(ResourceType.TOPIC, name, CREATE, ALTER, ALTER_CONFIGS, DELETE);
         }
     },
     /** Resets and deletes groups. A reset also needs {@link #READ_TOPICS}. */
     MANAGE_GROUPS("manageGroups") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.GROUP, name, READ, DELETE);
+            needs.allow(ResourceType.GROUP, name, READ, DELETE);
         }
     },
     /**
@@ -81,9 +81,9 @@ public enum AccessRole {
     STREAMS("streams") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.GROUP, name, READ);
-            needs.on(ResourceType.TOPIC, name + "-*", CREATE, READ, WRITE, DELETE, DESCRIBE_CONFIGS);
-            needs.on(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
+            needs.allow(ResourceType.GROUP, name, READ);
+            needs.allow(ResourceType.TOPIC, name + "-*", CREATE, READ, WRITE, DELETE, DESCRIBE_CONFIGS);
+            needs.allow(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
         }
     },
     /**
@@ -94,26 +94,26 @@ public enum AccessRole {
     CONNECT("connect") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.GROUP, name, READ);
-            needs.on(ResourceType.GROUP, "connect-*", READ);
-            needs.on(ResourceType.TRANSACTIONAL_ID, "connect-cluster-" + name, WRITE);
-            needs.on(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
+            needs.allow(ResourceType.GROUP, name, READ);
+            needs.allow(ResourceType.GROUP, "connect-*", READ);
+            needs.allow(ResourceType.TRANSACTIONAL_ID, "connect-cluster-" + name, WRITE);
+            needs.allow(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
         }
     },
     /** Describes the cluster, topics, their configs, and groups; see also {@link #INSPECT}. Accepts only the name {@code *}. */
     MONITOR("monitor") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.CLUSTER, Resource.CLUSTER_NAME, DESCRIBE, DESCRIBE_CONFIGS);
-            needs.on(ResourceType.TOPIC, "*", DESCRIBE, DESCRIBE_CONFIGS);
-            needs.on(ResourceType.GROUP, "*", DESCRIBE);
+            needs.allow(ResourceType.CLUSTER, Resource.CLUSTER_NAME, DESCRIBE, DESCRIBE_CONFIGS);
+            needs.allow(ResourceType.TOPIC, "*", DESCRIBE, DESCRIBE_CONFIGS);
+            needs.allow(ResourceType.GROUP, "*", DESCRIBE);
         }
     },
     /** Changes the cluster: ACLs, quotas, users, broker configs; see also {@link #REASSIGN}. Accepts only the name {@code *}. */
     OPERATE("operate") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.CLUSTER, Resource.CLUSTER_NAME, CREATE, ALTER, ALTER_CONFIGS);
+            needs.allow(ResourceType.CLUSTER, Resource.CLUSTER_NAME, CREATE, ALTER, ALTER_CONFIGS);
         }
     },
     /**
@@ -125,8 +125,8 @@ public enum AccessRole {
         @Override
         void add(Needs needs, String name) {
             MONITOR.add(needs, name);
-            needs.on(ResourceType.GROUP, "*", DESCRIBE_CONFIGS);
-            needs.on(ResourceType.TRANSACTIONAL_ID, "*", DESCRIBE);
+            needs.allow(ResourceType.GROUP, "*", DESCRIBE_CONFIGS);
+            needs.allow(ResourceType.TRANSACTIONAL_ID, "*", DESCRIBE);
         }
     },
     /**
@@ -136,8 +136,8 @@ public enum AccessRole {
     REASSIGN("reassign") {
         @Override
         void add(Needs needs, String name) {
-            needs.on(ResourceType.CLUSTER, Resource.CLUSTER_NAME, ALTER, ALTER_CONFIGS);
-            needs.on(ResourceType.TOPIC, "*", DESCRIBE, ALTER_CONFIGS);
+            needs.allow(ResourceType.CLUSTER, Resource.CLUSTER_NAME, ALTER, ALTER_CONFIGS);
+            needs.allow(ResourceType.TOPIC, "*", DESCRIBE, ALTER_CONFIGS);
         }
     };
 
@@ -183,7 +183,7 @@ public enum AccessRole {
 
     /** Collects the ALLOW ACLs that a role needs for one principal and host. */
     record Needs(String principal, String host, List<AclBinding> acls) {
-        void on(ResourceType type, String name, AclOperation... operations) {
+        void allow(ResourceType type, String name, AclOperation... operations) {
             Arrays.stream(operations)
                     .map(operation -> new AclBinding(
                             AclText.pattern(type, name),

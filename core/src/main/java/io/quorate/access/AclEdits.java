@@ -5,7 +5,7 @@ import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.AclHosts;
 import io.quorate.internal.FirstAcls;
-import io.quorate.internal.Slips;
+import io.quorate.internal.LikelyMistakes;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -102,7 +102,7 @@ final class AclEdits {
                         + (isFirst
                                 ? ", which as the resource's first ACL may lock out all other principals: allow.everyone.if.no.acl.found"
                                         + " is set, or could not be read (DESCRIBE_CONFIGS on the cluster)"
-                                        + FirstAcls.onBrokers(List.of(acl.pattern()))
+                                        + FirstAcls.describeRiskToNodes(List.of(acl.pattern()))
                                 : ""),
                 "add it",
                 List.of(new AccessStep.CreateAcl(acl)));
@@ -144,11 +144,11 @@ final class AclEdits {
             if (!PRINCIPAL.matcher(principal).matches()) {
                 problems.add("expected a principal such as User:shop, found '" + principal + "'");
             } else {
-                Slips.principal(principal).ifPresent(slip -> problems.add("principal '" + principal + "' " + slip));
+                LikelyMistakes.mistakeInPrincipal(principal).ifPresent(slip -> problems.add("principal '" + principal + "' " + slip));
             }
-            AclHosts.slip(host).ifPresent(slip -> problems.add("host '" + host + "' " + slip));
+            AclHosts.likelyMistake(host).ifPresent(slip -> problems.add("host '" + host + "' " + slip));
             likelyMistake(pattern).ifPresent(slip -> problems.add(AclText.describe(pattern) + " " + slip));
-            List<String> checked = Slips.checkedOperations(pattern.resourceType());
+            List<String> checked = LikelyMistakes.checkedOperations(pattern.resourceType());
             AclOperation operation = acl.entry().operation();
             if (!AclRules.allows(acl) && operation != AclOperation.ALL && !checked.contains(operation.name())) {
                 problems.add(AclText.of(acl) + " denies nothing, because brokers check only " + checked + " there");
@@ -178,6 +178,6 @@ final class AclEdits {
             return Optional.of("matches no topic"
                     + (name.contains("*") ? prefix : ": topic names have only letters, digits, '.', '_' and '-'"));
         }
-        return name.endsWith("*") ? Optional.of("contains a * that is not a wildcard" + prefix) : Slips.anyName(name);
+        return name.endsWith("*") ? Optional.of("contains a * that is not a wildcard" + prefix) : LikelyMistakes.mistakeInAnyName(name);
     }
 }

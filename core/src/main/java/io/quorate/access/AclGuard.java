@@ -26,16 +26,16 @@ final class AclGuard {
     /** The existing ACLs that are not in the target. */
     private final AclIndex unwanted;
     private final Set<AclBinding> ignored;
-    private final Optional<Open> openByDefault;
+    private final Optional<OpenByDefault> openByDefault;
 
     /** For brokers that may allow everything on a resource without ACLs. The indexes ignore principals. */
-    private record Open(AclIndex current, AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
+    private record OpenByDefault(AclIndex current, AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
 
     /**
      * @param current the ACLs that exist
      * @param steps all steps of the plan: a removal whose request failed may still have happened
      */
-    AclGuard(Set<AclBinding> current, Collection<AccessStep> steps, PlanBasis basis, AccessState.WithoutAcls without) {
+    AclGuard(Set<AclBinding> current, Collection<AccessStep> steps, AccessPlanBasis basis, AccessState.WithoutAcls without) {
         List<AclBinding> absent = basis.target().stream()
                 .filter(acl -> !current.contains(acl) || basis.ignored().contains(acl))
                 .toList();
@@ -48,7 +48,7 @@ final class AclGuard {
         } else {
             Set<AclBinding> staying = after(
                     current, steps.stream().filter(RemoveAcl.class::isInstance).toList());
-            this.openByDefault = Optional.of(new Open(
+            this.openByDefault = Optional.of(new OpenByDefault(
                     AclIndex.ignoringPrincipals(current),
                     AclIndex.ignoringPrincipals(staying),
                     AclIndex.ignoringPrincipals(absent),
@@ -102,7 +102,7 @@ final class AclGuard {
                         + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : ""));
     }
 
-    private static Optional<String> objectionToFirstAcl(AclBinding acl, Open brokers) {
+    private static Optional<String> objectionToFirstAcl(AclBinding acl, OpenByDefault brokers) {
         AccessConsent consent = new AccessConsent(acl.entry().principal(), Risk.AVAILABILITY);
         if (brokers.isGiven().test(consent)
                 || brokers.current()
@@ -113,12 +113,12 @@ final class AclGuard {
         }
         return Optional.of(Reasons.typed(
                 "it would now be the first ACL on " + AclText.describe(acl.pattern())
-                        + ", which " + FirstAcls.effect(List.of(acl.pattern())) + "; consent to "
+                        + ", which " + FirstAcls.describeLockoutRisk(List.of(acl.pattern())) + "; consent to "
                         + consent.risk() + " is required for " + consent.subject(),
                 ConsentRequiredException::new));
     }
 
-    private static Optional<String> objectionToRemovingLastAcl(ResourcePattern pattern, Open brokers) {
+    private static Optional<String> objectionToRemovingLastAcl(ResourcePattern pattern, OpenByDefault brokers) {
         if (brokers.staying().covering(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
             return Optional.empty();
         }

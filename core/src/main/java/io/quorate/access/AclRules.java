@@ -57,7 +57,7 @@ final class AclRules {
     static boolean overlap(AclBinding one, AclBinding other) {
         return (matches(one, other.entry().operation())
                         || matches(other, one.entry().operation()))
-                && isSameHost(one.entry().host(), other.entry().host());
+                && hostsMayOverlap(one.entry().host(), other.entry().host());
     }
 
     static boolean matches(AclBinding acl, AclOperation operation) {
@@ -66,7 +66,7 @@ final class AclRules {
     }
 
     /** Whether two ACL hosts may match the same address. CIDR ranges are not evaluated: a range is assumed to overlap every host. */
-    static boolean isSameHost(String one, String other) {
+    static boolean hostsMayOverlap(String one, String other) {
         return one.equals(ANYWHERE)
                 || other.equals(ANYWHERE)
                 || one.equals(other)

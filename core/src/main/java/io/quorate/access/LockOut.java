@@ -46,9 +46,9 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         }
         Set<AclBinding> before = new HashSet<>(state.access().acls().orElse(List.of()));
         before.removeIf(acl -> !isOfCluster(acl));
-        Control named = new Control(before, caller, state.withoutAcls());
+        CallerPermissions named = new CallerPermissions(before, caller, state.withoutAcls());
         Optional<String> doubt = named.doubtAboutCallerName();
-        Control control = doubt.isEmpty() ? named : new Control(before, Caller.unknown(), state.withoutAcls());
+        CallerPermissions control = doubt.isEmpty() ? named : new CallerPermissions(before, Caller.unknown(), state.withoutAcls());
         if (control.keepsPermissionsAfter(ofCluster) && control.keepsPermissionsAfter(firstWritten(ofCluster))) {
             return NONE;
         }
@@ -96,7 +96,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
      * Checks that the caller keeps each needed permission that it has on the cluster resource, from every host. For an unknown caller,
      * every principal must keep them.
      */
-    private record Control(Set<AclBinding> before, Caller caller, WithoutAcls withoutAcls) {
+    private record CallerPermissions(Set<AclBinding> before, Caller caller, WithoutAcls withoutAcls) {
         /** Why the caller's name cannot be relied on. A misspelled name has nothing to lose, so it would pass every check. */
         Optional<String> doubtAboutCallerName() {
             if (caller.principal().isEmpty()) {
@@ -110,7 +110,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
                             .host()))
                     .anyMatch(host -> isAllowed(before, name, host, AclOperation.ALTER));
             // Any other caller who can read ACLs without one of its own is a super user.
-            return NearestName.of(
+            return NearestName.find(
                             name,
                             before.stream().map(acl -> acl.entry().principal()).toList())
                     .filter(meant -> !hasControl)
@@ -161,7 +161,7 @@ public record LockOut(Set<AccessStep> steps, String reason) {
             boolean mayDeny = !AclRules.allows(acl)
                     && !before.contains(acl)
                     && !host.equals(ANY)
-                    && AclRules.isSameHost(acl.entry().host(), host);
+                    && AclRules.hostsMayOverlap(acl.entry().host(), host);
             return (principal.equals(who) || principal.equals(ANYBODY))
                     && (mayDeny
                             || acl.entry().host().equals(host)

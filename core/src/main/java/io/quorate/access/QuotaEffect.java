@@ -93,7 +93,7 @@ final class QuotaEffect {
      * Warns if the step sets a quota of a client id that the default user's quota overrides, or creates that overriding quota. Unlike
      * {@link #tightening}, this assumes that all steps are applied.
      */
-    Optional<String> overriding(ChangeLimit step) {
+    Optional<String> precedenceWarning(ChangeLimit step) {
         Limits limits = registerAndGetLimits(step.key(), List.of());
         List<Part> entity = parts(step.entity());
         Part anybody = new Part(USER, Optional.empty());

@@ -36,7 +36,7 @@ record PartitionLosses(
                 .flatMap(listed -> state.topicVisibility().gap())
                 .ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         state.replicaGap().ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
-        RestartSafety.unseen(state.topicConfigs(), Gap.Kind.VANISHED, reasons);
+        RestartSafety.addGapReasons(state.topicConfigs(), Gap.Kind.VANISHED, reasons);
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
             boolean reportedUnknownMinIsr = false;

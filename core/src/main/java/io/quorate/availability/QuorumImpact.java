@@ -4,7 +4,7 @@ package io.quorate.availability;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
 
     static final String REMEDY =
             "Wait until every other controller is caught up (quorate.observe().quorum()), or add controllers. "
-                    + LostBroker.REPLACE_VOTER
+                    + LostNodeRemedies.REPLACE_VOTER
                     + " A controller with a new disk regains its vote through a durability plan.";
 
     /** Whether the quorum keeps a majority. */

@@ -102,14 +102,14 @@ public final class RestartSafety {
         }
         Set<Integer> down = findAndReportOtherDownBrokers(state, meantToBeDown, reasons);
         down.addAll(meantToBeDown);
-        if (ZooKeeperMode.isCertain(state)) {
+        if (ZooKeeperMode.isKnownZooKeeperCluster(state)) {
             addZooKeeperReasons(state, down, reasons);
         } else if (policy.quorumRule() != QuorumRule.ABSENT) {
             addQuorumReasons(state, nodes, meantToBeDown, policy.quorumRule(), reasons);
         }
         new PartitionLosses(state, nodes, alreadyDown, down, policy).addTo(reasons);
         if (state.topics().value().isPresent()) { // otherwise, that is a reason already
-            unseen(state.claims(), Gap.Kind.NOT_ASKED, reasons);
+            addGapReasons(state.claims(), Gap.Kind.NOT_ASKED, reasons);
         }
         state.claims().orElse(List.of()).stream()
                 .filter(claim -> claim.role().isEmpty())
@@ -120,7 +120,7 @@ public final class RestartSafety {
     /** Returns the brokers that are fenced or behind the metadata log without being meant to be down, and adds a reason for each. */
     private static Set<Integer> findAndReportOtherDownBrokers(ClusterState state, Set<Integer> meantToBeDown, List<UnsafeReason> reasons) {
         // Kafka does not list fenced brokers before 4.0, so that gap is tolerated.
-        unseen(state.brokers(), Gap.Kind.UNSUPPORTED, reasons);
+        addGapReasons(state.brokers(), Gap.Kind.UNSUPPORTED, reasons);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         Set<Integer> down = new TreeSet<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
@@ -185,7 +185,7 @@ public final class RestartSafety {
     }
 
     /** Adds a reason for each gap of the section, except for gaps of the ignored kind. */
-    static void unseen(Observed<?> section, Gap.Kind ignoredKind, List<UnsafeReason> reasons) {
+    static void addGapReasons(Observed<?> section, Gap.Kind ignoredKind, List<UnsafeReason> reasons) {
         section.gaps().stream()
                 .filter(gap -> gap.kind() != ignoredKind)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));

@@ -3,7 +3,7 @@ package io.quorate.availability;
 
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public sealed interface UnsafeReason extends Finding {
             return new Explanation(
                     partition.toString(),
                     "has ISR " + isr + ", so it would go offline.",
-                    "Raise its replication factor, or wait until another replica is in the ISR. " + LostBroker.REMOVE);
+                    "Raise its replication factor, or wait until another replica is in the ISR. " + LostNodeRemedies.REMOVE_BROKER);
         }
     }
 
@@ -78,7 +78,7 @@ public sealed interface UnsafeReason extends Finding {
                     partition.toString(),
                     "has ISR " + isr + " and min.insync.replicas=" + minIsr + ", so acks=all producers would stall.",
                     "Wait until another replica has joined the ISR, raise the replication factor, or list the topic in"
-                            + " interruptibleTopics to accept the stall. " + LostBroker.REMOVE);
+                            + " interruptibleTopics to accept the stall. " + LostNodeRemedies.REMOVE_BROKER);
         }
     }
 
@@ -98,7 +98,7 @@ public sealed interface UnsafeReason extends Finding {
                     "has ISR " + isr + ", but the policy requires " + Text.count(wanted, "in-sync replica")
                             + " to remain.",
                     "Wait until every replica has joined the ISR, or raise the replication factor. "
-                            + LostBroker.REMOVE);
+                            + LostNodeRemedies.REMOVE_BROKER);
         }
     }
 
@@ -155,7 +155,7 @@ public sealed interface UnsafeReason extends Finding {
             return new Explanation(
                     "node " + nodeId,
                     "is fenced or not registered.",
-                    "Bring it back online first. " + LostBroker.REMOVE);
+                    "Bring it back online first. " + LostNodeRemedies.REMOVE_BROKER);
         }
     }
 

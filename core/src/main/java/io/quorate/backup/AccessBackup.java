@@ -34,7 +34,7 @@ public record AccessBackup(
         acls = Sections.map(acls, all -> all.stream().distinct().sorted(ORDER).toList());
         quotas = Sections.map(
                 quotas, all -> all.stream().sorted(QuotaBackup.ORDER).toList());
-        scramUsers = Sections.map(scramUsers, all -> Sections.values(all, Sections::sorted));
+        scramUsers = Sections.map(scramUsers, all -> Sections.mapValues(all, Sections::sorted));
     }
 
     /** {@return an instance whose ACLs, quotas and SCRAM users are all marked as not requested} */

@@ -14,7 +14,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.GapSubjects;
-import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.ReplicationFactorEvidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class BackupMaker {
                 .racks(Sections.map(state.brokers(), BackupMaker::racks))
                 .topics(withGap(withGap(withGaps(savedTopics, unconfirmedReplicaGaps(state)), state.replicaGap()), hidden))
                 .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
-                .groups(Sections.map(groups, all -> Sections.values(all, BackupMaker::group)));
+                .groups(Sections.map(groups, all -> Sections.mapValues(all, BackupMaker::group)));
     }
 
     private static Map<Integer, Optional<String>> racks(List<Broker> brokers) {
@@ -68,11 +68,11 @@ final class BackupMaker {
         for (Gap unlisted : state.reassignments().gaps()) {
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
                 if (unlisted.kind() != Gap.Kind.NOT_ASKED && !topic.isInternal()) {
-                    ReplicaLists.suspects(topic).stream()
+                    ReplicationFactorEvidence.suspectPartitions(topic).stream()
                             .findFirst()
-                            .map(index -> ReplicaLists.doubt(topic, index, state.reassignments()))
+                            .map(index -> ReplicationFactorEvidence.describeDoubt(topic, index, state.reassignments()))
                             .ifPresent(doubt -> gaps.add(
-                                    new Gap(GapSubjects.replicationFactor(topic.name()), unlisted.kind(), doubt)));
+                                    new Gap(GapSubjects.replicationFactorSubject(topic.name()), unlisted.kind(), doubt)));
                 }
             }
         }

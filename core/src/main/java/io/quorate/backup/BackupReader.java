@@ -22,7 +22,7 @@ import org.apache.kafka.common.acl.AclBinding;
 
 /** Parses the JSON document that {@link BackupWriter} writes. The error for a malformed document names the invalid field. */
 final class BackupReader {
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     /**
      * The converters for JSON values, by path. Everything that grows with a cluster is converted while it is parsed, so the whole document
@@ -53,7 +53,7 @@ final class BackupReader {
     }
 
     static ClusterBackup read(Path file) {
-        try (InputStream in = TextFile.open(file);
+        try (InputStream in = TextFile.openAsUtf8(file);
                 JsonParser json = JSON.createParser(in)) {
             return backup(JsonTree.parse(json, PARTS));
         } catch (IOException | IllegalArgumentException e) {
@@ -88,17 +88,17 @@ final class BackupReader {
                         elements(document.get("quotas"), QuotaBackup.class),
                         section(
                                 document.get("scramUsers"),
-                                users -> users.fields(user -> user.translated(ContentReader.Iterations.class)
+                                users -> users.fields(user -> user.valueAs(ContentReader.Iterations.class)
                                         .byMechanism()))))
                 .build();
     }
 
     private static <T> Observed<Map<String, T>> fields(JsonTree section, Class<T> type) {
-        return section(section, content -> content.fields(part -> part.translated(type)));
+        return section(section, content -> content.fields(part -> part.valueAs(type)));
     }
 
     private static <T> Observed<List<T>> elements(JsonTree section, Class<T> type) {
-        return section(section, content -> content.list(part -> part.translated(type)));
+        return section(section, content -> content.list(part -> part.valueAs(type)));
     }
 
     private static Gap gap(JsonTree gap) {
@@ -111,8 +111,8 @@ final class BackupReader {
     static <T> Observed<T> section(JsonTree section, Function<JsonTree, T> translate) {
         SectionStatus status =
                 section.get("status").parse(SectionStatus::valueOf, "OK, PARTIAL, NOT_AVAILABLE or DENIED");
-        List<Gap> gaps = section.get("gaps").list(gap -> gap.translated(Gap.class));
-        if (status.hasContent() != section.get("content").isThere()) {
+        List<Gap> gaps = section.get("gaps").list(gap -> gap.valueAs(Gap.class));
+        if (status.hasContent() != section.get("content").isPresent()) {
             throw new IllegalArgumentException(section.path() + " has status " + status + " but has "
                     + (status.hasContent() ? "no content" : "content"));
         }

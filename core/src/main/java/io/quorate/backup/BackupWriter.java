@@ -67,20 +67,20 @@ final class BackupWriter {
         json.writeNumberField("schemaVersion", SCHEMA_VERSION);
         json.writeStringField("clusterId", backup.clusterId());
         json.writeStringField("observedAt", backup.observedAt().toString());
-        sections.list("notContained", notContained(backup), json::writeString);
-        sections.fields(
+        sections.writeArrayField("notContained", notContained(backup), json::writeString);
+        sections.writeMapSection(
                 "features",
                 Sections.map(backup.features(), levels -> Sections.sorted(levels.finalized())),
                 json::writeNumber);
-        sections.fields("brokers", backup.racks(), content::broker);
-        sections.fields("topics", backup.topics(), content::topic);
+        sections.writeMapSection("brokers", backup.racks(), content::broker);
+        sections.writeMapSection("topics", backup.topics(), content::topic);
         for (ConfigScope scope : ConfigScope.values()) {
-            sections.fields(scope.section(), backup.configs(scope), content::configs);
+            sections.writeMapSection(scope.section(), backup.configs(scope), content::configs);
         }
-        sections.fields("groups", backup.groups(), content::group);
-        sections.elements("acls", backup.access().acls(), content::acl);
-        sections.elements("quotas", backup.access().quotas(), content::quota);
-        sections.fields("scramUsers", backup.access().scramUsers(), content::iterations);
+        sections.writeMapSection("groups", backup.groups(), content::group);
+        sections.writeListSection("acls", backup.access().acls(), content::acl);
+        sections.writeListSection("quotas", backup.access().quotas(), content::quota);
+        sections.writeMapSection("scramUsers", backup.access().scramUsers(), content::iterations);
         json.writeEndObject();
     }
 

@@ -50,7 +50,7 @@ final class ContentReader {
 
     static TopicBackup topic(JsonTree topic) {
         Map<String, List<Integer>> byIndex = topic.get("partitions")
-                .fields(replicas -> replicas.translated(Replicas.class).nodes());
+                .fields(replicas -> replicas.valueAs(Replicas.class).nodes());
         List<List<Integer>> inOrder = new ArrayList<>();
         for (int index = 0; index < byIndex.size(); index++) {
             List<Integer> replicas = byIndex.get(String.valueOf(index));
@@ -85,7 +85,7 @@ final class ContentReader {
 
     private static Map<TopicPartition, OffsetBackup> offsets(JsonTree offsets) {
         Map<TopicPartition, OffsetBackup> all = new HashMap<>();
-        for (Offset one : offsets.list(element -> element.translated(Offset.class))) {
+        for (Offset one : offsets.list(element -> element.valueAs(Offset.class))) {
             if (all.put(one.partition(), one.offset()) != null) {
                 throw new IllegalArgumentException(
                         offsets.path() + ".[" + all.size() + "] is a duplicate entry for " + one.partition());
@@ -122,7 +122,7 @@ final class ContentReader {
 
     static QuotaBackup quota(JsonTree quota) {
         return new QuotaBackup(
-                quota.get("entity").fields(name -> name.ifThere(JsonTree::text)),
+                quota.get("entity").fields(name -> name.mapIfPresent(JsonTree::text)),
                 quota.get("limits").fields(JsonTree::decimal));
     }
 }

@@ -37,7 +37,7 @@ final class ContentWriter {
         json.writeObjectFieldStart("partitions");
         for (int index = 0; index < topic.replicas().size(); index++) {
             List<Integer> replicas = topic.replicas().get(index);
-            sections.list(String.valueOf(index), replicas, json::writeNumber);
+            sections.writeArrayField(String.valueOf(index), replicas, json::writeNumber);
         }
         json.writeEndObject();
         json.writeEndObject();
@@ -62,7 +62,7 @@ final class ContentWriter {
         json.writeStringField("state", group.phase().toString());
         Observed<List<Map.Entry<TopicPartition, OffsetBackup>>> offsets =
                 Sections.map(group.offsets(), all -> List.copyOf(all.entrySet()));
-        sections.elements("offsets", offsets, this::offset);
+        sections.writeListSection("offsets", offsets, this::offset);
         json.writeEndObject();
     }
 
@@ -112,11 +112,11 @@ final class ContentWriter {
         }
         json.writeEndObject();
         json.writeFieldName("limits");
-        sections.object(quota.limits(), json::writeNumber);
+        sections.writeObject(quota.limits(), json::writeNumber);
         json.writeEndObject();
     }
 
     void iterations(Map<String, Integer> byMechanism) throws IOException {
-        sections.object(byMechanism, json::writeNumber);
+        sections.writeObject(byMechanism, json::writeNumber);
     }
 }

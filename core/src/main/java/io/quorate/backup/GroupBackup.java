@@ -75,7 +75,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
         return Sections.map(
                 GapSubjects.withoutMarkerChecks(offsets),
-                all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
+                all -> Sections.mapValues(all, ByPartition.ORDER, OffsetBackup::commit));
     }
 
     /**

@@ -26,12 +26,12 @@ final class SectionWriter {
     }
 
     /** Writes a section whose content is an object with a field for each map entry. */
-    <K, T> void fields(String name, Observed<Map<K, T>> section, Part<T> value) throws IOException {
-        writeSection(name, section, content -> object(content, value));
+    <K, T> void writeMapSection(String name, Observed<Map<K, T>> section, Part<T> value) throws IOException {
+        writeSection(name, section, content -> writeObject(content, value));
     }
 
     /** Writes a section whose content is an array. */
-    <T> void elements(String name, Observed<? extends Collection<T>> section, Part<T> element) throws IOException {
+    <T> void writeListSection(String name, Observed<? extends Collection<T>> section, Part<T> element) throws IOException {
         writeSection(name, section, content -> {
             json.writeStartArray();
             for (T one : content) {
@@ -42,7 +42,7 @@ final class SectionWriter {
     }
 
     /** Writes a plain array field, without a status or gaps. */
-    <T> void list(String name, Collection<T> elements, Part<T> element) throws IOException {
+    <T> void writeArrayField(String name, Collection<T> elements, Part<T> element) throws IOException {
         json.writeArrayFieldStart(name);
         for (T one : elements) {
             element.write(one);
@@ -51,7 +51,7 @@ final class SectionWriter {
     }
 
     /** Writes a plain object with a field for each map entry. */
-    <K, T> void object(Map<K, T> fields, Part<T> value) throws IOException {
+    <K, T> void writeObject(Map<K, T> fields, Part<T> value) throws IOException {
         json.writeStartObject();
         for (Map.Entry<K, T> field : fields.entrySet()) {
             json.writeFieldName(String.valueOf(field.getKey()));
@@ -63,7 +63,7 @@ final class SectionWriter {
     private <T> void writeSection(String name, Observed<T> section, Part<T> content) throws IOException {
         json.writeObjectFieldStart(name);
         json.writeStringField("status", SectionStatus.of(section).name());
-        list("gaps", section.gaps(), this::writeGap);
+        writeArrayField("gaps", section.gaps(), this::writeGap);
         if (section.value().isPresent()) {
             json.writeFieldName("content");
             content.write(section.value().get());

@@ -34,11 +34,11 @@ final class Sections {
     }
 
     /** Returns a sorted copy of the map with transformed values. */
-    static <K extends Comparable<K>, A, B> Map<K, B> values(Map<K, A> map, Function<A, B> translate) {
-        return values(map, Comparator.naturalOrder(), translate);
+    static <K extends Comparable<K>, A, B> Map<K, B> mapValues(Map<K, A> map, Function<A, B> translate) {
+        return mapValues(map, Comparator.naturalOrder(), translate);
     }
 
-    static <K, A, B> Map<K, B> values(Map<K, A> map, Comparator<K> order, Function<A, B> translate) {
+    static <K, A, B> Map<K, B> mapValues(Map<K, A> map, Comparator<K> order, Function<A, B> translate) {
         Map<K, B> copy = new TreeMap<>(order);
         map.forEach((key, value) -> copy.put(key, translate.apply(value)));
         return Collections.unmodifiableMap(copy);

@@ -106,7 +106,7 @@ public final class Claims implements AutoCloseable {
      * @param duration the expiry period, from 3 s to 30 days. Keep it well above the time that Kafka needs to replace a dead leader
      */
     public Claims expiringAfter(Duration duration) {
-        return new Claims(calls, log, holder, Lease.checkedExpiry(duration), parents, ignoresUnreadable);
+        return new Claims(calls, log, holder, Lease.requireValidExpiry(duration), parents, ignoresUnreadable);
     }
 
     /**
@@ -142,9 +142,9 @@ public final class Claims implements AutoCloseable {
     public void enable() {
         String policy = callOrThrowClaimException("enable claims", () -> {
             CompactedTopic compacted = new CompactedTopic(calls, Claim.TOPIC, Time.system());
-            String found = compacted.ensure();
+            String found = compacted.ensureExists();
             if (found.equals(CompactedTopic.COMPACT)) {
-                compacted.pin();
+                compacted.pinMissingConfigs();
             }
             var wait = Poller.every(Duration.ofMillis(100), Time.system())
                     .timeout(calls.callTimeout())
@@ -180,7 +180,7 @@ public final class Claims implements AutoCloseable {
             // gap instead, because "unknown" must not be read as "no claims".
             var found = describeClaimsTopic(
                     state -> state.usesClaims() || state.topicVisibility().status() == TopicVisibility.Status.UNKNOWN);
-            return Observed.present(found.map(topic -> followClaimLog(topic).claims()).orElse(List.of()).stream()
+            return Observed.present(found.map(topic -> followClaimLog(topic).readLiveClaims()).orElse(List.of()).stream()
                     .filter(this::isForeign)
                     .toList());
         } catch (KafkaException e) {
@@ -296,7 +296,7 @@ public final class Claims implements AutoCloseable {
                         claim,
                         work == Work.STOP ? other -> other.role().isEmpty() : claim::overlaps);
                 if (work != Work.CHANGE) {
-                    lease.persist();
+                    lease.keepRenewingAfterLoss();
                 }
                 return new HeldClaim(lease, claim.subject(), parents, false);
             }
@@ -413,7 +413,7 @@ public final class Claims implements AutoCloseable {
         if (leader == null || leader.isEmpty()) {
             throw new LeaderNotAvailableException("topic " + Claim.TOPIC + " is offline"); // instead of a timeout
         }
-        log.follow(topic);
+        log.followTopicAndLeader(topic);
         return log;
     }
 
@@ -424,7 +424,7 @@ public final class Claims implements AutoCloseable {
     private Claim newClaim(Set<Integer> nodeIds, String purpose) {
         return Claim.on(
                 nodeIds,
-                holder == null ? FileLease.thisProcess() : holder,
+                holder == null ? FileLease.describeThisProcess() : holder,
                 notBlank("purpose", purpose),
                 Instant.EPOCH);
     }

@@ -39,7 +39,7 @@ public final class AdminPreset {
     public static ClientConfig.Builder monitoringOfControllers(String bootstrapControllers, String clientId) {
         ClientConfig.Builder builder = new ClientConfig.Builder(ClientRole.ADMIN, ClientGoal.MONITORING)
                 .set("bootstrap.controllers", bootstrapControllers, "connects directly to the controllers", "KIP-919");
-        return withPollingTimeouts(NetworkSettings.named(builder, clientId));
+        return withPollingTimeouts(NetworkSettings.withClientIdAndReconnects(builder, clientId));
     }
 
     private static ClientConfig.Builder withPollingTimeouts(ClientConfig.Builder builder) {

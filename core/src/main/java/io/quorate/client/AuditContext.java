@@ -26,7 +26,7 @@ final class AuditContext {
     }
 
     /** Returns a context for a client that Streams embeds. It adds to the same findings, and prefixes their keys. */
-    AuditContext inner(EffectiveConfig inner, String innerPrefix) {
+    AuditContext forEmbeddedClient(EffectiveConfig inner, String innerPrefix) {
         return new AuditContext(inner, audit, innerPrefix, findings);
     }
 
@@ -42,7 +42,7 @@ final class AuditContext {
         return audit.goal();
     }
 
-    boolean isInner() {
+    boolean isEmbedded() {
         return !prefix.isEmpty();
     }
 
@@ -52,18 +52,18 @@ final class AuditContext {
 
     /** Adds a finding that shows the setting's value. Adds nothing if the value is resolved only at run time. */
     void report(String rule, Severity severity, String key, String reason, String fix) {
-        if (!config.isUnreadable(key)) {
+        if (!config.isUnresolved(key)) {
             findings.add(new AuditFinding(rule, severity, prefix + key, config.shown(key), reason, fix));
         }
     }
 
     /** Adds a finding that shows only the key, because the value might be a secret. */
-    void key(String rule, Severity severity, String key, String reason, String fix) {
+    void reportKey(String rule, Severity severity, String key, String reason, String fix) {
         findings.add(new AuditFinding(rule, severity, prefix + key, "", reason, fix));
     }
 
     /** Adds a finding without a key. {@code observed} describes its subject, such as a list of topics. */
-    void seen(String rule, Severity severity, String observed, String reason, String fix) {
+    void reportObservation(String rule, Severity severity, String observed, String reason, String fix) {
         findings.add(new AuditFinding(rule, severity, "", observed, reason, fix));
     }
 }

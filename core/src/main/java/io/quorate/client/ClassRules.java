@@ -42,11 +42,11 @@ final class ClassRules {
 
     private ClassRules() {}
 
-    static boolean isClass(ClientRole role, String key) {
+    static boolean isClassSetting(ClientRole role, String key) {
         return COMMON.containsKey(key) || OWN.getOrDefault(role, Map.of()).containsKey(key);
     }
 
-    static boolean isThere(String name) {
+    static boolean isLoadable(String name) {
         try {
             Class.forName(name, false, loader());
             return true;
@@ -64,8 +64,8 @@ final class ClassRules {
     private static void check(AuditContext context, String key, Class<?> type) {
         EffectiveConfig config = context.config();
         if (!config.isSupplied(key)) {
-            if (key.endsWith("serializer") && !context.isInner()) {
-                context.seen(
+            if (key.endsWith("serializer") && !context.isEmbedded()) {
+                context.reportObservation(
                         "R03",
                         Severity.INFO,
                         "no " + key,

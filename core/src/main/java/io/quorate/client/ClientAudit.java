@@ -94,7 +94,7 @@ public final class ClientAudit {
         AuditContext context = AuditContext.of(effective, this);
         CommonRules.check(context);
         SecurityRules.check(context);
-        ServiceRules.check(context);
+        ManagedServiceRules.check(context);
         ClassRules.check(context);
         switch (role) {
             case PRODUCER -> ProducerRules.check(context);
@@ -106,7 +106,7 @@ public final class ClientAudit {
         if (cluster != null) {
             ServerRules.check(context, cluster);
         }
-        return report(context.findings(), Survivals.of(context));
+        return report(context.findings(), SurvivalAnalysis.of(context));
     }
 
     /**
@@ -121,7 +121,7 @@ public final class ClientAudit {
             throw new IllegalArgumentException("Cannot audit " + client + ": its role is "
                     + client.role().lowerCase() + ", but this audit is for the role " + role.lowerCase());
         }
-        AuditReport report = audit(client.audited());
+        AuditReport report = audit(client.configToAudit());
         List<AuditFinding> findings = new ArrayList<>(client.findings());
         findings.addAll(report.findings());
         return report(findings, report.survival());

@@ -117,7 +117,7 @@ public final class ClientConfig {
      */
     public String explain() {
         TextTable table = new TextTable("setting", "value", "default", "why", "source");
-        settings.forEach(setting -> table.row(
+        settings.forEach(setting -> table.addRow(
                 setting.key(), setting.shownValue(), byDefault(setting.key()), setting.reason(), setting.source()));
         StringBuilder text = new StringBuilder(table.text());
         leftOut.forEach(key -> text.append("omitted: ")

@@ -126,8 +126,8 @@ public final class ClientConfigFile {
     private static ClientConfigFile fromSettings(Path file, ApplicationSettings settings, Map<String, String> variables)
             throws IOException {
         try {
-            FileClients clients = FileClients.of(SpringVariables.added(settings, variables), true);
-            boolean isMarked = SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.isMarked(file);
+            FileClients clients = FileClients.of(SpringVariables.withVariables(settings, variables), true);
+            boolean isMarked = SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.hasByteOrderMarkOrIsUtf16(file);
             return new ClientConfigFile(clients, isMarked ? List.of(BYTE_ORDER_MARK_FINDING) : List.of());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);
@@ -135,7 +135,7 @@ public final class ClientConfigFile {
     }
 
     private static UncheckedIOException notRead(Path file, IOException cause) {
-        return new UncheckedIOException("Could not read " + file + ": " + TextFile.why(cause), cause);
+        return new UncheckedIOException("Could not read " + file + ": " + TextFile.describeReadFailure(cause), cause);
     }
 
     /**

@@ -33,19 +33,19 @@ final class CommonRules {
                     "Leave it at rebootstrap");
         }
         checkBackoffs(context);
-        if (!config.isSupplied("client.id") && config.role() != ClientRole.STREAMS && !context.isInner()) {
-            context.key(
+        if (!config.isSupplied("client.id") && config.role() != ClientRole.STREAMS && !context.isEmbedded()) {
+            context.reportKey(
                     "C10",
                     Severity.INFO,
                     "client.id",
                     "quotas, broker logs and metrics cannot distinguish this client from others",
                     "Set it, for example to orders-writer-1");
         }
-        for (String key : config.unreadable()) {
+        for (String key : config.unresolvedKeys()) {
             if (config.given(key) instanceof Placeholder placeholder && placeholder.isExpected()) {
                 continue;
             }
-            context.seen(
+            context.reportObservation(
                     "C08",
                     Severity.INFO,
                     key + "=" + config.shown(key),
@@ -53,7 +53,7 @@ final class CommonRules {
                     "Audit the resolved configuration in the application");
         }
         for (String key : config.keys()) {
-            if (!config.isUnreadable(key) && config.text(key).contains("${")) {
+            if (!config.isUnresolved(key) && config.text(key).contains("${")) {
                 context.report(
                         "C08",
                         Severity.WARNING,
@@ -68,7 +68,7 @@ final class CommonRules {
         EffectiveConfig config = context.config();
         for (String key : config.keys()) {
             if (isQuoted(config, key) && KnownKeys.isKnown(config.role(), key)) {
-                context.key(
+                context.reportKey(
                         "C11",
                         Severity.ERROR,
                         key,
@@ -87,7 +87,7 @@ final class CommonRules {
 
     private static void checkBootstrapAddresses(AuditContext context) {
         EffectiveConfig config = context.config();
-        if (config.isUnreadable(BOOTSTRAP) || isQuoted(config, BOOTSTRAP) || context.isInner()) {
+        if (config.isUnresolved(BOOTSTRAP) || isQuoted(config, BOOTSTRAP) || context.isEmbedded()) {
             return;
         }
         List<String> addresses = config.list(BOOTSTRAP);
@@ -182,7 +182,7 @@ final class CommonRules {
             Optional<ClientRole> other = KnownKeys.ofAnotherRole(role, key);
             Optional<String> near = KnownKeys.near(role, key);
             if (other.isPresent()) {
-                context.key(
+                context.reportKey(
                         "C04",
                         Severity.WARNING,
                         key,
@@ -190,20 +190,20 @@ final class CommonRules {
                                 + " ignores it and only logs a message",
                         "Remove it, or move it to the client that it applies to");
             } else if (near.isPresent()) {
-                context.key(
+                context.reportKey(
                         "C04",
                         Severity.WARNING,
                         key,
                         "it is not a known " + role.lowerCase()
                                 + " setting in this version of kafka-clients, so it has no effect",
-                        "Did you mean " + KeySuggestion.of(key, near.get()) + "?"
+                        "Did you mean " + KeySuggestion.withUnitReminder(key, near.get()) + "?"
                                 + (near.get()
                                                 .matches(
                                                         "acks|(security|sasl|ssl|transactional|group|isolation|auto\\.offset)\\..*")
                                         ? " Check the value first: a running application has worked without it, and may fail or lose records with it"
                                         : ""));
             } else {
-                context.key(
+                context.reportKey(
                         "C04",
                         Severity.INFO,
                         key,

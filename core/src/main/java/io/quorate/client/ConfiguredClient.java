@@ -50,7 +50,7 @@ public final class ConfiguredClient {
      * Returns a copy whose audit ignores the keys that only another role knows, if they come from a section that all clients share. Such
      * keys are meant for other clients, and are no mistake.
      */
-    ConfiguredClient sharing(Predicate<String> isShared) {
+    ConfiguredClient ignoringSharedKeysOfOtherRoles(Predicate<String> isShared) {
         Set<String> found = new TreeSet<>();
         for (String key : config.keySet()) {
             if (isShared.test(key)
@@ -93,7 +93,7 @@ public final class ConfiguredClient {
     }
 
     /** Returns the settings to audit, with a {@link Placeholder} for each value that a template, code or a command line supplies. */
-    Map<String, Object> audited() {
+    Map<String, Object> configToAudit() {
         Map<String, Object> all = new TreeMap<>(config);
         all.keySet().removeAll(keysOfOtherRoles);
         // Ansible, Helm and others replace {{...}} before the application reads the file.

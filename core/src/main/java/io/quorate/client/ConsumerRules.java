@@ -28,12 +28,12 @@ final class ConsumerRules {
         return !config.text(PROTOCOL).toLowerCase(Locale.ROOT).equals("consumer");
     }
 
-    static boolean commitsByItself(EffectiveConfig config) {
+    static boolean autoCommits(EffectiveConfig config) {
         return config.isTrue(AUTO_COMMIT) && hasGroup(config);
     }
 
     static boolean hasGroup(EffectiveConfig config) {
-        return config.isUnreadable(GROUP) || !config.text(GROUP).isEmpty();
+        return config.isUnresolved(GROUP) || !config.text(GROUP).isEmpty();
     }
 
     static void check(AuditContext context) {
@@ -46,7 +46,7 @@ final class ConsumerRules {
 
     private static void checkGroupId(AuditContext context) {
         EffectiveConfig config = context.config();
-        if (hasGroup(config) || context.isInner()) {
+        if (hasGroup(config) || context.isEmbedded()) {
             return;
         }
         boolean commits = config.isSupplied(AUTO_COMMIT) && config.isTrue(AUTO_COMMIT);
@@ -66,12 +66,12 @@ final class ConsumerRules {
     private static boolean mayComeFromSpring(AuditContext context, String key) {
         return !context.config().isSupplied(key)
                 && !context.audit().hasOwnClassPath()
-                && ClassRules.isThere("org.springframework.kafka.listener.MessageListenerContainer");
+                && ClassRules.isLoadable("org.springframework.kafka.listener.MessageListenerContainer");
     }
 
     private static void checkOffsetsAndIsolation(AuditContext context) {
         EffectiveConfig config = context.config();
-        if (commitsByItself(config) && !context.isInner()) {
+        if (autoCommits(config) && !context.isEmbedded()) {
             boolean maybeOff = mayComeFromSpring(context, AUTO_COMMIT);
             Severity worst = maybeOff ? Severity.WARNING : Severity.ERROR;
             context.report(
@@ -136,7 +136,7 @@ final class ConsumerRules {
         long session = config.number(SESSION);
         long heartbeat = config.number(HEARTBEAT);
         if (isClassic(config)) {
-            if (heartbeat >= session && !config.isUnreadable(SESSION)) {
+            if (heartbeat >= session && !config.isUnresolved(SESSION)) {
                 context.report(
                         "G06",
                         Severity.ERROR,
@@ -187,7 +187,7 @@ final class ConsumerRules {
 
     private static void checkFetching(AuditContext context) {
         EffectiveConfig config = context.config();
-        if (!config.isUnreadable(ProducerRules.REQUEST)
+        if (!config.isUnresolved(ProducerRules.REQUEST)
                 && config.number(FETCH_WAIT) >= config.number(ProducerRules.REQUEST)) {
             context.report(
                     "G08",
@@ -197,7 +197,7 @@ final class ConsumerRules {
                             + ", so every fetch from an idle partition times out",
                     "Use 500");
         }
-        if (config.isTrue("allow.auto.create.topics") && !context.isInner()) {
+        if (config.isTrue("allow.auto.create.topics") && !context.isEmbedded()) {
             context.report(
                     "G12",
                     Severity.WARNING,

@@ -119,7 +119,7 @@ final class EffectiveConfig {
 
     private void refuse(String key, Throwable e) {
         String message = Secrets.isSecret(key) ? "its value has the wrong type" : String.valueOf(e.getMessage());
-        refusals.add(new Refusal(key, Secrets.without(message, supplied)));
+        refusals.add(new Refusal(key, Secrets.redact(message, supplied)));
     }
 
     /**
@@ -150,7 +150,7 @@ final class EffectiveConfig {
                 newKafkaConfig(rest);
             }
         } catch (KafkaException e) {
-            refusals.add(new Refusal("", Secrets.without(String.valueOf(e.getMessage()), supplied)));
+            refusals.add(new Refusal("", Secrets.redact(String.valueOf(e.getMessage()), supplied)));
         } catch (RuntimeException | LinkageError e) {
             refusals.add(new Refusal(
                     "", "its configuration cannot be read: " + e.getClass().getName()));
@@ -194,11 +194,11 @@ final class EffectiveConfig {
     }
 
     /** Whether the value is resolved only at run time, as for a {@link Placeholder} or a config provider. The default stands in for it. */
-    boolean isUnreadable(String key) {
+    boolean isUnresolved(String key) {
         return unresolved.contains(key);
     }
 
-    Set<String> unreadable() {
+    Set<String> unresolvedKeys() {
         return Collections.unmodifiableSet(unresolved);
     }
 

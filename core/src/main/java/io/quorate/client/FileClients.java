@@ -32,7 +32,7 @@ interface FileClients {
         if (ConnectClients.isWorker(names)) {
             return ConnectClients.ofWorker(written);
         }
-        if (QuarkusClients.isTheirs(names)) {
+        if (QuarkusClients.isQuarkusFile(names)) {
             QuarkusClients clients = new QuarkusClients(settings);
             if (rejectUnsupported && !clients.isOfKafka()) {
                 throw new IllegalArgumentException(
@@ -47,7 +47,7 @@ interface FileClients {
             if (!nested.isEmpty()) {
                 return nested;
             }
-            OtherFiles.refuseUnknown(names, settings.leftOut());
+            OtherFiles.refuseUnknown(names, settings.inactiveProfiles());
         }
         return new PlainClients(written);
     }

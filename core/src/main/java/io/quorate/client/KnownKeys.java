@@ -60,10 +60,10 @@ final class KnownKeys {
      * are ignored.
      */
     static Optional<String> near(ClientRole role, String key) {
-        String plain = NearestName.uniform(key);
+        String plain = NearestName.normalize(key);
         return names(role).stream()
                 .filter(known -> !known.equals(key))
-                .map(known -> Map.entry(known, NearestName.distance(plain, NearestName.uniform(known))))
+                .map(known -> Map.entry(known, NearestName.editDistance(plain, NearestName.normalize(known))))
                 .filter(one -> one.getValue() <= Math.min(3, 1 + plain.length() / 6))
                 .min(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);

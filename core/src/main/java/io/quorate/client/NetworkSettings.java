@@ -18,10 +18,10 @@ final class NetworkSettings {
                         bootstrapServers,
                         "initial brokers; ideally three, in three racks",
                         "the caller");
-        return named(builder, clientId);
+        return withClientIdAndReconnects(builder, clientId);
     }
 
-    static ClientConfig.Builder named(ClientConfig.Builder builder, String clientId) {
+    static ClientConfig.Builder withClientIdAndReconnects(ClientConfig.Builder builder, String clientId) {
         if (clientId.isBlank()) {
             throw new IllegalArgumentException(
                     "client.id must not be blank: it identifies the client in quotas, logs and metrics");

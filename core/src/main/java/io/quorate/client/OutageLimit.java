@@ -42,7 +42,7 @@ record OutageLimit(long millis, String key) {
                         ProducerRules.TRANSACTION,
                         BACKOFF,
                         MAX_BACKOFF)
-                .filter(config::isUnreadable)
+                .filter(config::isUnresolved)
                 .findFirst();
     }
 

@@ -22,10 +22,10 @@ final class ProducerRules {
     private ProducerRules() {}
 
     static boolean isIdempotent(EffectiveConfig config) {
-        return config.isTrue(IDEMPOTENCE) && isAll(config) && config.number(RETRIES) > 0;
+        return config.isTrue(IDEMPOTENCE) && hasAcksAll(config) && config.number(RETRIES) > 0;
     }
 
-    static boolean isAll(EffectiveConfig config) {
+    static boolean hasAcksAll(EffectiveConfig config) {
         String acks = config.text(ACKS);
         return acks.equals("-1") || acks.equalsIgnoreCase("all");
     }
@@ -100,7 +100,7 @@ final class ProducerRules {
         long delivery = config.number(DELIVERY);
         long request = config.number(REQUEST);
         long linger = config.number(LINGER);
-        boolean known = !config.isUnreadable(REQUEST) && !config.isUnreadable(LINGER);
+        boolean known = !config.isUnresolved(REQUEST) && !config.isUnresolved(LINGER);
         if (known && config.isSupplied(DELIVERY) && delivery < Math.min(Integer.MAX_VALUE, linger + request)) {
             context.report(
                     "P04",
@@ -139,14 +139,14 @@ final class ProducerRules {
     private static void checkTransactions(AuditContext context) {
         EffectiveConfig config = context.config();
         String id = config.text(TRANSACTIONAL_ID);
-        if (config.isUnreadable(TRANSACTIONAL_ID)
+        if (config.isUnresolved(TRANSACTIONAL_ID)
                 && config.shown(TRANSACTIONAL_ID).contains("${random")) {
             id = config.shown(TRANSACTIONAL_ID);
         }
         if (id.isEmpty()) {
             if (context.goal() == ClientGoal.EXACTLY_ONCE
-                    && !context.isInner()
-                    && !config.isUnreadable(TRANSACTIONAL_ID)) {
+                    && !context.isEmbedded()
+                    && !config.isUnresolved(TRANSACTIONAL_ID)) {
                 context.report(
                         "P07",
                         Severity.ERROR,
@@ -157,7 +157,7 @@ final class ProducerRules {
             return;
         }
         if (RANDOM.matcher(id).matches()) {
-            context.seen(
+            context.reportObservation(
                     "P07",
                     Severity.WARNING,
                     TRANSACTIONAL_ID + "=" + id,
@@ -166,7 +166,7 @@ final class ProducerRules {
                     "Derive it from the application name and the instance number");
         }
         long transaction = config.number(TRANSACTION);
-        if (transaction < config.number(DELIVERY) && !context.isInner()) {
+        if (transaction < config.number(DELIVERY) && !context.isEmbedded()) {
             context.report(
                     "P07",
                     Severity.WARNING,

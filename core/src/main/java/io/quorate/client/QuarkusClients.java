@@ -61,7 +61,7 @@ final class QuarkusClients implements FileClients {
         entries.putAll(ofProfiles);
     }
 
-    static boolean isTheirs(Set<String> names) {
+    static boolean isQuarkusFile(Set<String> names) {
         return names.stream().noneMatch(name -> name.startsWith("micronaut."))
                 && names.stream()
                         .map(name -> name.replaceFirst("^%[^.]+\\.", ""))
@@ -140,7 +140,7 @@ final class QuarkusClients implements FileClients {
         Set<String> elsewhere =
                 sends ? OF_PRODUCERS : Set.of("key.deserializer", "value.deserializer", ConsumerRules.GROUP);
         String title = "mp.messaging." + (sends ? "outgoing." : "incoming.") + name;
-        return new ConfiguredClient(title, role, config, elsewhere, unauditedMapFindings(own)).sharing(key -> !own.containsKey(key));
+        return new ConfiguredClient(title, role, config, elsewhere, unauditedMapFindings(own)).ignoringSharedKeysOfOtherRoles(key -> !own.containsKey(key));
     }
 
     private Map<String, Object> shared() {
@@ -157,7 +157,7 @@ final class QuarkusClients implements FileClients {
     private void putClientSetting(Map<String, Object> config, String key, String value) {
         if (!OF_CONNECTOR.matcher(key).matches()) {
             Filled filled = settings.fill(value);
-            config.put(key, filled.open() ? new Placeholder(filled.text()) : filled.text());
+            config.put(key, filled.hasUnresolved() ? new Placeholder(filled.text()) : filled.text());
         }
     }
 

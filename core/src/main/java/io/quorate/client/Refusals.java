@@ -10,9 +10,9 @@ final class Refusals {
 
     static void check(AuditContext context) {
         for (EffectiveConfig.Refusal refusal : context.config().refusals()) {
-            boolean ofAClass = ClassRules.isClass(context.config().role(), refusal.key());
+            boolean ofAClass = ClassRules.isClassSetting(context.config().role(), refusal.key());
             if (!isAlreadyReported(context, refusal) && !(ofAClass && context.audit().hasOwnClassPath())) {
-                context.key(
+                context.reportKey(
                         "R01",
                         Severity.ERROR,
                         refusal.key(),

@@ -20,7 +20,7 @@ final class Secrets {
     private Secrets() {}
 
     static boolean isSecret(String key) {
-        return SecretKeys.isSecret(key);
+        return SecretKeys.keySuggestsSecret(key);
     }
 
     /** Returns the value for display: hidden if it is a secret, and shortened if it is long. */
@@ -36,7 +36,7 @@ final class Secrets {
     }
 
     /** Removes the configuration's secrets from a message of Kafka's, which may quote a value. */
-    static String without(String message, Map<String, Object> config) {
+    static String redact(String message, Map<String, Object> config) {
         Map<String, Object> texts = new HashMap<>(config);
         texts.values().removeIf(value -> value == null || value instanceof Password);
         texts.replaceAll((key, value) -> text(value));

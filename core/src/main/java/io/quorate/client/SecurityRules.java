@@ -15,7 +15,7 @@ final class SecurityRules {
     static void check(AuditContext context) {
         EffectiveConfig config = context.config();
         String protocol = config.text(PROTOCOL).toUpperCase(Locale.ROOT);
-        if (config.isUnreadable(PROTOCOL)) {
+        if (config.isUnresolved(PROTOCOL)) {
             return;
         }
         boolean sasl = protocol.startsWith("SASL_");

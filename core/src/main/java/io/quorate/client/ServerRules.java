@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The rules that need the cluster's state: C01 (racks), P07, G09, G11, S01, and those of {@link TopicRules}. They run only if the audit was
+ * The rules that need the cluster's state: C01 (racks), P07, G09, G11, S01, and those of {@link ClientTopicRules}. They run only if the audit was
  * given a state.
  */
 final class ServerRules {
@@ -37,7 +37,7 @@ final class ServerRules {
             case STREAMS -> checkStreams(context, cluster);
             case ADMIN -> {}
         }
-        TopicRules.check(context, cluster);
+        ClientTopicRules.check(context, cluster);
     }
 
     /** Returns the value of the first broker that reports the setting; empty if none does. */
@@ -99,7 +99,7 @@ final class ServerRules {
 
     private static void checkGroupProtocol(AuditContext context, ClusterState cluster) {
         if (cluster.features().value().isEmpty()) {
-            unchecked(
+            reportUnchecked(
                     context,
                     "finalized features",
                     cluster.features().gaps().get(0).describe());
@@ -140,7 +140,7 @@ final class ServerRules {
                     "Use the same value as the brokers' broker.rack");
         }
         if (cluster.brokerConfigs().orElse(Map.of()).isEmpty()) {
-            unchecked(context, "replica.selector.class of the brokers", "their configs were not read");
+            reportUnchecked(context, "replica.selector.class of the brokers", "their configs were not read");
         } else if (brokerConfig(cluster, "replica.selector.class").orElse("").isEmpty()) {
             context.report(
                     "G11",
@@ -155,13 +155,13 @@ final class ServerRules {
         EffectiveConfig config = context.config();
         EffectiveConfig producer = StreamsClients.producer(config);
         if (StreamsClients.isExactlyOnce(config) && producer.isSupplied("transaction.timeout.ms")) {
-            checkTransactionTimeout(context.inner(producer, "producer."), cluster);
+            checkTransactionTimeout(context.forEmbeddedClient(producer, "producer."), cluster);
         }
         boolean ofBrokers =
                 !config.isSupplied(StreamsRules.REPLICATION) || config.number(StreamsRules.REPLICATION) == -1;
         OptionalLong byDefault = brokerNumber(cluster, "default.replication.factor");
         if (ofBrokers && byDefault.isEmpty()) {
-            unchecked(context, "default.replication.factor of the brokers", "their configs were not read");
+            reportUnchecked(context, "default.replication.factor of the brokers", "their configs were not read");
         } else if (ofBrokers && byDefault.getAsLong() < 3) {
             context.report(
                     "S01",
@@ -173,8 +173,8 @@ final class ServerRules {
         }
     }
 
-    static void unchecked(AuditContext context, String what, String why) {
-        context.seen(
+    static void reportUnchecked(AuditContext context, String what, String why) {
+        context.reportObservation(
                 "P10",
                 Severity.WARNING,
                 what,

@@ -31,8 +31,8 @@ final class ServiceSettings {
         if (service.isMskIam()) {
             settings.adjustForMskIam();
         }
-        if (service.isMskServerless() && !own.containsKey(ServiceRules.TOPIC_MIN_ISR)) {
-            settings.all.remove(ServiceRules.TOPIC_MIN_ISR);
+        if (service.isMskServerless() && !own.containsKey(ManagedServiceRules.TOPIC_MIN_ISR)) {
+            settings.all.remove(ManagedServiceRules.TOPIC_MIN_ISR);
         }
         return settings.all;
     }
@@ -69,12 +69,12 @@ final class ServiceSettings {
     private void adjustForMskIam() {
         putUnlessSetByCaller(new Setting(
                 "reconnect.backoff.ms",
-                ServiceRules.IAM_BACKOFF_MS,
+                ManagedServiceRules.IAM_BACKOFF_MS,
                 "a broker accepts few new IAM connections per second",
                 "Amazon MSK, quotas"));
         putUnlessSetByCaller(new Setting(
                 "reconnect.backoff.max.ms",
-                2 * ServiceRules.IAM_BACKOFF_MS,
+                2 * ManagedServiceRules.IAM_BACKOFF_MS,
                 "Kafka adds jitter to reconnects only if the backoff can grow",
                 "our choice"));
     }

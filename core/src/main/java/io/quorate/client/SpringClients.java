@@ -4,7 +4,7 @@ package io.quorate.client;
 import io.quorate.client.SpringNames.Field;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.ApplicationSettings.Filled;
-import io.quorate.internal.settings.Setting;
+import io.quorate.internal.settings.WrittenSetting;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -77,7 +77,7 @@ final class SpringClients implements FileClients {
         Set<String> elsewhere = addSpringKafkaSettings(role, own, config);
         Set<String> ofItself = settings.map(own + "properties").keySet();
         return new ConfiguredClient(SpringNames.PREFIX + role.lowerCase(), role, config, elsewhere, findings)
-                .sharing(key -> !ofItself.contains(key));
+                .ignoringSharedKeysOfOtherRoles(key -> !ofItself.contains(key));
     }
 
     private static void addDefaults(ClientRole role, Map<String, Object> config) {
@@ -95,7 +95,7 @@ final class SpringClients implements FileClients {
             String prefix, Map<String, Field> fields, Map<String, Object> config, List<AuditFinding> findings) {
         fields.forEach((name, field) -> settings.get(prefix + name).ifPresent(setting -> {
             Filled filled = settings.fill(setting.value());
-            if (filled.open()) {
+            if (filled.hasUnresolved()) {
                 config.put(field.key(), new Placeholder(filled.text()));
             } else if (field.value() == SpringValue.TEXT || !filled.text().isEmpty()) {
                 config.put(field.key(), convertOrAddFinding(setting, field, filled.text(), findings));
@@ -103,7 +103,7 @@ final class SpringClients implements FileClients {
         }));
     }
 
-    private static String convertOrAddFinding(Setting setting, Field field, String text, List<AuditFinding> findings) {
+    private static String convertOrAddFinding(WrittenSetting setting, Field field, String text, List<AuditFinding> findings) {
         try {
             return field.value().convert(field.value() == SpringValue.TEXT ? text : text.strip());
         } catch (IllegalArgumentException e) {
@@ -122,13 +122,13 @@ final class SpringClients implements FileClients {
         settings.map(prefix + "properties").forEach((key, setting) -> config.put(key, filled(setting)));
     }
 
-    private Object filled(Setting setting) {
+    private Object filled(WrittenSetting setting) {
         return filled(setting.value());
     }
 
     private Object filled(String text) {
         Filled filled = settings.fill(text);
-        return filled.open() ? new Placeholder(filled.text()) : filled.text();
+        return filled.hasUnresolved() ? new Placeholder(filled.text()) : filled.text();
     }
 
     /** Addresses and the protocol come from the connection details, whatever the maps say. */

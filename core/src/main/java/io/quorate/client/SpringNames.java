@@ -88,7 +88,7 @@ final class SpringNames {
                     """)));
 
     private static final Set<String> KNOWN =
-            written().stream().map(SpringNames::plain).collect(Collectors.toUnmodifiableSet());
+            documentedNames().stream().map(SpringNames::plain).collect(Collectors.toUnmodifiableSet());
 
     private SpringNames() {}
 
@@ -104,7 +104,7 @@ final class SpringNames {
     }
 
     /** Returns the names of all properties except maps, as Boot's documentation spells them, without {@link #PREFIX}. */
-    static Set<String> written() {
+    static Set<String> documentedNames() {
         Set<String> names = new HashSet<>(COMMON.keySet());
         names.addAll(List.of("bootstrap-servers", "ssl.bundle"));
         OWN.forEach((role, fields) -> {
@@ -126,10 +126,10 @@ final class SpringNames {
 
     /** Returns the role's property whose spelling is closest to an unknown name, if one is close enough. */
     static Optional<String> near(ClientRole role, String name) {
-        String plain = NearestName.uniform(name);
+        String plain = NearestName.normalize(name);
         return fields(role).keySet().stream()
-                .filter(known -> NearestName.distance(plain, NearestName.uniform(known)) <= 1 + plain.length() / 10)
-                .min(Comparator.comparingInt((String known) -> NearestName.distance(plain, NearestName.uniform(known)))
+                .filter(known -> NearestName.editDistance(plain, NearestName.normalize(known)) <= 1 + plain.length() / 10)
+                .min(Comparator.comparingInt((String known) -> NearestName.editDistance(plain, NearestName.normalize(known)))
                         .thenComparing(Comparator.naturalOrder()));
     }
 

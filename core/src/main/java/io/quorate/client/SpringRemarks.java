@@ -4,7 +4,7 @@ package io.quorate.client;
 import io.quorate.internal.KeySuggestion;
 import io.quorate.internal.NearestName;
 import io.quorate.internal.settings.ApplicationSettings;
-import io.quorate.internal.settings.Setting;
+import io.quorate.internal.settings.WrittenSetting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +49,7 @@ final class SpringRemarks {
                 .findFirst();
     }
 
-    private void checkProperty(String rest, Setting setting) {
+    private void checkProperty(String rest, WrittenSetting setting) {
         if (!SpringNames.isKnown(rest)) {
             reportUnknownProperty(setting);
         } else if (rest.matches(OF_ADDRESSES)) {
@@ -60,15 +60,15 @@ final class SpringRemarks {
         }
     }
 
-    private void reportUnknownProperty(Setting setting) {
+    private void reportUnknownProperty(WrittenSetting setting) {
         Optional<ClientRole> section = section(setting.parsed().plain());
         String prefix =
                 SpringNames.PREFIX + section.map(one -> one.lowerCase() + ".").orElse("");
         String own = setting.parsed().keyAfter(section.isPresent() ? 3 : 2);
         Optional<String> meant = kafkaKey(own)
-                .map(key -> "Use " + prefix + "properties." + KeySuggestion.of(own, key))
+                .map(key -> "Use " + prefix + "properties." + KeySuggestion.withUnitReminder(own, key))
                 .or(() -> SpringNames.near(role, own)
-                        .map(near -> "Did you mean " + prefix + KeySuggestion.of(own, near) + "?"));
+                        .map(near -> "Did you mean " + prefix + KeySuggestion.withUnitReminder(own, near) + "?"));
         if (meant.isPresent()) {
             reportWithoutEffect(setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
         } else {
@@ -87,15 +87,15 @@ final class SpringRemarks {
      * tried as suffixes.
      */
     private Optional<String> kafkaKey(String name) {
-        String plain = NearestName.uniform(name);
+        String plain = NearestName.normalize(name);
         List<String> spellings = List.of(plain, plain + "ms", plain + "bytes");
         return KnownKeys.names(role).stream()
-                .filter(key -> spellings.contains(NearestName.uniform(key)))
+                .filter(key -> spellings.contains(NearestName.normalize(key)))
                 .sorted()
                 .findFirst();
     }
 
-    private void reportWithoutEffect(Setting setting, String reason, String fix) {
+    private void reportWithoutEffect(WrittenSetting setting, String reason, String fix) {
         // Its value is left out: nobody knows whether it is a secret.
         findings.add(new AuditFinding("F01", Severity.WARNING, setting.name(), "", "it has no effect: " + reason, fix));
     }
@@ -104,8 +104,8 @@ final class SpringRemarks {
         for (String name : NOT_READ) {
             settings.list(name).ifPresent(values -> reportUnauditedSetting(name + "=" + String.join(",", values)));
         }
-        if (!settings.leftOut().isEmpty()) {
-            String profiles = String.join(", ", settings.leftOut());
+        if (!settings.inactiveProfiles().isEmpty()) {
+            String profiles = String.join(", ", settings.inactiveProfiles());
             findings.add(new AuditFinding(
                     "F03",
                     Severity.INFO,

@@ -22,7 +22,7 @@ final class SpringVariables {
     private static final Map<String, String> NAMES = new HashMap<>();
 
     static {
-        SpringNames.written().forEach(name -> {
+        SpringNames.documentedNames().forEach(name -> {
             String variable = name.toUpperCase(Locale.ROOT).replace('.', '_');
             NAMES.put(variable.replace("-", ""), name);
             NAMES.put(variable.replace('-', '_'), name);
@@ -37,7 +37,7 @@ final class SpringVariables {
     }
 
     /** Returns the settings, overridden by the variables. Variables among the settings, as in an {@code .env} file, are translated too. */
-    static ApplicationSettings added(ApplicationSettings settings, Map<String, String> variables) {
+    static ApplicationSettings withVariables(ApplicationSettings settings, Map<String, String> variables) {
         Map<String, String> all = new LinkedHashMap<>(variables);
         settings.asWritten().forEach((name, value) -> {
             if (name.startsWith(PREFIX)) {

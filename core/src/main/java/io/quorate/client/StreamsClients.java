@@ -29,7 +29,7 @@ final class StreamsClients {
             config.putIfAbsent(ProducerRules.TRANSACTION, TRANSACTION_OF_STREAMS);
             config.put(ProducerRules.IDEMPOTENCE, true);
             config.put(ProducerRules.TRANSACTIONAL_ID, "of the application");
-        } else if (streams.isUnreadable(GUARANTEE)) {
+        } else if (streams.isUnresolved(GUARANTEE)) {
             // Streams may replace it, so it is no reason for an error.
             config.remove(ProducerRules.TRANSACTIONAL_ID);
         }
@@ -45,7 +45,7 @@ final class StreamsClients {
         config.remove("partition.assignment.strategy");
         // Streams appends the number of the thread, which makes an empty id valid.
         config.replace(ConsumerRules.INSTANCE, "", "-1");
-        if (StreamsRules.brokersAssignStandbys(streams) || streams.isUnreadable(ConsumerRules.PROTOCOL)) {
+        if (StreamsRules.brokersAssignStandbys(streams) || streams.isUnresolved(ConsumerRules.PROTOCOL)) {
             // With group.protocol=streams, the brokers control these.
             config.remove("session.timeout.ms");
             config.remove("heartbeat.interval.ms");

@@ -214,24 +214,24 @@ final class StreamsRules {
     }
 
     private static void checkEmbeddedClients(AuditContext context) {
-        AuditContext producer = context.inner(StreamsClients.producer(context.config()), "producer.");
+        AuditContext producer = context.forEmbeddedClient(StreamsClients.producer(context.config()), "producer.");
         ProducerRules.check(producer);
         CommonRules.check(producer);
-        ServiceRules.check(producer);
+        ManagedServiceRules.check(producer);
         Refusals.check(producer);
-        AuditContext consumer = context.inner(StreamsClients.consumer(context.config()), "consumer.");
+        AuditContext consumer = context.forEmbeddedClient(StreamsClients.consumer(context.config()), "consumer.");
         ConsumerRules.check(consumer);
         CommonRules.check(consumer);
-        ServiceRules.check(consumer);
+        ManagedServiceRules.check(consumer);
         Refusals.check(consumer);
         // The restore consumer and the admin client mostly inherit their settings, so their refusals are reported only
         // if one of them is new. The global consumer is left out, because only a topology with a global store creates
         // it.
         EffectiveConfig restore = StreamsClients.restoreConsumer(context.config());
         if (!consumer.config().refusals().containsAll(restore.refusals())) {
-            Refusals.check(context.inner(restore, "restore.consumer."));
+            Refusals.check(context.forEmbeddedClient(restore, "restore.consumer."));
         }
-        AuditContext admin = context.inner(StreamsClients.admin(context.config()), "admin.");
+        AuditContext admin = context.forEmbeddedClient(StreamsClients.admin(context.config()), "admin.");
         AdminRules.check(admin);
         if (!context.config().refusals().containsAll(admin.config().refusals())) {
             Refusals.check(admin);

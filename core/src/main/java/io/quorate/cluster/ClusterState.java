@@ -53,7 +53,7 @@ public final class ClusterState {
         this.brokers = builder.brokers;
         this.quorum = builder.quorum;
         this.features = builder.features;
-        this.topics = Targets.overlay(builder.topics, builder.reassignments.orElse(List.of()));
+        this.topics = ReassignmentTargets.overlay(builder.topics, builder.reassignments.orElse(List.of()));
         this.topicConfigs = builder.topicConfigs;
         this.brokerConfigs = builder.brokerConfigs;
         this.staticLogDefaults = builder.staticLogDefaults;

@@ -66,7 +66,7 @@ public record LogDir(
     }
 
     /** Merges this log dir's replica sizes into arrays by topic, which keep the largest size of each partition. */
-    void raise(Map<String, long[]> known) {
-        ((ReplicaSizes) sizes).raise(known);
+    void mergeSizesInto(Map<String, long[]> known) {
+        ((ReplicaSizes) sizes).mergeSizesInto(known);
     }
 }

@@ -23,7 +23,7 @@ final class PartitionSizes {
         this.logDirs = logDirs;
     }
 
-    static void raise(Map<String, long[]> byTopic, String topic, int partition, long bytes) {
+    static void keepLargest(Map<String, long[]> byTopic, String topic, int partition, long bytes) {
         long[] sizes = byTopic.get(topic);
         if (sizes == null || sizes.length <= partition) {
             int known = sizes == null ? 0 : sizes.length;
@@ -39,7 +39,7 @@ final class PartitionSizes {
         if (byTopic == null) {
             // Two threads may build the same map at the same time, which does no harm.
             Map<String, long[]> raised = new HashMap<>();
-            logDirs.values().forEach(dirs -> dirs.forEach(dir -> dir.raise(raised)));
+            logDirs.values().forEach(dirs -> dirs.forEach(dir -> dir.mergeSizesInto(raised)));
             byTopic = raised;
             cachedSizes = raised;
         }

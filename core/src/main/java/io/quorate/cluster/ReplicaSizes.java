@@ -66,10 +66,10 @@ final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
     }
 
     /** Merges these sizes into arrays by topic, which keep the largest size of each partition. */
-    void raise(Map<String, long[]> known) {
+    void mergeSizesInto(Map<String, long[]> known) {
         for (int topic = 0; topic < topics.length; topic++) {
             for (int i = starts[topic]; i < starts[topic + 1]; i++) {
-                PartitionSizes.raise(known, topics[topic], partitions[i], bytes[i]);
+                PartitionSizes.keepLargest(known, topics[topic], partitions[i], bytes[i]);
             }
         }
     }

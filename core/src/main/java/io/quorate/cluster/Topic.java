@@ -45,7 +45,7 @@ public final class Topic {
         this.isr = column(builder.partitions, Partition::isr).sharedWith(replicas);
         this.elr = column(builder.partitions, Partition::elr);
         this.lastKnownElr = column(builder.partitions, Partition::lastKnownElr).sharedWith(elr);
-        this.targets = Targets.of(builder.partitions);
+        this.targets = ReassignmentTargets.of(builder.partitions);
     }
 
     private Topic(Topic seen, Map<Integer, List<Integer>> targets) {

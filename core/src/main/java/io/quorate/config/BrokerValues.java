@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.Config;
  */
 record BrokerValues(Config config, boolean isRead, BrokerSettings settings) {
     static BrokerValues of(Config broker) {
-        return new BrokerValues(broker, true, new BrokerSettings(ConfigCalls.bySource(broker)));
+        return new BrokerValues(broker, true, new BrokerSettings(ConfigCalls.valuesByPrecedence(broker)));
     }
 
     /**
@@ -20,6 +20,6 @@ record BrokerValues(Config config, boolean isRead, BrokerSettings settings) {
      * change of the default does not affect.
      */
     static BrokerValues unread(Config clusterDefaults) {
-        return new BrokerValues(clusterDefaults, false, new BrokerSettings(ConfigCalls.bySource(clusterDefaults)));
+        return new BrokerValues(clusterDefaults, false, new BrokerSettings(ConfigCalls.valuesByPrecedence(clusterDefaults)));
     }
 }

@@ -40,7 +40,7 @@ public final class ConfigDescription {
         return new ConfigDescription(
                 resource,
                 new Config(entries.stream()
-                        .filter(entry -> Resources.owns(resource, entry.source()))
+                        .filter(entry -> Resources.isSetOnResource(resource, entry.source()))
                         .toList()));
     }
 
@@ -72,7 +72,7 @@ public final class ConfigDescription {
 
     private static String line(ConfigEntry entry, String key, @Nullable String value, ConfigEntry.ConfigSource source) {
         return key
-                + ConfigCalls.value(entry, value, source)
+                + ConfigCalls.toConfigValue(entry, value, source)
                         .map(known -> "=" + known.value() + " (" + source + ")")
                         .orElse(" is not set");
     }

@@ -39,8 +39,8 @@ final class ConfigKeys {
 
     private ConfigKeys() {}
 
-    private static Optional<ConfigEntry> definition(SeenConfigs seen, String key) {
-        List<String> bases = Resources.isBrokers(seen.resource()) ? BrokerKeys.withoutListener(key) : List.of();
+    private static Optional<ConfigEntry> definition(ObservedConfigs seen, String key) {
+        List<String> bases = Resources.isBrokers(seen.resource()) ? BrokerKeys.unprefixedKeys(key) : List.of();
         return (bases.isEmpty() ? List.of(key) : bases)
                 .stream()
                         .flatMap(name ->
@@ -65,13 +65,13 @@ final class ConfigKeys {
     }
 
     /** An unknown key counts as sensitive, because it may be the misspelled key of a secret. */
-    static boolean isSensitive(SeenConfigs seen, String key) {
+    static boolean isSensitive(ObservedConfigs seen, String key) {
         return !keysValidWithoutDescription(seen.resource()).contains(key)
                 && definition(seen, key).map(ConfigEntry::isSensitive).orElse(true);
     }
 
     /** Why the key cannot be written; empty if it can. A key that is set on the resource can always be removed. */
-    static Optional<String> objection(SeenConfigs seen, String key, Optional<String> wanted, ConfigUpdate change) {
+    static Optional<String> objection(ObservedConfigs seen, String key, Optional<String> wanted, ConfigUpdate change) {
         if (change.isUnchecked(key)
                 || keysValidWithoutDescription(seen.resource()).contains(key)
                 || (wanted.isEmpty() && seen.own(key).isPresent())) {
@@ -89,7 +89,7 @@ final class ConfigKeys {
             boolean exists = definition(seen, dynamic)
                     .filter(entry -> !entry.isReadOnly())
                     .isPresent();
-            return Optional.of(key + " is static: " + (exists ? "use " + KeySuggestion.of(key, dynamic) + ", or " : "")
+            return Optional.of(key + " is static: " + (exists ? "use " + KeySuggestion.withUnitReminder(key, dynamic) + ", or " : "")
                     + "change it in the broker's properties file and restart the broker");
         }
         String base = definition.get().name();
@@ -99,23 +99,23 @@ final class ConfigKeys {
         return change.edits().containsKey("listeners") ? Optional.empty() : unknownListener(seen, key);
     }
 
-    private static String describeUnknownKey(SeenConfigs seen, String key) {
+    private static String describeUnknownKey(ObservedConfigs seen, String key) {
         ConfigResource resource = seen.resource();
         Set<String> known = new TreeSet<>(keysValidWithoutDescription(resource));
         seen.definitions().forEach(config -> config.entries().stream()
                 .filter(ConfigKeys::isDefined)
                 .forEach(entry -> known.add(entry.name())));
-        String base = BrokerKeys.withoutListener(key).stream()
+        String base = BrokerKeys.unprefixedKeys(key).stream()
                 .reduce((first, last) -> last)
                 .orElse(key);
         Optional<String> meant = Stream.concat(
                         Stream.concat(
-                                InheritedConfigs.brokerKey(key).stream(), InheritedConfigs.topicKey(key).stream()),
+                                InheritedConfigs.strongestBrokerKeyOf(key).stream(), InheritedConfigs.topicKeyOf(key).stream()),
                         Stream.of("consumer." + key, key.replaceFirst("^group\\.", "")))
                 .filter(known::contains)
                 .findFirst()
                 .or(() ->
-                        NearestName.of(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
+                        NearestName.find(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
         if (Resources.isLoggers(resource) && known.isEmpty()) {
             return "broker " + resource.name() + " reports no loggers, so " + key
                     + " cannot be changed; brokers change log levels only with Log4j";
@@ -124,11 +124,11 @@ final class ConfigKeys {
         return (Resources.isLoggers(resource)
                         ? "broker " + resource.name() + " has no logger " + key
                         : key + " is not a config of " + Resources.subject(resource))
-                + meant.map(near -> "; did you mean " + KeySuggestion.of(key, near) + "?")
+                + meant.map(near -> "; did you mean " + KeySuggestion.withUnitReminder(key, near) + "?")
                         .orElse(advice);
     }
 
-    private static Optional<String> unknownListener(SeenConfigs seen, String key) {
+    private static Optional<String> unknownListener(ObservedConfigs seen, String key) {
         Matcher prefix = OF_LISTENER.matcher(key);
         if (!prefix.matches()) {
             return Optional.empty();

@@ -7,7 +7,7 @@ import io.quorate.internal.GapSubjects;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigPlan implements Plan {
     private static final int SHOWN = 10;
 
-    private final PlanBasis basis;
+    private final ConfigPlanBasis basis;
     private final List<Effect> effects;
     private final List<String> refusals;
     private final List<String> notes;
 
-    ConfigPlan(PlanBasis basis, Collection<Effect> effects, List<String> refusals, List<String> notes) {
+    ConfigPlan(ConfigPlanBasis basis, Collection<Effect> effects, List<String> refusals, List<String> notes) {
         this.basis = basis;
         this.effects = List.copyOf(effects);
         this.refusals = List.copyOf(refusals);
@@ -169,7 +169,7 @@ public final class ConfigPlan implements Plan {
         return notes;
     }
 
-    PlanBasis basis() {
+    ConfigPlanBasis basis() {
         return basis;
     }
 
@@ -218,7 +218,7 @@ public final class ConfigPlan implements Plan {
     @Override
     public String toJson() {
         return new Approval()
-                .write(PlanFacts.json(isExecutable(), facts())
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId())
                         .put("type", resource().type())
                         .put("name", resource().name())
@@ -248,7 +248,7 @@ public final class ConfigPlan implements Plan {
         // Topics that inherit a default come and go. Their risks are checked against the consent.
         effects.stream()
                 .filter(effect -> resource().type() == ConfigResource.Type.TOPIC
-                        || GapSubjects.topicIn(effect.subject()).isEmpty())
+                        || GapSubjects.parseTopicSubject(effect.subject()).isEmpty())
                 .filter(effect -> basis.writes().containsKey(effect.key()) && !basis.isSecret(effect.key()))
                 .collect(Collectors.groupingBy(
                         effect -> "effective " + effect.key() + " of " + effect.subject(),
@@ -263,7 +263,7 @@ public final class ConfigPlan implements Plan {
         Plan.super.requireSameAs(approvedJson);
         // Read the approved risks from the effects, because the tickets of every release contain those.
         Map<String, Set<String>> shown = new HashMap<>();
-        var unused = StoredJson.read(
+        var unused = StoredPlanJson.read(
                 approvedJson,
                 stored -> stored.list("effects", String.class, effect -> {
                     String key = effect.get("key").text();

@@ -30,23 +30,23 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * risks and notes. Runs when a change is planned, and again when {@link ConfigRun} applies it.
  */
 final class ConfigPlanner {
-    private final SeenConfigs seen;
+    private final ObservedConfigs seen;
     private final ConfigResource resource;
-    private final PlanBasis basis;
+    private final ConfigPlanBasis basis;
     private final List<ConfigPlan.Effect> effects = new ArrayList<>();
     private final List<String> refusals = new ArrayList<>();
     private final List<String> notes;
 
-    private ConfigPlanner(SeenConfigs seen, ConfigUpdate change) {
+    private ConfigPlanner(ObservedConfigs seen, ConfigUpdate change) {
         this.seen = seen;
         this.resource = change.resource();
-        this.basis = new PlanBasis(seen, change);
+        this.basis = new ConfigPlanBasis(seen, change);
         this.notes = new ArrayList<>(seen.notes());
     }
 
     /** The validator gets the writes, and returns the brokers' error if they have one. */
     static ConfigPlan plan(
-            SeenConfigs seen,
+            ObservedConfigs seen,
             ConfigUpdate change,
             Function<Map<String, Optional<String>>, Optional<KafkaException>> validator) {
         ConfigPlanner planner = new ConfigPlanner(seen, change);
@@ -75,7 +75,7 @@ final class ConfigPlanner {
                     seen.state().topics().gaps().stream().map(Gap::cause)));
         }
         if (Resources.isTopic(resource)) {
-            basis.writes().forEach((key, wanted) -> InternalTopics.objection(resource.name(), key, wanted)
+            basis.writes().forEach((key, wanted) -> InternalTopics.objectionToConfigChange(resource.name(), key, wanted)
                     .ifPresent(refusals::add));
         }
     }
@@ -83,9 +83,9 @@ final class ConfigPlanner {
     private void recordValidationError(KafkaException error) {
         String reason = basis.redact(AdminErrors.reason(error));
         if (AdminErrors.isRejection(error)) {
-            refusals.add(Rejections.reason(reason));
+            refusals.add(Rejections.rejectionReason(reason));
         } else {
-            notes.add(Rejections.unvalidated(reason));
+            notes.add(Rejections.unvalidatedNote(reason));
         }
     }
 
@@ -97,7 +97,7 @@ final class ConfigPlanner {
                         "eligible leader replicas",
                         ElrImpact.CONFIG,
                         Values.of(seen.config().get(ElrImpact.CONFIG)),
-                        basis.shown()
+                        basis.redactedWrites()
                                 .getOrDefault(ElrImpact.CONFIG, Optional.empty())
                                 .or(() -> valueAfterRemoval(ElrImpact.CONFIG)),
                         List.of(risk))));
@@ -106,15 +106,15 @@ final class ConfigPlanner {
             TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
-            notes.addAll(LogDefaultNotes.of(basis.pins(), seen.state()));
+            notes.addAll(LogDefaultNotes.describePinsAndBugs(basis.pins(), seen.state()));
             warnOfThreadCounts();
             if (resource.isDefault() && basis.writes().containsKey(ElrImpact.CONFIG)) {
-                MinIsrReplay.note(seen.state()).ifPresent(notes::add);
+                MinIsrReplay.warningIfAffected(seen.state()).ifPresent(notes::add);
             }
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
-            basis.shown()
+            basis.redactedWrites()
                     .forEach((key, value) -> effects.add(new ConfigPlan.Effect(
                             Resources.subject(resource),
                             key,
@@ -127,17 +127,17 @@ final class ConfigPlanner {
                 .distinct()
                 .forEach(notes::add);
         basis.change().edits().forEach(this::addNoteForEdit);
-        basis.irreversible()
+        basis.irreversibleKeys()
                 .forEach(key -> notes.add(
                         "the current value of " + key + " cannot be read, so the change cannot be rolled back"));
     }
 
     private void warnOfThreadCounts() {
-        basis.pins().after().values().stream()
-                .filter(broker -> broker.strongest("process.roles")
+        basis.pins().settingsAfter().values().stream()
+                .filter(broker -> broker.strongestValue("process.roles")
                         .filter(roles -> !roles.value().isBlank())
                         .isPresent())
-                .flatMap(broker -> ThreadCounts.rejected(broker).stream())
+                .flatMap(broker -> ThreadCounts.rejectedAtStart(broker).stream())
                 .filter(jump -> basis.writes().containsKey(jump.key()))
                 .map(ThreadCounts.Jump::describe)
                 .distinct()
@@ -165,28 +165,28 @@ final class ConfigPlanner {
             return seen.parentLevel(key);
         }
         return Optional.ofNullable(seen.config().get(key)).flatMap(entry -> entry.synonyms().stream()
-                .filter(synonym -> !Resources.owns(resource, synonym.source()))
-                .flatMap(synonym -> ConfigCalls.value(entry, synonym.value(), synonym.source()).stream())
+                .filter(synonym -> !Resources.isSetOnResource(resource, synonym.source()))
+                .flatMap(synonym -> ConfigCalls.toConfigValue(entry, synonym.value(), synonym.source()).stream())
                 .findFirst());
     }
 
     private void addBrokerEffects(int nodeId, BrokerValues broker) {
         BrokerSettings before = broker.settings();
-        BrokerSettings after = before.with(Resources.level(resource), basis.shown());
+        BrokerSettings after = before.withEdits(Resources.level(resource), basis.redactedWrites());
         basis.change().edits().forEach((key, wanted) -> {
-            Optional<ConfigValue> from = before.effective(key);
+            Optional<ConfigValue> from = before.effectiveValue(key);
             Optional<ConfigValue> to = basis.outcome().getOrDefault(key, wanted).equals(wanted)
-                    ? after.effective(key)
-                    : basis.pins().after().getOrDefault(nodeId, after).effective(key); // a pin replaces the removal
+                    ? after.effectiveValue(key)
+                    : basis.pins().settingsAfter().getOrDefault(nodeId, after).effectiveValue(key); // a pin replaces the removal
             boolean shadowed = resource.isDefault()
                     && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER)
                             .isPresent();
-            if (shadowed && !Values.is(to, wanted)) {
+            if (shadowed && !Values.certainlyEquals(to, wanted)) {
                 String text = "broker " + nodeId + " has its own " + key + "="
                         + to.orElseThrow().value() + ", which overrides the cluster default";
                 if (wanted.isEmpty() || basis.change().keepsOverrides()) {
                     notes.add(text);
-                } else if (RetentionPins.replacesRemoval(before, key)) {
+                } else if (RetentionPins.pinReplacesRemoval(before, key)) {
                     refusals.add(
                             text + "; set the default with keepBrokerOverrides(), and then remove the broker's value,"
                                     + " which until then protects it from " + RetentionReset.BUG);
@@ -195,7 +195,7 @@ final class ConfigPlanner {
                 }
             }
             if (basis.writes().containsKey(key)) {
-                boolean keepsEffectiveValue = shadowed || Values.is(from, to.map(ConfigValue::value));
+                boolean keepsEffectiveValue = shadowed || Values.certainlyEquals(from, to.map(ConfigValue::value));
                 List<ConfigRisk> risks =
                         ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value));
                 effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, keepsEffectiveValue ? List.of() : risks));

@@ -77,7 +77,7 @@ final class ConfigReads {
         }
     }
 
-    SeenConfigs forPlan(ConfigUpdate change) {
+    ObservedConfigs forPlan(ConfigUpdate change) {
         ConfigResource resource = change.resource();
         boolean reachesTopics = Resources.isBrokers(resource)
                 && !InheritedChange.topicKeys(change.edits().keySet()).isEmpty();
@@ -111,7 +111,7 @@ final class ConfigReads {
         } else if (Resources.isTopic(resource)) {
             Set<Integer> hosts = new TreeSet<>(state.onlineBrokers());
             hosts.retainAll(state.topic(resource.name())
-                    .map(topic -> InheritedConfigs.hosts(topic, state.onlineBrokers()))
+                    .map(topic -> InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()))
                     .orElse(Set.of()));
             List<Gap> gaps = readBrokers(hosts, brokers);
             if (change.edits().containsValue(Optional.<String>empty())) {
@@ -121,12 +121,12 @@ final class ConfigReads {
             notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
         }
         if (reachesTopics) {
-            InheritedConfigs.unseen(state).ifPresent(gap -> notes.add("could not read " + gap.describe()));
+            InheritedConfigs.gapThatMayHideTopics(state).ifPresent(gap -> notes.add("could not read " + gap.describe()));
             state.topicConfigs().gaps().stream()
                     .findFirst()
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));
         }
-        return new SeenConfigs(resource, config, state, brokers, notes);
+        return new ObservedConfigs(resource, config, state, brokers, notes);
     }
 
     /**
@@ -148,7 +148,7 @@ final class ConfigReads {
     }
 
     /** Reads the resource again, and for the cluster's defaults the brokers that answered before. */
-    SeenConfigs again(SeenConfigs before) {
+    ObservedConfigs readAgain(ObservedConfigs before) {
         ConfigResource resource = before.resource();
         Config config = readConfig(resource);
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
@@ -165,7 +165,7 @@ final class ConfigReads {
         } else if (Resources.isBrokers(resource)) {
             brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
         }
-        return new SeenConfigs(
+        return new ObservedConfigs(
                 resource,
                 config,
                 before.state(),
@@ -176,7 +176,7 @@ final class ConfigReads {
     private List<Gap> readBrokers(Set<Integer> nodeIds, Map<Integer, BrokerValues> into) {
         return calls.configs()
                 .describeBrokersWithSynonyms(nodeIds)
-                .collect(
+                .forEachValueCollectingGaps(
                         nodeId -> "configs of broker " + nodeId,
                         (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
     }

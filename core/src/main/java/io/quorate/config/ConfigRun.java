@@ -53,7 +53,7 @@ final class ConfigRun {
         if (!plan.refusals().isEmpty()) {
             return WriteOutcome.refused(what, Reasons.join("; ", plan.refusals()));
         }
-        SeenConfigs seen;
+        ObservedConfigs seen;
         try {
             seen = reads.forPlan(plan.basis().change());
         } catch (OperationInterruptedException e) {
@@ -66,7 +66,7 @@ final class ConfigRun {
         if (objection.isPresent()) {
             return WriteOutcome.refused(what, objection.get());
         }
-        PlanBasis basis = fresh.basis();
+        ConfigPlanBasis basis = fresh.basis();
         if (!basis.isDone()) {
             try {
                 AdminCalls.writeAndRecheck(
@@ -89,14 +89,14 @@ final class ConfigRun {
      * Plans the same change from the current configs. Brokers validate the write itself, so a separate validation is requested only for a
      * keystore or truststore reload, whose file may have been replaced since planning.
      */
-    private ConfigPlan replan(ConfigPlan plan, SeenConfigs seen) {
-        boolean reloads = new PlanBasis(seen, plan.basis().change()).reloads();
+    private ConfigPlan replan(ConfigPlan plan, ObservedConfigs seen) {
+        boolean reloads = new ConfigPlanBasis(seen, plan.basis().change()).reloads();
         return ConfigPlanner.plan(
                 seen, plan.basis().change(), writes -> reloads ? validate(plan.resource(), writes) : Optional.empty());
     }
 
     private Recheck recheck(ConfigPlan plan, Set<Risk> accepted) {
-        SeenConfigs seen = reads.forPlan(plan.basis().change());
+        ObservedConfigs seen = reads.forPlan(plan.basis().change());
         ConfigPlan fresh = replan(plan, seen);
         return objection(plan, fresh, seen, accepted).isPresent()
                 ? Recheck.UNKNOWN
@@ -104,8 +104,8 @@ final class ConfigRun {
     }
 
     /** Why the plan must not be applied, given the one that would be made now. */
-    static Optional<String> objection(ConfigPlan plan, ConfigPlan fresh, SeenConfigs seen, Set<Risk> accepted) {
-        Optional<String> other = plan.basis().otherResource(seen);
+    static Optional<String> objection(ConfigPlan plan, ConfigPlan fresh, ObservedConfigs seen, Set<Risk> accepted) {
+        Optional<String> other = plan.basis().resourceMismatch(seen);
         if (other.isPresent()) {
             return other.map(reason -> Reasons.typed(reason, OutdatedPlanException::new));
         }
@@ -114,7 +114,7 @@ final class ConfigRun {
         }
         List<String> stale = new ArrayList<>(plan.basis().changedByOthers(seen));
         if (!fresh.basis().isDone()) {
-            plan.basis().pins().outdatedBy(fresh.basis().pins()).ifPresent(stale::add);
+            plan.basis().pins().staleReason(fresh.basis().pins()).ifPresent(stale::add);
         }
         if (stale.isEmpty()) {
             // The consent covers only what the plan showed, so a new risk or another resulting value makes the plan
@@ -175,11 +175,11 @@ final class ConfigRun {
 
     Optional<KafkaException> validate(ConfigResource resource, Map<String, Optional<String>> writes) {
         return Optional.ofNullable(calls.configs()
-                .alter(Map.of(resource, ConfigCalls.operations(writes)), WriteMode.VALIDATE_ONLY)
+                .alter(Map.of(resource, ConfigCalls.toAlterOperations(writes)), WriteMode.VALIDATE_ONLY)
                 .get(resource));
     }
 
-    private OperationResult readBack(ConfigPlan plan, SeenConfigs before) {
+    private OperationResult readBack(ConfigPlan plan, ObservedConfigs before) {
         String subject = Resources.subject(plan.resource());
         // Any broker may answer for a topic or a group, and one may lag.
         Poller.Result<List<String>> missing = Poller.every(Duration.ofMillis(100), time)
@@ -210,9 +210,9 @@ final class ConfigRun {
         return WriteOutcome.done(String.join("\n  ", lines));
     }
 
-    private List<String> unconfirmed(Map<String, Optional<String>> edits, SeenConfigs before) {
+    private List<String> unconfirmed(Map<String, Optional<String>> edits, ObservedConfigs before) {
         try {
-            return differences(edits, reads.again(before));
+            return differences(edits, reads.readAgain(before));
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException e) {
@@ -221,12 +221,12 @@ final class ConfigRun {
     }
 
     /** Describes each value that does not match the edits yet, and each broker that could not be read. */
-    static List<String> differences(Map<String, Optional<String>> edits, SeenConfigs now) {
+    static List<String> differences(Map<String, Optional<String>> edits, ObservedConfigs now) {
         List<String> differences = new ArrayList<>(now.notes());
         ConfigValue.Source level = Resources.level(now.resource());
         edits.forEach((key, edit) -> {
             Optional<String> wanted = now.expected(key, edit);
-            if (!Values.mayBe(now.own(key), wanted)) {
+            if (!Values.mayEqual(now.own(key), wanted)) {
                 differences.add(key + " is " + Values.ownText(now.own(key)));
             }
             now.brokers().forEach((nodeId, broker) -> {
@@ -234,8 +234,8 @@ final class ConfigRun {
                 Optional<ConfigValue> inUse = Values.of(broker.config().get(key));
                 boolean applies = wanted.isPresent()
                         && inUse.filter(value -> value.source() == level).isPresent();
-                if (!Values.mayBe(broker.settings().at(level, key), wanted)
-                        || (applies && !Values.mayBe(inUse, wanted))) {
+                if (!Values.mayEqual(broker.settings().valueFrom(level, key), wanted)
+                        || (applies && !Values.mayEqual(inUse, wanted))) {
                     differences.add("broker " + nodeId + " has " + key + "=" + Values.text(inUse));
                 }
             });

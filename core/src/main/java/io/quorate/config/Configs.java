@@ -88,7 +88,7 @@ public final class Configs {
      * @return the new instance
      */
     public static Configs using(Admin admin, Duration callTimeout, Time time) {
-        return new Configs(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, false);
+        return new Configs(new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)), time, false);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Configs {
      * @param nodeId the broker id
      */
     public static ConfigResource broker(int nodeId) {
-        return Resources.checked(ConfigCalls.broker(nodeId));
+        return Resources.checked(ConfigCalls.brokerResource(nodeId));
     }
 
     /**
@@ -129,7 +129,7 @@ public final class Configs {
      * @param name the topic
      */
     public static ConfigResource topic(String name) {
-        return Resources.checked(ConfigCalls.topic(name));
+        return Resources.checked(ConfigCalls.topicResource(name));
     }
 
     /**
@@ -161,7 +161,7 @@ public final class Configs {
      */
     public List<String> listClientMetrics() {
         return RequiredReads.orThrow(
-                "the subscriptions to client metrics", () -> calls.configs().metricsSubscriptions().get().stream()
+                "the subscriptions to client metrics", () -> calls.configs().listMetricsSubscriptions().get().stream()
                         .sorted()
                         .toList());
     }
@@ -188,7 +188,7 @@ public final class Configs {
         return plan(reads.forPlan(change), change);
     }
 
-    private ConfigPlan plan(SeenConfigs seen, ConfigUpdate change) {
+    private ConfigPlan plan(ObservedConfigs seen, ConfigUpdate change) {
         return ConfigPlanner.plan(
                 seen, change, writes -> new ConfigRun(calls, reads, time).validate(change.resource(), writes));
     }
@@ -203,7 +203,7 @@ public final class Configs {
      */
     public ConfigPlan planUndo(ConfigPlan applied) {
         ConfigUpdate back = applied.basis().undo();
-        SeenConfigs seen = reads.forPlan(back);
+        ObservedConfigs seen = reads.forPlan(back);
         return plan(seen, back).refusing(applied.basis().objectionsToUndo(seen));
     }
 

@@ -54,7 +54,7 @@ final class Resources {
     }
 
     /** Whether a value from this source is set on the resource itself. */
-    static boolean owns(ConfigResource resource, ConfigEntry.ConfigSource source) {
+    static boolean isSetOnResource(ConfigResource resource, ConfigEntry.ConfigSource source) {
         String own =
                 resource.equals(CLUSTER) ? "DEFAULT_BROKER" : resource.type().name();
         return source.name().equals("DYNAMIC_" + own + "_CONFIG");

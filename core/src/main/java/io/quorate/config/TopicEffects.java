@@ -42,9 +42,9 @@ final class TopicEffects {
         return refusals;
     }
 
-    static TopicEffects ofBrokerChange(SeenConfigs seen, PlanBasis basis) {
+    static TopicEffects ofBrokerChange(ObservedConfigs seen, ConfigPlanBasis basis) {
         Function<BrokerValues, Defaults> defaultsOf = broker ->
-                Defaults.of(broker.settings(), broker.settings().with(Resources.level(seen.resource()), basis.shown()));
+                Defaults.of(broker.settings(), broker.settings().withEdits(Resources.level(seen.resource()), basis.redactedWrites()));
         Map<Integer, Defaults> brokers = new TreeMap<>();
         seen.brokers().forEach((nodeId, broker) -> brokers.put(nodeId, defaultsOf.apply(broker)));
         // Old clients do not list a broker that is down.
@@ -53,7 +53,7 @@ final class TopicEffects {
                 .map(config -> defaultsOf.apply(BrokerValues.unread(config)));
 
         TopicEffects all = new TopicEffects(basis.change());
-        InheritedChange.of(
+        InheritedChange.findAll(
                         seen.state(), InheritedChange.topicKeys(basis.writes().keySet()), brokers, unlisted)
                 .forEach(all::addInheritedEffect);
         return all;
@@ -62,21 +62,21 @@ final class TopicEffects {
     private void addInheritedEffect(InheritedChange inherited) {
         String topic = inherited.topic().name();
         String key = inherited.key();
-        String subject = inherited.isOfUnseenTopics()
+        String subject = inherited.isOfUnobservedTopics()
                 ? "hidden or unreadable topics"
-                : "topic " + topic + (inherited.isRead() ? "" : " (its configs could not be read)");
+                : "topic " + topic + (inherited.areOverridesKnown() ? "" : " (its configs could not be read)");
         ConfigPlan.Effect effect = add(subject, key, inherited.before(), inherited.after(), inherited.risks());
         if (effect.risks().containsKey(Risk.DATA_LOSS)) {
-            InternalTopics.objection(topic, key, inherited.after().map(ConfigValue::value))
+            InternalTopics.objectionToConfigChange(topic, key, inherited.after().map(ConfigValue::value))
                     .ifPresent(reason -> refusals.add(
-                            inherited.isRead()
+                            inherited.areOverridesKnown()
                                     ? subject + " inherits " + key + ": " + reason + "; set that on the topic first"
                                     : subject + " may inherit " + key + ": " + reason
                                             + "; plan again with DESCRIBE_CONFIGS on the topic"));
         }
     }
 
-    static Collection<ConfigPlan.Effect> ofTopicChange(SeenConfigs seen, PlanBasis basis) {
+    static Collection<ConfigPlan.Effect> ofTopicChange(ObservedConfigs seen, ConfigPlanBasis basis) {
         Topic topic = seen.topic().orElseThrow();
         Map<String, ConfigValue> described = new HashMap<>();
         seen.config().entries().forEach(entry -> Values.of(entry)
@@ -84,22 +84,22 @@ final class TopicEffects {
         Map<String, ConfigValue> own = InheritedChange.overrides(described);
 
         TopicEffects all = new TopicEffects(basis.change());
-        List<Map<String, ConfigValue>> alternatives = InheritedConfigs.hosts(
+        List<Map<String, ConfigValue>> alternatives = InheritedConfigs.replicaBrokers(
                         topic, seen.brokers().keySet())
                 .stream()
                 .map(nodeId -> Optional.ofNullable(seen.brokers().get(nodeId))
-                        .map(broker -> broker.settings().inherited())
+                        .map(broker -> broker.settings().topicDefaults())
                         .orElse(Map.of()))
                 .distinct()
                 .toList();
         for (Map<String, ConfigValue> inherited :
                 alternatives.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : alternatives) {
-            Map<String, ConfigValue> defaults = InheritedChange.merged(inherited, Map.of());
+            Map<String, ConfigValue> defaults = InheritedChange.effectiveValues(inherited, Map.of());
             Map<String, ConfigValue> before = new HashMap<>(described);
             before.putAll(inherited);
             before.putAll(own);
             Map<String, ConfigValue> after = new HashMap<>(before);
-            basis.shown().forEach((key, value) -> {
+            basis.redactedWrites().forEach((key, value) -> {
                 after.remove(key);
                 value.or(() -> Optional.ofNullable(defaults.get(key))).ifPresent(known -> after.put(key, known));
             });
@@ -110,7 +110,7 @@ final class TopicEffects {
                             key,
                             Optional.ofNullable(before.get(key)),
                             Optional.ofNullable(after.get(key)),
-                            InheritedChange.judge(topic, key, before, after)));
+                            InheritedChange.assessRisks(topic, key, before, after)));
         }
         return all.effects;
     }

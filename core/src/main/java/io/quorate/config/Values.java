@@ -20,33 +20,33 @@ final class Values {
     private Values() {}
 
     static Optional<ConfigValue> of(@Nullable ConfigEntry entry) {
-        return entry == null ? Optional.empty() : ConfigCalls.value(entry, entry.value(), entry.source());
+        return entry == null ? Optional.empty() : ConfigCalls.toConfigValue(entry, entry.value(), entry.source());
     }
 
     /** The value that is set on the resource itself. */
     static Optional<ConfigValue> own(ConfigResource resource, Config config, String key) {
         ConfigEntry entry = config.get(key);
-        return entry != null && Resources.owns(resource, entry.source()) ? of(entry) : Optional.empty();
+        return entry != null && Resources.isSetOnResource(resource, entry.source()) ? of(entry) : Optional.empty();
     }
 
     /** Whether a value that was read is certainly the wanted one. */
-    static boolean is(Optional<ConfigValue> seen, Optional<String> wanted) {
+    static boolean certainlyEquals(Optional<ConfigValue> seen, Optional<String> wanted) {
         if (seen.isEmpty() || wanted.isEmpty()) {
             return seen.isEmpty() && wanted.isEmpty();
         }
-        return !seen.get().isHidden() && BrokerSettings.same(seen.get().value(), wanted.get());
+        return !seen.get().isHidden() && BrokerSettings.isSameValue(seen.get().value(), wanted.get());
     }
 
     /**
      * Whether the value that was read is the wanted one, or cannot be compared because it is sensitive or a config provider resolves it.
      */
-    static boolean mayBe(Optional<ConfigValue> seen, Optional<String> wanted) {
-        return is(seen, wanted)
+    static boolean mayEqual(Optional<ConfigValue> seen, Optional<String> wanted) {
+        return certainlyEquals(seen, wanted)
                 || (seen.isPresent()
                         && wanted.isPresent()
                         && (seen.get().isHidden()
                                 || wanted.get().contains("${")
-                                || BrokerSettings.same(seen.get().value(), withoutDuplicates(wanted.get()))));
+                                || BrokerSettings.isSameValue(seen.get().value(), withoutDuplicates(wanted.get()))));
     }
 
     /** Newer brokers drop duplicates from a list value. */

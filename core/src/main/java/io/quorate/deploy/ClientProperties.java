@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.PropertiesText;
+import io.quorate.internal.PropertiesEntryFormat;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
 
@@ -19,7 +19,7 @@ public final class ClientProperties {
      */
     public static RenderedFile of(ClusterTopology topology, String network) {
         StringBuilder text = new StringBuilder(
-                        PropertiesText.entry("bootstrap.servers", topology.bootstrapServers(network)))
+                        PropertiesEntryFormat.entry("bootstrap.servers", topology.bootstrapServers(network)))
                 .append('\n');
         topology.listeners().stream()
                 .filter(listener -> listener.network().equals(network) && listener.use() == Listener.Use.CLIENTS)

@@ -66,7 +66,7 @@ public final class ComposeFile {
         }
         topology.requireComposeServices();
         List<RenderedFile> files = new ArrayList<>();
-        files.add(FileHeader.above(
+        files.add(FileHeader.prependTo(
                 YamlFile.of("compose.yaml", document(topology, Images.reference(image, topology))), topology));
         for (TopologyNode node : topology.nodes().values()) {
             files.add(new RenderedFile(file(node), ServerProperties.file(topology, node.nodeId())));

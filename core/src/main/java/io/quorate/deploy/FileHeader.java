@@ -8,7 +8,7 @@ import io.quorate.topology.QuorumKind;
 final class FileHeader {
     private FileHeader() {}
 
-    static RenderedFile above(RenderedFile file, ClusterTopology topology) {
+    static RenderedFile prependTo(RenderedFile file, ClusterTopology topology) {
         return new RenderedFile(file.path(), of(topology) + file.content());
     }
 

@@ -85,7 +85,7 @@ public final class KubernetesManifests {
         files.add(YamlFile.of("policies.yaml", policies));
         for (StatefulSet set : sets) {
             PodManifests pods = new PodManifests(topology, settings, set);
-            files.add(FileHeader.above(
+            files.add(FileHeader.prependTo(
                     YamlFile.of(set.name() + ".yaml", List.of(pods.configMap(), pods.statefulSet())), topology));
         }
         return files;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.PropertiesText;
+import io.quorate.internal.PropertiesEntryFormat;
 import java.util.Map;
 
 /** Writes {@code mm2.properties} with the reason of each value that is not obvious. */
@@ -77,7 +77,7 @@ final class MirrorMakerText {
             if (!why.isEmpty()) {
                 text.append("\n# ").append(why).append('\n');
             }
-            text.append(PropertiesText.entry(key, value)).append('\n');
+            text.append(PropertiesEntryFormat.entry(key, value)).append('\n');
         });
         return text.toString();
     }

@@ -32,16 +32,16 @@ public final class PrometheusRules {
     public static RenderedFile of(ClusterTopology topology) {
         Selector selector = Selector.of(topology);
         List<AlertRule> rules = new ArrayList<>(rules(selector));
-        rules.addAll(DeclaredRules.of(topology, selector));
+        rules.addAll(TopologyAlertRules.of(topology, selector));
         return file("quorate-" + topology.name(), rules);
     }
 
     private static List<AlertRule> rules(Selector selector) {
         List<AlertRule> rules = new ArrayList<>();
-        rules.addAll(SightRules.of(selector));
-        rules.addAll(NodeRules.of(selector));
-        rules.addAll(PartitionRules.of(selector));
-        rules.addAll(GroupRules.of(selector));
+        rules.addAll(HealthAlertRules.of(selector));
+        rules.addAll(NodeAlertRules.of(selector));
+        rules.addAll(PartitionAlertRules.of(selector));
+        rules.addAll(GroupAlertRules.of(selector));
         return rules;
     }
 

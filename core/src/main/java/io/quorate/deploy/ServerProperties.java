@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.PropertiesText;
+import io.quorate.internal.PropertiesEntryFormat;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.QuorumKind;
 import java.util.Map;
@@ -69,7 +69,7 @@ public final class ServerProperties {
             if (why != null) {
                 text.append("\n# ").append(why).append('\n');
             }
-            text.append(PropertiesText.entry(key, value)).append('\n');
+            text.append(PropertiesEntryFormat.entry(key, value)).append('\n');
         });
         return text.toString();
     }

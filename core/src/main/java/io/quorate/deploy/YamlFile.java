@@ -14,6 +14,6 @@ final class YamlFile {
 
     static RenderedFile of(String path, List<YamlMap> documents) {
         OptionalJar.SNAKEYAML_ENGINE.require("Cannot render " + path);
-        return new RenderedFile(path, YamlText.write(documents));
+        return new RenderedFile(path, YamlEmitter.write(documents));
     }
 }

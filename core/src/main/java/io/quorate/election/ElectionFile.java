@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads the JSON file of {@code kafka-leader-election.sh}. */
 final class ElectionFile {
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     private ElectionFile() {}
 
@@ -26,7 +26,7 @@ final class ElectionFile {
             JsonTree document = JsonTree.parse(json, Map.of("partitions.[]", ElectionFile::partition));
             Set<TopicPartition> partitions = new LinkedHashSet<>();
             for (TopicPartition partition :
-                    document.get("partitions").list(entry -> entry.translated(TopicPartition.class))) {
+                    document.get("partitions").list(entry -> entry.valueAs(TopicPartition.class))) {
                 if (!partitions.add(partition)) {
                     throw new IllegalArgumentException("partition " + partition + " is named twice");
                 }
@@ -43,10 +43,10 @@ final class ElectionFile {
 
     private static TopicPartition partition(JsonTree entry) {
         if (entry.get("topic").text().isEmpty()) {
-            throw entry.get("topic").wrong("the name of a topic");
+            throw entry.get("topic").unexpectedValue("the name of a topic");
         }
         if (entry.get("partition").integer() < 0) {
-            throw entry.get("partition").wrong("0 or more");
+            throw entry.get("partition").unexpectedValue("0 or more");
         }
         return new TopicPartition(
                 entry.get("topic").text(), entry.get("partition").integer());

@@ -8,7 +8,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.Approval;
 import io.quorate.internal.JsonParts;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -125,10 +125,10 @@ public final class ElectionPlan implements Plan {
     @Override
     public String toJson() {
         return new Approval()
-                .write(PlanFacts.json(isExecutable(), facts())
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId())
                         .put("risk", risk())
-                        .put("choices", JsonParts.each(choices, choice -> JsonParts.partition(choice.partition())
+                        .put("choices", JsonParts.array(choices, choice -> JsonParts.partition(choice.partition())
                                 .put("leader", choice.leader())
                                 .put("sizes", choice.sizes())
                                 .put("startFirst", choice.startFirst())))
@@ -156,14 +156,14 @@ public final class ElectionPlan implements Plan {
         PlanFacts facts = new PlanFacts("unclean election", clusterId());
         for (Choice choice : choices) {
             TopicPartition name = choice.partition();
-            facts.topic(
+            facts.putTopicId(
                             name.topic(),
                             basis.planning()
                                     .state()
                                     .topic(name.topic())
                                     .orElseThrow()
                                     .id())
-                    .change("leader of " + name, null, choice.leader())
+                    .putChange("leader of " + name, null, choice.leader())
                     .put("replicas of " + name, basis.planning().partition(name).replicas())
                     .put("eligible leaders of " + name, Set.copyOf(choice.startFirst()));
         }
@@ -207,7 +207,7 @@ public final class ElectionPlan implements Plan {
                     + (seen.isr().isEmpty() && seen.elr().isEmpty()
                             ? ": it was the last leader, and lacks at most what it had not flushed."
                             : ": it has every committed record if its disk is intact."));
-            lines.add("  " + LostBroker.NOT_EMPTY);
+            lines.add("  " + LostNodeRemedies.DO_NOT_START_EMPTY);
         }
         lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are permanently lost.");
         lines.add("  " + basis.planning().reason(choice));

@@ -36,7 +36,7 @@ import org.apache.kafka.common.TopicPartition;
 record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
-    ClusterState all(Set<Section> sections) {
+    ClusterState readAllTopics(Set<Section> sections) {
         ClusterObserver.Builder observer = observer(sections);
         return (assumesVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
@@ -44,11 +44,11 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     }
 
     ClusterState topics(Collection<TopicPartition> partitions) {
-        return named(partitions, Set.of(Section.TOPICS));
+        return readTopicsOf(partitions, Set.of(Section.TOPICS));
     }
 
     ClusterState forUnclean(Collection<TopicPartition> partitions) {
-        return named(
+        return readTopicsOf(
                 partitions, Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS, Section.LOG_DIRS));
     }
 
@@ -69,7 +69,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         Map<TopicPartition, Map<Integer, List<ProducerState>>> states = new HashMap<>();
         Map<TopicPartition, List<Gap>> gaps = new HashMap<>();
         hosted.forEach(
-                (broker, names) -> calls.replicas().producers(broker, names).forEach((name, reply) -> {
+                (broker, names) -> calls.replicas().describeProducers(broker, names).forEach((name, reply) -> {
                     var byBroker = states.computeIfAbsent(name, any -> new HashMap<>());
                     var read = reply.observed("producer state of broker " + broker);
                     read.value().ifPresent(found -> byBroker.put(broker, found.activeProducers()));
@@ -83,7 +83,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     /** For reads after a change, when an exception would hide what was done. Empty if no broker answers. */
     Optional<ClusterState> tryToRead(Collection<TopicPartition> partitions, Set<Section> sections) {
         try {
-            return Optional.of(named(partitions, sections));
+            return Optional.of(readTopicsOf(partitions, sections));
         } catch (ClusterObservationException e) {
             return Optional.empty();
         }
@@ -95,17 +95,17 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     }
 
     /** Polls for the end offsets, and keeps the first that each new leader reports. A broker may not know the leader yet. */
-    Observed<Map<TopicPartition, Long>> ends(Set<TopicPartition> partitions) {
+    Observed<Map<TopicPartition, Long>> awaitEndOffsets(Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         List<Gap> gaps = poller().until(
                         "the new ends of the logs",
                         () -> calls.leaders(List.of())
-                                .offsets(
+                                .listOffsets(
                                         OffsetQuery.END,
                                         partitions.stream()
                                                 .filter(name -> !ends.containsKey(name))
                                                 .toList())
-                                .collect(name -> OffsetQuery.END.subject() + name, ends::put),
+                                .forEachValueCollectingGaps(name -> OffsetQuery.END.subjectPrefix() + name, ends::put),
                         missing -> missing.stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE))
                 .last();
         return Observed.of(ends, gaps);
@@ -127,11 +127,11 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         List<Gap> gaps = new ArrayList<>(listed.gaps());
         gaps.addAll(calls.groups()
                 .batchedIfSupported(groups.stream().map(ListedGroup::type).toList())
-                .offsets(groups.stream()
+                .fetchOffsets(groups.stream()
                         .filter(isShare.negate())
                         .map(ListedGroup::groupId)
                         .toList())
-                .collect(
+                .forEachValueCollectingGaps(
                         ElectionReader::offsetsOf,
                         (id, offsets) -> offsets.forEach((partition, commit) -> {
                             if (commit != null && partitions.contains(partition)) {
@@ -145,7 +145,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
             share.forEach(id -> gaps.add(ClientFeature.SHARE_OFFSETS.gap(offsetsOf(id))));
         } else {
             gaps.addAll(ShareOffsets.read(calls, share)
-                    .collect(
+                    .forEachValueCollectingGaps(
                             ElectionReader::offsetsOf,
                             (id, starts) -> starts.forEach((partition, start) -> {
                                 if (start.isPresent() && partitions.contains(partition)) {
@@ -158,7 +158,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     }
 
     /** Why a listing of all topics may be incomplete. */
-    static List<Gap> unseen(ClusterState state) {
+    static List<Gap> listingGaps(ClusterState state) {
         return Stream.concat(state.topics().gaps().stream(), state.topicVisibility().gap().stream())
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                 .distinct()
@@ -173,7 +173,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         return "offsets of group " + groupId;
     }
 
-    ClusterState named(Collection<TopicPartition> partitions, Set<Section> sections) {
+    ClusterState readTopicsOf(Collection<TopicPartition> partitions, Set<Section> sections) {
         return observer(sections)
                 .topicsByName(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()))
                 .withoutListing()

@@ -129,8 +129,8 @@ public final class ElectionResult implements OperationResult {
     /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
-                .put("elected", JsonParts.each(elected.entrySet(), leader -> JsonParts.partition(leader.getKey())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+                .put("elected", JsonParts.array(elected.entrySet(), leader -> JsonParts.partition(leader.getKey())
                         .put("leader", leader.getValue())
                         .put("endOffset", Optional.ofNullable(ends.get(leader.getKey())))))
                 .put("notNeeded", JsonParts.partitions(notNeeded))
@@ -146,9 +146,9 @@ public final class ElectionResult implements OperationResult {
     static JsonObject json(Observed<Map<String, Map<TopicPartition, Long>>> commits) {
         return JsonParts.observed(
                 commits,
-                byGroup -> JsonParts.byName(
+                byGroup -> JsonParts.sortedObject(
                         byGroup,
-                        offsets -> JsonParts.each(
+                        offsets -> JsonParts.array(
                                 sorted(offsets).entrySet(),
                                 commit -> JsonParts.partition(commit.getKey()).put("offset", commit.getValue()))));
     }

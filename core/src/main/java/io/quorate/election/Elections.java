@@ -58,7 +58,7 @@ public final class Elections {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public static Elections using(Admin admin, Duration callTimeout, Time time) {
-        AdminCalls calls = new AdminCalls(admin, Durations.positive("callTimeout", callTimeout));
+        AdminCalls calls = new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout));
         return new Elections(new ElectionReader(calls, Objects.requireNonNull(time, "time"), false));
     }
 
@@ -79,8 +79,8 @@ public final class Elections {
      * @return the elected leaders, and the reason for each failure
      */
     public ElectionResult electPreferred() {
-        ClusterState state = reader.all(Set.of(Section.TOPICS));
-        return new PreferredElection(reader).run(state, partitions(state), ElectionReader.unseen(state));
+        ClusterState state = reader.readAllTopics(Set.of(Section.TOPICS));
+        return new PreferredElection(reader).run(state, partitions(state), ElectionReader.listingGaps(state));
     }
 
     /**
@@ -100,15 +100,15 @@ public final class Elections {
      * @return the plan. If topics may be hidden from the principal, {@link ElectionPlan#leftOut()} has an entry that says so
      */
     public ElectionPlan planUnclean() {
-        ClusterState state = reader.all(Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS));
+        ClusterState state = reader.readAllTopics(Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS));
         List<TopicPartition> offline = partitions(state).stream()
                 .filter(name -> Partitions.find(state, name).orElseThrow().isOffline())
                 .toList();
-        var configs = reader.named(offline, Set.of(Section.TOPIC_CONFIGS)).topicConfigs();
+        var configs = reader.readTopicsOf(offline, Set.of(Section.TOPIC_CONFIGS)).topicConfigs();
         return plan(
                 reader.planning(state.toBuilder().topicConfigs(configs).build(), offline, Map.of()),
                 offline,
-                ElectionReader.unseen(state));
+                ElectionReader.listingGaps(state));
     }
 
     /**
@@ -216,6 +216,6 @@ public final class Elections {
     }
 
     private static List<TopicPartition> partitions(ClusterState state) {
-        return LeaderCalls.partitions(state.topics().orElse(Map.of()).values());
+        return LeaderCalls.allPartitionsOf(state.topics().orElse(Map.of()).values());
     }
 }

@@ -72,10 +72,10 @@ final class PreferredElection {
     private void updateAndElect(ClusterState state) {
         List.copyOf(pending.keySet()).forEach(name -> updateOutcome(state, name));
         // Partitions that were never sent go first, so that a batch that keeps failing does not hold up the others.
-        List<TopicPartition> due = PreferredLeaders.due(state, pending.keySet()).stream()
+        List<TopicPartition> due = PreferredLeaders.dueForElection(state, pending.keySet()).stream()
                 .sorted(Comparator.comparing(sent::contains))
                 .toList();
-        PreferredLeaders.electSome(due, this::send).forEach((name, error) -> {
+        PreferredLeaders.electOneRound(due, this::send).forEach((name, error) -> {
             Gap gap = AdminErrors.gap(name.toString(), error);
             if (AdminErrors.isTransient(error)) {
                 pending.put(name, new Gap(gap.subject(), gap.kind(), "the outcome is unknown: " + gap.cause()));
@@ -100,7 +100,7 @@ final class PreferredElection {
     private void updateOutcome(ClusterState state, TopicPartition name) {
         Optional<Partition> found = Partitions.find(state, name);
         if (found.isEmpty()) {
-            Gap gap = Partitions.absent(state, name);
+            Gap gap = Partitions.explainAbsence(state, name);
             if (gap.kind() != Gap.Kind.UNREACHABLE) {
                 fail(name, gap);
             } else if (!sent.contains(name)) {

@@ -49,7 +49,7 @@ record Recency(Observed<Map<Integer, List<ProducerState>>> producers, Map<Intege
     }
 
     /** Names the evidence by which a broker {@link #isAhead}, as the end of a sentence. */
-    String basis(int broker, int other) {
+    String describeEvidence(int broker, int other) {
         return hasLaterWrite(broker, other)
                 ? "judging by producer state."
                 : "judging by log size, which misleads if deleteRecords or an earlier config has removed records.";

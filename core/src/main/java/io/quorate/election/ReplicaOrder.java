@@ -70,7 +70,7 @@ final class ReplicaOrder {
     }
 
     /** Leaves the temporary order in place, and returns the failure to report if there is one. */
-    Optional<Gap> keep(TopicPartition name, String why) {
+    Optional<Gap> keepTemporaryOrder(TopicPartition name, String why) {
         Optional<Gap> failure = changed.containsKey(name) ? Optional.of(notRestored(name, why)) : Optional.empty();
         changed.remove(name);
         return failure;
@@ -113,7 +113,7 @@ final class ReplicaOrder {
             List<Integer> original = orderToRestore(name);
             Optional<Partition> now = Partitions.find(state, name);
             if (now.isEmpty()) {
-                Gap why = Partitions.absent(state, name);
+                Gap why = Partitions.explainAbsence(state, name);
                 if (why.kind() != Gap.Kind.UNREACHABLE) {
                     left.remove(name);
                     failures.add(notRestored(name, why.cause()));

@@ -73,7 +73,7 @@ final class UncleanElection {
             reorder(now, order);
             elect(order);
             // Read the end offsets at once, before new records move them past the committed offsets.
-            ends = reader.ends(elected.keySet());
+            ends = reader.awaitEndOffsets(elected.keySet());
             failures.addAll(order.restore());
         } catch (RuntimeException e) {
             restoreAfter(e, order);
@@ -94,7 +94,7 @@ final class UncleanElection {
         for (TopicPartition name : plan.basis().notNeeded()) {
             Optional<Partition> found = Partitions.find(now.state(), name);
             if (found.isEmpty()) {
-                failures.add(Partitions.absent(now.state(), name));
+                failures.add(Partitions.explainAbsence(now.state(), name));
             } else if (found.get().isOffline()) {
                 failures.add(stale(name, "it has lost its leader"));
             } else {
@@ -104,7 +104,7 @@ final class UncleanElection {
         for (Choice choice : plan.choices()) {
             TopicPartition name = choice.partition();
             if (Partitions.find(now.state(), name).isEmpty()) {
-                fail(name, Partitions.absent(now.state(), name));
+                fail(name, Partitions.explainAbsence(now.state(), name));
             } else if (!isSameTopic(before.state(), now.state(), name)) {
                 fail(name, stale(name, "the topic was deleted and created again"));
             } else if (!now.partition(name).isOffline()) {
@@ -153,7 +153,7 @@ final class UncleanElection {
                                     ? "the controller accepted the election, but no broker reported a leader in time"
                                     : AdminErrors.reason(error))));
             if (error != null) {
-                order.keep(name, "the election request may still arrive, and would then elect another replica")
+                order.keepTemporaryOrder(name, "the election request may still arrive, and would then elect another replica")
                         .ifPresent(failures::add);
             }
         }

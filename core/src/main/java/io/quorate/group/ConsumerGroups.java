@@ -57,7 +57,7 @@ public final class ConsumerGroups {
     private final Predicate<String> readCommitted;
     private final Function<String, OptionalInt> partitionCounts;
     private final boolean everyType;
-    private final UnaryOperator<SeenGroup> selection;
+    private final UnaryOperator<GroupObservation> selection;
 
     private ConsumerGroups(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
@@ -159,14 +159,14 @@ public final class ConsumerGroups {
         return singleGroupReader().tableOrThrow(groupId);
     }
 
-    private OneGroup singleGroupReader() {
-        return new OneGroup(calls, new GroupReader(calls, readCommitted, partitionCounts, selection));
+    private SingleGroupReader singleGroupReader() {
+        return new SingleGroupReader(calls, new GroupReader(calls, readCommitted, partitionCounts, selection));
     }
 
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
         LeaderCalls leaders = calls.leaders(topics);
         GroupReader groupReader = new GroupReader(calls, readCommitted, partitionCounts, selection);
-        Observed<Map<String, ListedGroup>> listed = GroupReader.list(calls, groups, everyType, leaders);
+        Observed<Map<String, ListedGroup>> listed = GroupReader.listConsumingGroups(calls, groups, everyType, leaders);
         return listed.value()
                 .map(found -> groupReader.read(found, listed.gaps(), leaders))
                 .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));
@@ -208,7 +208,7 @@ public final class ConsumerGroups {
         private Predicate<String> readCommitted = groupId -> false;
         private Function<String, OptionalInt> partitionCounts = topic -> OptionalInt.empty();
         private boolean everyType;
-        private UnaryOperator<SeenGroup> selection = group -> group;
+        private UnaryOperator<GroupObservation> selection = group -> group;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -222,7 +222,7 @@ public final class ConsumerGroups {
          * @throws IllegalArgumentException if the timeout is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 
@@ -273,7 +273,7 @@ public final class ConsumerGroups {
          */
         public Builder lagOfReaders(Set<String> topics) {
             Set<String> names = Set.copyOf(topics);
-            this.selection = group -> group.ifReaderOf(names);
+            this.selection = group -> group.withoutLagUnlessReaderOf(names);
             return this;
         }
 

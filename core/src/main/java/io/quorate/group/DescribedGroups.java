@@ -90,7 +90,7 @@ final class DescribedGroups {
      */
     private Optional<ListedGroup> identify(String id, String type) {
         return calls.cluster()
-                .features()
+                .describeFeatures()
                 .observed("features")
                 .value()
                 .filter(features -> features.finalizedFeatures().containsKey(type + ".version"))
@@ -120,11 +120,11 @@ final class DescribedGroups {
         Replies<String, GroupDescription> answers =
                 switch (call) {
                     case CONSUMER -> describeConsumerGroups(calls, ids);
-                    case CLASSIC -> EveryGroup.classic(calls, ids);
-                    case SHARE -> EveryGroup.share(calls, ids);
+                    case CLASSIC -> GroupsOfEveryType.describeClassicGroups(calls, ids);
+                    case SHARE -> GroupsOfEveryType.describeShareGroups(calls, ids);
                     case STREAMS -> StreamsGroups.describe(calls, ids);
                 };
-        answers.forEach((id, reply) -> asked.put(id, reply.later(subject(id))));
+        answers.forEach((id, reply) -> asked.put(id, reply.observedLater(subject(id))));
     }
 
     private static String subject(String groupId) {

@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -130,7 +130,7 @@ public final class GroupChanges {
      * @throws io.quorate.result.PlanChangedException if the plan's changes were edited in the JSON
      */
     public ResetPlan restorePlan(String json) {
-        ResetPlan plan = StoredJson.restore(json, StoredReset.KIND, StoredReset::read);
+        ResetPlan plan = StoredPlanJson.readApplicablePlan(json, StoredReset.KIND, StoredReset::read);
         plan.requireSameAs(json);
         return plan;
     }
@@ -224,7 +224,7 @@ public final class GroupChanges {
     }
 
     private ConsumerGroupDescription describe(String groupId) {
-        calls.groups().offlineCoordinator(groupId).ifPresent(offline -> {
+        calls.groups().errorIfCoordinatorOffline(groupId).ifPresent(offline -> {
             throw offline;
         });
         return calls.groups()
@@ -261,7 +261,7 @@ public final class GroupChanges {
                         topicsOf(partitions),
                         topics -> ShareOffsets.delete(calls, groupId, topics),
                         topics -> recheck(
-                                resets.commits(groupId),
+                                resets.readCommits(groupId),
                                 (commits, topic) -> Recheck.appliedIf(commits.keySet().stream()
                                         .noneMatch(
                                                 partition -> partition.topic().equals(topic))))),
@@ -274,7 +274,7 @@ public final class GroupChanges {
                         partitions,
                         some -> calls.groups().deleteOffsets(groupId, some),
                         some -> recheck(
-                                resets.commits(groupId),
+                                resets.readCommits(groupId),
                                 (commits, partition) -> Recheck.appliedIf(!commits.containsKey(partition)))),
                 partition -> "committed offset of group " + groupId + " for " + partition);
     }
@@ -423,7 +423,7 @@ public final class GroupChanges {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 

@@ -49,9 +49,9 @@ final class GroupCommits {
         groups.forEach((id, group) -> (isShare(group) ? share : others).add(id));
         Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> asked = new HashMap<>();
         callsFor(groups)
-                .offsets(others)
+                .fetchOffsets(others)
                 .forEach((id, reply) ->
-                        asked.put(id, reply.map(GroupCommits::ofConsumers).later(subject(id))));
+                        asked.put(id, reply.map(GroupCommits::ofConsumers).observedLater(subject(id))));
         if (!ClientFeature.SHARE_OFFSETS.isAvailable()) {
             share.forEach(
                     id -> asked.put(id, () -> Observed.unavailable(ClientFeature.SHARE_OFFSETS.gap(subject(id)))));
@@ -59,7 +59,7 @@ final class GroupCommits {
         }
         ShareOffsets.read(calls, share)
                 .forEach((id, reply) ->
-                        asked.put(id, reply.map(GroupCommits::ofShare).later(subject(id))));
+                        asked.put(id, reply.map(GroupCommits::ofShare).observedLater(subject(id))));
         return asked;
     }
 
@@ -67,9 +67,9 @@ final class GroupCommits {
     Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> askStable(Map<String, ListedGroup> groups) {
         Map<String, Supplier<Observed<Map<TopicPartition, Commit>>>> asked = new HashMap<>();
         callsFor(groups)
-                .stableOffsets(groups.keySet())
+                .fetchStableOffsets(groups.keySet())
                 .forEach((id, reply) ->
-                        asked.put(id, reply.map(GroupCommits::ofConsumers).later(subject(id))));
+                        asked.put(id, reply.map(GroupCommits::ofConsumers).observedLater(subject(id))));
         return asked;
     }
 

@@ -16,7 +16,7 @@ final class GroupJson {
     private GroupJson() {}
 
     static <T> String all(Observed<Map<String, T>> groups, Function<T, JsonObject> json) {
-        return JsonWriter.lines(JsonParts.observed(groups, byId -> JsonParts.byName(byId, json)));
+        return JsonWriter.lines(JsonParts.observed(groups, byId -> JsonParts.sortedObject(byId, json)));
     }
 
     static JsonObject group(ConsumerGroup group) {
@@ -36,7 +36,7 @@ final class GroupJson {
                 .put("type", group.type().name())
                 .put("state", group.phase().name())
                 .put("coordinator", group.coordinator())
-                .put("members", JsonParts.each(group.members(), member -> JsonObject.of("memberId", member.memberId())
+                .put("members", JsonParts.array(group.members(), member -> JsonObject.of("memberId", member.memberId())
                         .put("instanceId", member.instanceId())
                         .put("clientId", member.clientId())
                         .put("host", member.host())
@@ -45,10 +45,10 @@ final class GroupJson {
     }
 
     static String result(ResetResult result) {
-        return JsonWriter.lines(JsonParts.result(result.isSuccess(), result.describe())
+        return JsonWriter.lines(JsonParts.beginResult(result.isSuccess(), result.describe())
                 .put("groupId", result.plan().request().groupId())
-                .put("applied", JsonParts.each(result.applied(), GroupJson::change))
-                .put("problems", JsonParts.each(result.problems(), GroupJson::problem)));
+                .put("applied", JsonParts.array(result.applied(), GroupJson::change))
+                .put("problems", JsonParts.array(result.problems(), GroupJson::problem)));
     }
 
     private static JsonObject sum(LagSum lag) {

@@ -8,7 +8,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class GroupListings {
         // No broker lists the groups of an offline partition, and none reports an error.
         List<Integer> offline = leaders.offlinePartitions("__consumer_offsets");
         if (!offline.isEmpty()) {
-            listed = Visibility.partial(
+            listed = ListingVisibility.withGap(
                     listed,
                     Optional.of(new Gap(
                             "groups whose coordinator is offline",
@@ -57,7 +57,7 @@ final class GroupListings {
                                     + " of __consumer_offsets have no leader; start a broker that hosts them,"
                                     + " or run an unclean election if no in-sync replica returns")));
         }
-        return Visibility.with(listed, new Visibility(calls).groups().stream().toList());
+        return ListingVisibility.listingWithGaps(listed, new ListingVisibility(calls).findHiddenGroupsGap().stream().toList());
     }
 
     /** Asks the group's coordinator to describe it. Only if that fails are all groups listed, which different ACLs may allow. */
@@ -80,7 +80,7 @@ final class GroupListings {
 
     Observed<Map<String, ListedGroup>> read(Predicate<String> wanted) {
         if (ClientFeature.GROUPS_OF_EVERY_TYPE.isAvailable()) {
-            return read(calls.groups()::list, EveryGroup.translator(onUnknownType), wanted, List.of());
+            return read(calls.groups()::list, GroupsOfEveryType.translator(onUnknownType), wanted, List.of());
         }
         Gap others = ClientFeature.GROUPS_OF_EVERY_TYPE.gap("groups other than consumer groups");
         return read(calls.groups()::listConsumerGroups, GroupListings::listed, wanted, List.of(others));

@@ -7,7 +7,7 @@ import io.quorate.internal.ByPartition;
 import io.quorate.internal.UnknownGroups;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -43,13 +43,13 @@ final class GroupReader {
     private final Predicate<String> readCommitted;
 
     private final Function<String, OptionalInt> partitionCounts;
-    private final UnaryOperator<SeenGroup> selection;
+    private final UnaryOperator<GroupObservation> selection;
 
     GroupReader(
             AdminCalls calls,
             Predicate<String> readCommitted,
             Function<String, OptionalInt> partitionCounts,
-            UnaryOperator<SeenGroup> selection) {
+            UnaryOperator<GroupObservation> selection) {
         this.selection = selection;
         this.calls = calls;
         this.readCommitted = readCommitted;
@@ -60,7 +60,7 @@ final class GroupReader {
      * Lists the groups that consume partitions; share and Streams groups only with {@code everyType}. The filter runs here, because brokers
      * before 3.8 refuse to filter by type.
      */
-    static Observed<Map<String, ListedGroup>> list(
+    static Observed<Map<String, ListedGroup>> listConsumingGroups(
             AdminCalls calls, Predicate<String> wanted, boolean everyType, LeaderCalls leaders) {
         Set<String> unknown = new TreeSet<>();
         Observed<Map<String, ListedGroup>> all = new GroupListings(calls, unknown::add).readAll(wanted, leaders);
@@ -77,7 +77,7 @@ final class GroupReader {
                     List<Gap> gaps = new ArrayList<>(all.gaps());
                     gaps.removeIf(gap -> !everyType && gap.needsNewerClient());
                     if (everyType && !unknown.isEmpty()) {
-                        gaps.add(UnknownGroups.gap(unknown));
+                        gaps.add(UnknownGroups.gapFor(unknown));
                     }
                     return Observed.of(listed, gaps);
                 })
@@ -90,48 +90,48 @@ final class GroupReader {
                 new DescribedGroups(calls).ask(listed.values());
         Map<String, Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>>> commits =
                 new GroupCommits(calls).ask(listed);
-        List<SeenGroup> observed = new ArrayList<>();
+        List<GroupObservation> observed = new ArrayList<>();
         listed.forEach((id, listing) ->
-                observed.add(SeenGroup.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
+                observed.add(GroupObservation.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
         observed.replaceAll(selection);
 
         // Request the log offsets only after all commits have arrived, or a busy group could seem ahead of its log.
         Map<IsolationLevel, ByPartition<TopicPartition>> wanted = new EnumMap<>(IsolationLevel.class);
         Set<String> committedTopics = new HashSet<>();
-        for (SeenGroup group : observed) {
+        for (GroupObservation group : observed) {
             group.commits().orElse(Map.of()).keySet().forEach(partition -> committedTopics.add(partition.topic()));
             ByPartition<TopicPartition> partitions =
                     wanted.computeIfAbsent(isolation(group.id()), any -> new ByPartition<>());
             group.partitions().forEach(partition -> partitions.put(partition, partition));
         }
-        Map<IsolationLevel, LogEnds> ends = new EnumMap<>(IsolationLevel.class);
+        Map<IsolationLevel, LogRanges> ends = new EnumMap<>(IsolationLevel.class);
         wanted.forEach(
-                (isolation, partitions) -> ends.put(isolation, LogEnds.ask(leaders, partitions.values(), isolation)));
+                (isolation, partitions) -> ends.put(isolation, LogRanges.ask(leaders, partitions.values(), isolation)));
 
         PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);
 
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
         if (!observed.isEmpty()) {
-            new Visibility(calls).commits().ifPresent(gaps::add);
+            new ListingVisibility(calls).findHiddenCommitsGap().ifPresent(gaps::add);
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
-        for (SeenGroup group : observed) {
-            groups.put(group.id(), group.with(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
+        for (GroupObservation group : observed) {
+            groups.put(group.id(), group.toConsumerGroup(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
         }
         // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read
         // after the log start proves a loss, and it must in turn be compared with a later end.
-        List<SeenGroup> suspects = observed.stream()
+        List<GroupObservation> suspects = observed.stream()
                 .filter(group -> isBelowLogStart(Objects.requireNonNull(groups.get(group.id()))))
                 .toList();
-        for (SeenGroup group : rereadChangedCommits(suspects, ends)) {
+        for (GroupObservation group : rereadChangedCommits(suspects, ends)) {
             IsolationLevel isolation = isolation(group.id());
-            LogEnds later =
+            LogRanges later =
                     Objects.requireNonNull(ends.get(isolation)).withLaterEnds(leaders, group.partitions(), isolation);
-            groups.put(group.id(), group.with(later, counts));
+            groups.put(group.id(), group.toConsumerGroup(later, counts));
         }
         groups.values().forEach(group -> gaps.addAll(group.partitions().gaps()));
-        gaps.removeIf(SeenGroup.NO_READER::equals);
+        gaps.removeIf(GroupObservation.NO_READER::equals);
         return Observed.of(Collections.unmodifiableMap(groups), gaps);
     }
 
@@ -141,16 +141,16 @@ final class GroupReader {
     }
 
     /** Reads the commits again, and returns the groups whose answer differs. */
-    private List<SeenGroup> rereadChangedCommits(List<SeenGroup> groups, Map<IsolationLevel, LogEnds> ends) {
+    private List<GroupObservation> rereadChangedCommits(List<GroupObservation> groups, Map<IsolationLevel, LogRanges> ends) {
         if (groups.isEmpty()) {
             return List.of();
         }
         var commits = SettledCommits.read(
                 calls,
-                groups.stream().collect(Collectors.toMap(SeenGroup::id, SeenGroup::listed)),
+                groups.stream().collect(Collectors.toMap(GroupObservation::id, GroupObservation::listed)),
                 id -> Objects.requireNonNull(ends.get(isolation(id))));
-        List<SeenGroup> changed = new ArrayList<>();
-        for (SeenGroup group : groups) {
+        List<GroupObservation> changed = new ArrayList<>();
+        for (GroupObservation group : groups) {
             var later = commits.getOrDefault(group.id(), group.commits());
             if (!later.equals(group.commits())) {
                 changed.add(group.withCommits(later));

@@ -121,7 +121,7 @@ public final class OffsetsCsv {
         Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         try (CsvReader reader = CsvReader.open(file, false, why -> invalidFile(file, why))) {
-            var header = reader.start(3).stream()
+            var header = reader.detectSeparatorAndPeek(3).stream()
                     .filter(row -> OffsetColumns.ofHeader(row).isPresent())
                     .findFirst();
             int headerLine = header.map(CsvReader.Line::number).orElse(0);

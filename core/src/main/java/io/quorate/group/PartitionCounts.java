@@ -36,7 +36,7 @@ record PartitionCounts(Map<String, Integer> counts, List<Gap> gaps) {
     }
 
     /** The partitions of the same topics that are not among these. */
-    Set<TopicPartition> besides(Set<TopicPartition> partitions) {
+    Set<TopicPartition> otherPartitionsOfSameTopics(Set<TopicPartition> partitions) {
         Map<String, BitSet> known = new HashMap<>();
         for (TopicPartition partition : partitions) {
             BitSet has = known.computeIfAbsent(partition.topic(), any -> new BitSet());

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResetDecision {
     private final ResetRequest request;
-    private final SeenForReset observed;
+    private final ResetObservation observed;
     private final boolean inFuture;
     private final boolean anyPartitionHasRecordSinceTime;
     /** For a share group, how many offsets after its start offset it has acknowledged in each partition. */
@@ -30,7 +30,7 @@ final class ResetDecision {
     private final List<OffsetChange> changes = new ArrayList<>();
     private final List<ResetProblem> problems = new ArrayList<>();
 
-    private ResetDecision(ResetRequest request, SeenForReset observed, boolean inFuture) {
+    private ResetDecision(ResetRequest request, ResetObservation observed, boolean inFuture) {
         this.inFuture = inFuture;
         this.anyPartitionHasRecordSinceTime = observed.atTime().values().stream()
                 .filter(found -> found.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
@@ -39,7 +39,7 @@ final class ResetDecision {
         this.observed = observed;
     }
 
-    static ResetPlan of(ResetRequest request, SeenForReset observed, Instant now) {
+    static ResetPlan plan(ResetRequest request, ResetObservation observed, Instant now) {
         boolean inFuture = (request.target() instanceof ResetTarget.Timestamp at
                         && at.time().isAfter(now))
                 || (request.target() instanceof ResetTarget.Ago ago && ago.ago().isNegative());
@@ -59,14 +59,14 @@ final class ResetDecision {
             observed.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::planPartition);
         }
         return new ResetPlan(
-                request.withDone(decision.acknowledged),
+                request.withAcknowledged(decision.acknowledged),
                 decision.changes,
                 decision.problems,
                 ResetNotes.of(request, observed, decision.acknowledged, decision.changes));
     }
 
     private String whyNothingIsSelected() {
-        if (request.selects()) {
+        if (request.hasExplicitSelection()) {
             return "the request selects no topic and no partition";
         }
         return request.target() instanceof ResetTarget.Offsets
@@ -79,7 +79,7 @@ final class ResetDecision {
      * Returns why a plan may no longer be applied: the group is missing or has members, its position has changed, a target is outside its
      * log, or one of these facts cannot be read.
      */
-    static List<ResetProblem> since(ResetPlan plan, SeenForReset observed) {
+    static List<ResetProblem> problemsSincePlanning(ResetPlan plan, ResetObservation observed) {
         ResetDecision decision = new ResetDecision(plan.request(), observed, false);
         decision.addGroupProblems();
         Map<TopicPartition, Long> commits = observed.commits().orElse(Map.of());
@@ -92,7 +92,7 @@ final class ResetDecision {
         }
         for (OffsetChange change : plan.changes()) {
             OptionalLong now = optionalOffset(commits.get(change.partition()));
-            OptionalLong planned = plan.request().stored(change);
+            OptionalLong planned = plan.request().commitAtPlanning(change);
             if (!now.equals(planned)) {
                 decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
@@ -103,9 +103,9 @@ final class ResetDecision {
             if (decision.skipsRangeCheck(change.partition(), planned, change.to())) {
                 continue;
             }
-            Optional<SeenForReset.Range> log = decision.rangeOrAddProblem(change.partition());
+            Optional<ResetObservation.Range> log = decision.rangeOrAddProblem(change.partition());
             if (now.equals(planned)
-                    && log.filter(range -> range.done() > plan.request().done(change.partition()))
+                    && log.filter(range -> range.acknowledged() > plan.request().acknowledged(change.partition()))
                             .isPresent()) {
                 decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
@@ -133,12 +133,12 @@ final class ResetDecision {
 
     private void addGroupProblems() {
         String subject = "group " + request.groupId();
-        Observed<Optional<SeenForReset.Standing>> group = observed.group();
+        Observed<Optional<ResetObservation.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
             addProblem(ResetProblem.Kind.UNREADABLE, subject, group.gaps().get(0).describe());
             return;
         }
-        Optional<SeenForReset.Standing> standing = group.value().get();
+        Optional<ResetObservation.Standing> standing = group.value().get();
         if (standing.isEmpty()) {
             if (!request.mayCreate()) {
                 addProblem(
@@ -160,8 +160,8 @@ final class ResetDecision {
         }
     }
 
-    private Optional<SeenForReset.Range> rangeOrAddProblem(TopicPartition partition) {
-        Observed<SeenForReset.Range> log = observed.logs().get(partition);
+    private Optional<ResetObservation.Range> rangeOrAddProblem(TopicPartition partition) {
+        Observed<ResetObservation.Range> log = observed.logs().get(partition);
         if (log == null || log.value().isEmpty()) {
             addProblem(
                     ResetProblem.Kind.UNREADABLE,
@@ -192,7 +192,7 @@ final class ResetDecision {
      * Also, the request must allow unchecked offsets, or the commit must stay as it is.
      */
     private boolean skipsRangeCheck(TopicPartition partition, OptionalLong from, long to) {
-        Observed<SeenForReset.Range> log = observed.logs().get(partition);
+        Observed<ResetObservation.Range> log = observed.logs().get(partition);
         return log != null
                 && log.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
                 && to >= 0
@@ -218,16 +218,16 @@ final class ResetDecision {
                 .ifPresent(wanted -> addChangeOrRangeProblem(partition, from, wanted, range)));
     }
 
-    private void addChangeOrRangeProblem(TopicPartition partition, OptionalLong from, long wanted, SeenForReset.Range range) {
+    private void addChangeOrRangeProblem(TopicPartition partition, OptionalLong from, long wanted, ResetObservation.Range range) {
         boolean refuses = request.outOfRange() == ResetRequest.OutOfRange.REFUSE;
         long to = refuses && keepsCurrentCommit(from, wanted) ? wanted : Math.max(range.start(), Math.min(wanted, range.end()));
         if (to != wanted && refuses) {
             addOutOfRangeProblem(partition, wanted, range);
         } else {
-            if (range.done() > 0) {
-                acknowledged.put(partition, range.done());
+            if (range.acknowledged() > 0) {
+                acknowledged.put(partition, range.acknowledged());
             }
-            OptionalLong reached = from.isPresent() ? OptionalLong.of(from.getAsLong() + range.done()) : from;
+            OptionalLong reached = from.isPresent() ? OptionalLong.of(from.getAsLong() + range.acknowledged()) : from;
             changes.add(new OffsetChange(partition, reached, to, range.start(), range.end()));
         }
     }
@@ -241,7 +241,7 @@ final class ResetDecision {
                 && (request.target() instanceof ResetTarget.Current || request.target() instanceof ResetTarget.Offsets);
     }
 
-    private void addOutOfRangeProblem(TopicPartition partition, long wanted, SeenForReset.Range range) {
+    private void addOutOfRangeProblem(TopicPartition partition, long wanted, ResetObservation.Range range) {
         addProblem(
                 ResetProblem.Kind.OUT_OF_RANGE,
                 partition.toString(),
@@ -250,7 +250,7 @@ final class ResetDecision {
     }
 
     /** Returns the offset that the target asks for, which may be outside the log. If there is none, adds a problem and returns empty. */
-    private Optional<Long> resolveTarget(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
+    private Optional<Long> resolveTarget(TopicPartition partition, OptionalLong from, ResetObservation.Range range) {
         ResetTarget target = request.target();
         if (target instanceof ResetTarget.Earliest) {
             return Optional.of(range.start());
@@ -294,7 +294,7 @@ final class ResetDecision {
         return Optional.of(wanted);
     }
 
-    private Optional<Long> resolveTime(TopicPartition partition, OptionalLong from, SeenForReset.Range range) {
+    private Optional<Long> resolveTime(TopicPartition partition, OptionalLong from, ResetObservation.Range range) {
         Observed<Long> found = observed.atTime().get(partition);
         if (found == null || found.value().isEmpty()) {
             addProblem(
@@ -325,7 +325,7 @@ final class ResetDecision {
         }
         // A quiet partition is normal, so a past time is accepted if another partition has a record that new, or if no
         // unread record is skipped. Otherwise the time is more likely a mistake.
-        boolean skips = from.orElse(range.start()) + range.done() < range.end();
+        boolean skips = from.orElse(range.start()) + range.acknowledged() < range.end();
         if (!inFuture && (!skips || anyPartitionHasRecordSinceTime)) {
             return Optional.of(range.end());
         }

@@ -28,7 +28,7 @@ final class ResetNotes {
     }
 
     static List<String> of(
-            ResetRequest request, SeenForReset observed, Map<TopicPartition, Long> acknowledged, List<OffsetChange> changes) {
+            ResetRequest request, ResetObservation observed, Map<TopicPartition, Long> acknowledged, List<OffsetChange> changes) {
         List<String> notes = new ArrayList<>();
         if (observed.commits().value().isPresent()) {
             observed.commits().gaps().forEach(gap -> notes.add(HIDDEN + gap.describe()));
@@ -59,7 +59,7 @@ final class ResetNotes {
         joinMatching(acknowledged.keySet(), partition -> true)
                 .ifPresent(names -> notes.add("the group has acknowledged records after its stored start offset in "
                         + names + ". Kafka reports how many, not which, so they are counted as if they came first"));
-        Optional<SeenForReset.Standing> standing = observed.group().value().flatMap(found -> found);
+        Optional<ResetObservation.Standing> standing = observed.group().value().flatMap(found -> found);
         // Compare by name, because older clients lack the constant.
         if (standing.filter(found -> found.type().name().equals("STREAMS")).isPresent()) {
             notes.add(

@@ -19,7 +19,7 @@ final class ResetOrigin {
         if (plans.isEmpty()) {
             return plan -> Observed.present(PlanOrigin.UNKNOWN);
         }
-        return PlanOrigin.ask(calls, topics(plans)).compose(plan -> topics(List.of(plan)));
+        return PlanOrigin.requestForSubsets(calls, topics(plans)).compose(plan -> topics(List.of(plan)));
     }
 
     private static Set<String> topics(List<ResetPlan> plans) {

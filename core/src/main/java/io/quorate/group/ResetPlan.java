@@ -92,8 +92,8 @@ public record ResetPlan(
 
     Approval approval() {
         return new Approval()
-                .terms(request.mayCreate() ? List.of("createGroup") : List.of())
-                .terms(request.allowsUnchecked() ? List.of("allowUncheckedOffsets") : List.of());
+                .addTerms(request.mayCreate() ? List.of("createGroup") : List.of())
+                .addTerms(request.allowsUnchecked() ? List.of("allowUncheckedOffsets") : List.of());
     }
 
     /** Whether the only problem is that the group has members, so that the plan can be applied once they have stopped. */
@@ -105,9 +105,9 @@ public record ResetPlan(
     public SortedMap<String, String> facts() {
         PlanFacts facts = request.origin()
                 .orElse(PlanOrigin.UNKNOWN)
-                .facts(StoredReset.KIND)
+                .newPlanFacts(StoredReset.KIND)
                 .put("group", request.groupId());
-        changes.forEach(change -> facts.change("offset in " + change.partition(), change.from(), change.to()));
+        changes.forEach(change -> facts.putChange("offset in " + change.partition(), change.from(), change.to()));
         return facts.toMap();
     }
 }

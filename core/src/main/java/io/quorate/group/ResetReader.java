@@ -9,7 +9,7 @@ import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -38,7 +38,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads what {@link ResetDecision} needs to plan an offset reset or to check it again: the group's state, its committed offsets, and the
- * ranges of the logs. {@link GroupChanges} and {@link OneGroup} also read committed offsets through it.
+ * ranges of the logs. {@link GroupChanges} and {@link SingleGroupReader} also read committed offsets through it.
  */
 final class ResetReader {
     private final AdminCalls calls;
@@ -50,7 +50,7 @@ final class ResetReader {
     }
 
     /** Reads all commits before the logs, so that no commit is beyond a log end. What the groups share is read once. */
-    Function<ResetRequest, SeenForReset> read(List<ResetRequest> requests, PrecedingRecords preceding) {
+    Function<ResetRequest, ResetObservation> read(List<ResetRequest> requests, PrecedingRecords preceding) {
         Set<String> ids = requests.stream().map(ResetRequest::groupId).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(ids);
         var positions = readPositions(listed, ids);
@@ -59,14 +59,14 @@ final class ResetReader {
         requests.forEach(request -> toReset.put(
                 request.groupId(),
                 partitionsToReset(leaders, request, offsets(entryFor(positions, request)).orElse(Map.of()))));
-        LogEnds ends = readLogsAndSettlePositions(leaders, listed, positions, toReset);
+        LogRanges ends = readLogsAndSettlePositions(leaders, listed, positions, toReset);
         Map<String, Observed<GroupDescription>> described =
                 new DescribedGroups(calls).read(listed.orElse(Map.of()).values());
         // A reset of all commits misses those in topics that the principal may not describe.
         Predicate<ResetRequest> takesAll =
-                request -> !request.selects() && entryFor(positions, request).value().isPresent();
+                request -> !request.hasExplicitSelection() && entryFor(positions, request).value().isPresent();
         List<Gap> hidden = requests.stream().anyMatch(takesAll)
-                ? new Visibility(calls).topics().or(this::hiddenTopics).stream().toList()
+                ? new ListingVisibility(calls).findHiddenTopicsGap().or(this::hiddenTopics).stream().toList()
                 : List.of();
         Map<ResetTarget, Map<TopicPartition, Observed<Long>>> atTime = new HashMap<>();
         requests.stream()
@@ -85,7 +85,7 @@ final class ResetReader {
             Map<TopicPartition, Observed<Long>> times = entryFor(toReset, request).stream()
                     .filter(ofTarget::containsKey)
                     .collect(Collectors.toMap(one -> one, ofTarget::get));
-            return new SeenForReset(
+            return new ResetObservation(
                     standing(request.groupId(), listed, described, commits.gaps()),
                     takesAll.test(request) ? Observed.of(commits.orElse(Map.of()), hidden) : commits,
                     logs,
@@ -102,13 +102,13 @@ final class ResetReader {
      * Reads the ranges of the logs. If a group's commit is below a log start, the group may have committed and purged the log between the
      * two reads. Its entry in {@code positions} is then replaced by a new read, and the log ends are read again.
      */
-    private LogEnds readLogsAndSettlePositions(
+    private LogRanges readLogsAndSettlePositions(
             LeaderCalls leaders,
             Observed<Map<String, ListedGroup>> listed,
             Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions,
             Map<String, Set<TopicPartition>> toReset) {
         Set<TopicPartition> all = toReset.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
-        LogEnds ends = LogEnds.ask(leaders, all);
+        LogRanges ends = LogRanges.ask(leaders, all);
         Map<String, ListedGroup> behind = new HashMap<>();
         positions.forEach((id, found) -> offsets(found).orElse(Map.of()).forEach((partition, commit) -> {
             if (toReset.getOrDefault(id, Set.of()).contains(partition)
@@ -128,7 +128,7 @@ final class ResetReader {
      * Reads the logs and the groups' types at once. The returned function reads a group's commits and then its members, so call it right
      * before that group's write.
      */
-    Function<ResetPlan, SeenForReset> readAgain(List<ResetPlan> plans) {
+    Function<ResetPlan, ResetObservation> readAgain(List<ResetPlan> plans) {
         var shared = ranges(plans);
         Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed =
@@ -142,7 +142,7 @@ final class ResetReader {
             logs.keySet().retainAll(partitions(List.of(plan)));
             var positions = entryFor(readPositions(listed, Set.of(id)), plan.request());
             addAcknowledgedCounts(positions, logs);
-            return new SeenForReset(rereadStanding(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
+            return new ResetObservation(rereadStanding(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
         };
     }
 
@@ -150,7 +150,7 @@ final class ResetReader {
      * Describes the group as the type that it had earlier. Unless that finds a live group or its coordinator is unreachable, the group is
      * looked up again, because it may have been created or have changed its type.
      */
-    private Observed<Optional<SeenForReset.Standing>> rereadStanding(
+    private Observed<Optional<ResetObservation.Standing>> rereadStanding(
             String id, Observed<Map<String, ListedGroup>> earlier, List<Gap> commitGaps) {
         DescribedGroups groups = new DescribedGroups(calls);
         var described =
@@ -172,28 +172,28 @@ final class ResetReader {
      */
     private static void addAcknowledgedCounts(
             Observed<Map<TopicPartition, GroupCommits.Commit>> positions,
-            Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
+            Map<TopicPartition, Observed<ResetObservation.Range>> logs) {
         positions.orElse(Map.of()).forEach((partition, position) -> {
             if (position.commit().isPresent()
                     && position.lag().isPresent()
-                    && logs.get(partition) instanceof Observed.Present<SeenForReset.Range> log) {
-                SeenForReset.Range range = log.content();
+                    && logs.get(partition) instanceof Observed.Present<ResetObservation.Range> log) {
+                ResetObservation.Range range = log.content();
                 long acknowledged = range.end()
                         - position.commit().get().offset()
                         - Math.max(0, position.lag().getAsLong());
                 logs.put(
                         partition,
-                        Observed.present(new SeenForReset.Range(range.start(), range.end(), Math.max(0, acknowledged))));
+                        Observed.present(new ResetObservation.Range(range.start(), range.end(), Math.max(0, acknowledged))));
             }
         });
     }
 
     /**
-     * Detects hidden topics that {@link Visibility#topics} misses with its probe of an unused name, such as a topic with its own DENY ACL.
+     * Detects hidden topics that {@link ListingVisibility#findHiddenTopicsGap} misses with its probe of an unused name, such as a topic with its own DENY ACL.
      * This is expensive, because it reads all topics and their ACLs.
      */
     private Optional<Gap> hiddenTopics() {
-        if (!new Visibility(calls.briefly()).mayFindHiddenTopics()) {
+        if (!new ListingVisibility(calls.briefly()).mayFindHiddenTopics()) {
             return Optional.empty();
         }
         try {
@@ -215,12 +215,12 @@ final class ResetReader {
      * selects topics or partitions itself.
      */
     private Set<TopicPartition> partitionsLeftOut(LeaderCalls leaders, ResetRequest request, Set<TopicPartition> toReset) {
-        if (request.selects()) {
+        if (request.hasExplicitSelection()) {
             return Set.of();
         }
         Set<String> topics = toReset.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         return PartitionCounts.ask(leaders, topics, topic -> OptionalInt.empty())
-                .besides(toReset);
+                .otherPartitionsOfSameTopics(toReset);
     }
 
     private Set<TopicPartition> partitionsToReset(LeaderCalls leaders, ResetRequest request, Map<TopicPartition, Long> commits) {
@@ -232,7 +232,7 @@ final class ResetReader {
                 IntStream.range(0, counts.getOrDefault(topic, 0))
                         .forEach(index -> toReset.add(new TopicPartition(topic, index)));
             }
-        } else if (!request.selects()) {
+        } else if (!request.hasExplicitSelection()) {
             toReset.addAll(
                     request.target() instanceof ResetTarget.Offsets each
                             ? each.offsets().keySet()
@@ -248,14 +248,14 @@ final class ResetReader {
                 .collect(Collectors.toSet());
     }
 
-    private SortedMap<TopicPartition, Observed<SeenForReset.Range>> ranges(List<ResetPlan> plans) {
+    private SortedMap<TopicPartition, Observed<ResetObservation.Range>> ranges(List<ResetPlan> plans) {
         Set<TopicPartition> partitions = partitions(plans);
-        return ranges(LogEnds.ask(calls.leaders(List.of()), partitions), partitions);
+        return ranges(LogRanges.ask(calls.leaders(List.of()), partitions), partitions);
     }
 
-    private static SortedMap<TopicPartition, Observed<SeenForReset.Range>> ranges(
-            LogEnds ends, Set<TopicPartition> partitions) {
-        SortedMap<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
+    private static SortedMap<TopicPartition, Observed<ResetObservation.Range>> ranges(
+            LogRanges ends, Set<TopicPartition> partitions) {
+        SortedMap<TopicPartition, Observed<ResetObservation.Range>> logs = new TreeMap<>(ByPartition.ORDER);
         partitions.forEach(partition -> logs.put(partition, ends.range(partition)));
         return logs;
     }
@@ -265,10 +265,10 @@ final class ResetReader {
         Optional<Instant> instant = target instanceof ResetTarget.Timestamp at
                 ? Optional.of(at.time())
                 : target instanceof ResetTarget.Ago ago
-                        ? Optional.of(RecordTime.before(time.now(), ago.ago()))
+                        ? Optional.of(RecordTime.clampedMinus(time.now(), ago.ago()))
                         : Optional.empty();
         return instant.map(then ->
-                        leaders.firstNotOlder(partitions, any -> RecordTime.millis(then), preceding::timestamps))
+                        leaders.findFirstOffsetsNotOlderThan(partitions, any -> RecordTime.clampedMillis(then), preceding::timestamps))
                 .orElse(Map.of());
     }
 
@@ -279,7 +279,7 @@ final class ResetReader {
      * denied. So an unlisted group counts as missing only if neither that request nor the listing has a gap, other than an unsupported
      * feature.
      */
-    private static Observed<Optional<SeenForReset.Standing>> standing(
+    private static Observed<Optional<ResetObservation.Standing>> standing(
             String groupId,
             Observed<Map<String, ListedGroup>> listed,
             Map<String, Observed<GroupDescription>> descriptions,
@@ -289,7 +289,7 @@ final class ResetReader {
             return Stream.concat(commitGaps.stream(), listed.gaps().stream())
                     .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
                     .findFirst()
-                    .<Observed<Optional<SeenForReset.Standing>>>map(Observed::unavailable)
+                    .<Observed<Optional<ResetObservation.Standing>>>map(Observed::unavailable)
                     .orElseGet(() -> Observed.present(Optional.empty()));
         }
         Observed<GroupDescription> described = descriptions.getOrDefault(
@@ -298,7 +298,7 @@ final class ResetReader {
                         new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response")));
         return described
                 .value()
-                .map(one -> Observed.present(Optional.of(new SeenForReset.Standing(
+                .map(one -> Observed.present(Optional.of(new ResetObservation.Standing(
                         one.type(), one.phase(), one.members().size(), group.protocol()))))
                 // The description can fail, for example on an unparsable assignment. If the listing shows an active
                 // group, that is enough to refuse the reset.
@@ -306,7 +306,7 @@ final class ResetReader {
                                 && group.phase() != GroupPhase.EMPTY
                                 && group.phase() != GroupPhase.DEAD
                         ? Observed.present(Optional.of(
-                                new SeenForReset.Standing(group.type(), group.phase(), -1, group.protocol())))
+                                new ResetObservation.Standing(group.type(), group.phase(), -1, group.protocol())))
                         : Observed.unavailable(described.gaps().get(0)));
     }
 
@@ -322,7 +322,7 @@ final class ResetReader {
                 .getOrDefault(groupId, new ListedGroup(groupId, GroupType.CLASSIC, "", GroupPhase.DEAD));
     }
 
-    Observed<Map<TopicPartition, Long>> commits(String groupId) {
+    Observed<Map<TopicPartition, Long>> readCommits(String groupId) {
         return offsets(Objects.requireNonNull(readPositions(new GroupListings(calls).find(groupId), Set.of(groupId))
                 .get(groupId)));
     }
@@ -334,7 +334,7 @@ final class ResetReader {
         for (String id : ids) {
             ListedGroup group = listed(listed, id);
             Optional<KafkaException> offline =
-                    group.phase() == GroupPhase.DEAD ? calls.groups().offlineCoordinator(id) : Optional.empty();
+                    group.phase() == GroupPhase.DEAD ? calls.groups().errorIfCoordinatorOffline(id) : Optional.empty();
             offline.ifPresentOrElse(
                     error -> positions.put(id, Observed.unavailable(AdminErrors.gap("offsets of group " + id, error))),
                     () -> reachable.put(id, group));

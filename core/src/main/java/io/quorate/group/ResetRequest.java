@@ -104,18 +104,18 @@ public final class ResetRequest {
     }
 
     /** Whether topics or partitions were set, even to none. */
-    boolean selects() {
+    boolean hasExplicitSelection() {
         return selects;
     }
 
-    long done(TopicPartition partition) {
+    long acknowledged(TopicPartition partition) {
         return acknowledged.getOrDefault(partition, 0L);
     }
 
     /** The commit that the brokers had stored when a change was planned. */
-    OptionalLong stored(OffsetChange change) {
+    OptionalLong commitAtPlanning(OffsetChange change) {
         return change.from().isPresent()
-                ? OptionalLong.of(change.from().getAsLong() - done(change.partition()))
+                ? OptionalLong.of(change.from().getAsLong() - acknowledged(change.partition()))
                 : change.from();
     }
 
@@ -123,7 +123,7 @@ public final class ResetRequest {
         return new ResetRequest(copy(), plannedFor, acknowledged);
     }
 
-    ResetRequest withDone(Map<TopicPartition, Long> offsets) {
+    ResetRequest withAcknowledged(Map<TopicPartition, Long> offsets) {
         return new ResetRequest(copy(), origin, offsets);
     }
 

@@ -46,9 +46,9 @@ final class ResetRun {
         if (requests.isEmpty()) {
             return List.of();
         }
-        Function<ResetRequest, SeenForReset> observations = resets.read(requests, preceding);
+        Function<ResetRequest, ResetObservation> observations = resets.read(requests, preceding);
         List<ResetPlan> plans = requests.stream()
-                .map(request -> ResetDecision.of(request, observations.apply(request), time.now()))
+                .map(request -> ResetDecision.plan(request, observations.apply(request), time.now()))
                 .toList();
         var origins = ResetOrigin.read(
                 calls, plans.stream().filter(ResetRun::needsOrigin).toList());
@@ -71,7 +71,7 @@ final class ResetRun {
 
     List<ResetPlan> planAll(ResetTarget target) {
         Observed<Map<String, ListedGroup>> listed =
-                GroupReader.list(calls, id -> true, false, calls.leaders(List.of()));
+                GroupReader.listConsumingGroups(calls, id -> true, false, calls.leaders(List.of()));
         List<ResetPlan> plans = new ArrayList<>(plan(listed.orElse(Map.of()).keySet().stream()
                 .map(groupId -> ResetRequest.builder(groupId, target).build())
                 .toList()));
@@ -127,10 +127,10 @@ final class ResetRun {
         return results;
     }
 
-    private ResetResult apply(ResetPlan plan, SeenForReset now) {
+    private ResetResult apply(ResetPlan plan, ResetObservation now) {
         ResetPlan current =
                 StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
-        List<ResetProblem> problems = ResetDecision.since(current, now);
+        List<ResetProblem> problems = ResetDecision.problemsSincePlanning(current, now);
         return problems.isEmpty() && !current.changes().isEmpty()
                 ? write(current, now.isShare())
                 : new ResetResult(current, List.of(), problems);
@@ -140,7 +140,7 @@ final class ResetRun {
         String group = plan.request().groupId();
         Map<OffsetChange, KafkaException> failures = AdminCalls.writeAndRecheck(
                 plan.changes(),
-                changes -> AdminCalls.byKey(
+                changes -> AdminCalls.failuresByStep(
                         changes,
                         OffsetChange::partition,
                         share
@@ -156,12 +156,12 @@ final class ResetRun {
                                                         .collect(Collectors.toMap(
                                                                 OffsetChange::partition,
                                                                 change -> new OffsetAndMetadata(change.to()))))),
-                changes -> GroupChanges.recheck(resets.commits(group), (commits, change) -> {
+                changes -> GroupChanges.recheck(resets.readCommits(group), (commits, change) -> {
                     long now = commits.getOrDefault(change.partition(), -1L);
-                    boolean unchanged = now == plan.request().stored(change).orElse(-1);
+                    boolean unchanged = now == plan.request().commitAtPlanning(change).orElse(-1);
                     // The start offset does not show whether a share group has forgotten its acknowledgements.
-                    boolean unproven = unchanged && plan.request().done(change.partition()) > 0;
-                    return Recheck.of(now == change.to() && !unproven, unchanged);
+                    boolean unproven = unchanged && plan.request().acknowledged(change.partition()) > 0;
+                    return Recheck.fromAppliedOrUnchanged(now == change.to() && !unproven, unchanged);
                 }));
         List<ResetProblem> problems = new ArrayList<>();
         failures.forEach((change, error) -> problems.add(new ResetProblem(

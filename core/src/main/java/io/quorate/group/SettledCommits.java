@@ -41,7 +41,7 @@ final class SettledCommits {
 
     /** A commit whose transaction does not end in time is marked as {@linkplain Commit#pending pending}. */
     static Map<String, Observed<Map<TopicPartition, Commit>>> read(
-            AdminCalls calls, Map<String, ListedGroup> groups, Function<String, LogEnds> logs) {
+            AdminCalls calls, Map<String, ListedGroup> groups, Function<String, LogRanges> logs) {
         SettledCommits reading = new SettledCommits(calls, groups);
         new GroupCommits(calls).ask(groups).forEach((id, reply) -> reading.add(id, reply.get(), logs.apply(id)));
         if (!reading.doubtful.isEmpty()) {
@@ -50,7 +50,7 @@ final class SettledCommits {
         return reading.commits;
     }
 
-    private void add(String id, Observed<Map<TopicPartition, Commit>> found, LogEnds logs) {
+    private void add(String id, Observed<Map<TopicPartition, Commit>> found, LogRanges logs) {
         commits.put(id, found.map(HashMap::new));
         if (!GroupCommits.isShare(requireNonNull(groups.get(id)))) {
             found.orElse(Map.of()).forEach((partition, one) -> {

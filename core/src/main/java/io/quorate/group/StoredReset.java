@@ -5,7 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.PlanOrigin;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,8 +33,8 @@ final class StoredReset {
                 ? request.awaitsStop()
                 : plan.needsOnlyAStop() && request.origin().isPresent();
         return plan.approval()
-                .write(PlanFacts.json(plan.isExecutable(), plan.facts())
-                        .put("format", StoredJson.FORMAT)
+                .writeTicket(PlanFacts.beginJson(plan.isExecutable(), plan.facts())
+                        .put("format", StoredPlanJson.FORMAT)
                         .put("clusterId", origin.clusterId())
                         .put("topicIds", origin.topicIds())
                         .put("groupId", request.groupId())
@@ -43,27 +43,27 @@ final class StoredReset {
                         .put("namesPartitions", !request.partitions().isEmpty())
                         .put("createGroup", request.mayCreate())
                         .put("allowUncheckedOffsets", request.allowsUnchecked())
-                        .put("changes", JsonParts.each(plan.changes(), change -> GroupJson.change(change)
+                        .put("changes", JsonParts.array(plan.changes(), change -> GroupJson.change(change)
                                 .put(
                                         "acknowledged",
-                                        Optional.of(request.done(change.partition()))
+                                        Optional.of(request.acknowledged(change.partition()))
                                                 .filter(count -> count > 0))))
-                        .put("problems", JsonParts.each(plan.problems(), GroupJson::problem))
+                        .put("problems", JsonParts.array(plan.problems(), GroupJson::problem))
                         .put("notes", plan.notes())
                         .put("text", plan.describe()));
     }
 
-    static ResetPlan read(StoredJson json) {
+    static ResetPlan read(StoredPlanJson json) {
         Map<TopicPartition, Long> targets = new HashMap<>();
         Map<TopicPartition, Long> acknowledged = new HashMap<>();
         List<OffsetChange> changes = json.list("changes", OffsetChange.class, found -> {
-            TopicPartition partition = StoredJson.partition(found);
+            TopicPartition partition = StoredPlanJson.toPartition(found);
             long to = found.get("to").number();
             targets.put(partition, to);
             found.optional("acknowledged", JsonTree::number).ifPresent(count -> acknowledged.put(partition, count));
             return new OffsetChange(
                     partition,
-                    StoredJson.offset(found.get("from")),
+                    StoredPlanJson.toOptionalOffset(found.get("from")),
                     to,
                     found.get("logStart").number(),
                     found.get("logEnd").number());
@@ -77,17 +77,17 @@ final class StoredReset {
         if (Boolean.TRUE.equals(json.get("namesPartitions").value())) {
             request.partitions(targets.keySet());
         }
-        if (json.flag("createGroup")) {
+        if (json.booleanField("createGroup")) {
             request.createGroup();
         }
-        if (json.flag("allowUncheckedOffsets")) {
+        if (json.booleanField("allowUncheckedOffsets")) {
             request.allowUncheckedOffsets();
         }
         PlanOrigin origin = new PlanOrigin(json.get("clusterId").text(), json.topicIds());
         return new ResetPlan(
                 (json.awaitsStop() ? request.build().awaitingStop() : request.build())
                         .withOrigin(Optional.of(origin))
-                        .withDone(acknowledged),
+                        .withAcknowledged(acknowledged),
                 changes,
                 List.of(),
                 json.get("notes").list(JsonTree::text));
@@ -99,7 +99,7 @@ final class StoredReset {
     }
 
     /** Raises the targets that retention has passed to the start of the log, if the request allows that. It skips only deleted records. */
-    static ResetPlan afterRetention(ResetPlan plan, SeenForReset observed) {
+    static ResetPlan afterRetention(ResetPlan plan, ResetObservation observed) {
         if (!followsLogStart(plan.request())) {
             return plan;
         }
@@ -115,7 +115,7 @@ final class StoredReset {
     }
 
     /** Adjusts a plan that was stored while its group had members, so that each change starts at the offset where the group has stopped. */
-    static ResetPlan afterStop(ResetPlan plan, SeenForReset observed) {
+    static ResetPlan afterStop(ResetPlan plan, ResetObservation observed) {
         boolean rewinds = plan.changes().stream().anyMatch(change -> change.readAgain() > 0);
         boolean skips = plan.changes().stream().anyMatch(change -> change.skipped() > 0);
         List<OffsetChange> changes = new ArrayList<>();
@@ -124,15 +124,15 @@ final class StoredReset {
         for (OffsetChange change : plan.changes()) {
             TopicPartition partition = change.partition();
             long commit = observed.commits().orElse(Map.of()).getOrDefault(partition, -1L);
-            Optional<SeenForReset.Range> log =
+            Optional<ResetObservation.Range> log =
                     Optional.ofNullable(observed.logs().get(partition)).flatMap(Observed::value);
-            long acknowledgedNow = log.map(SeenForReset.Range::done).orElse(0L);
+            long acknowledgedNow = log.map(ResetObservation.Range::acknowledged).orElse(0L);
             boolean passed = !rewinds && commit + acknowledgedNow > change.to();
-            if (commit < plan.request().stored(change).orElse(0) || (passed && !skips)) {
+            if (commit < plan.request().commitAtPlanning(change).orElse(0) || (passed && !skips)) {
                 // Keep the change as planned, so that the check before the write refuses it if the commit has moved:
                 // either the commit went back, or a plan that showed no effect would now rewind the group.
                 changes.add(change);
-                acknowledged.put(partition, plan.request().done(partition));
+                acknowledged.put(partition, plan.request().acknowledged(partition));
             } else if (passed) {
                 // The plan only skips records, and the group is already past the target: do not rewind it.
                 notes.add(partition + " stays at " + commit + ": the group has read past " + change.to());
@@ -142,7 +142,7 @@ final class StoredReset {
                         OptionalLong.of(commit + acknowledgedNow),
                         change.to(),
                         change.logStart(),
-                        log.map(SeenForReset.Range::end).orElse(change.logEnd())));
+                        log.map(ResetObservation.Range::end).orElse(change.logEnd())));
                 acknowledged.put(partition, acknowledgedNow);
             }
         }
@@ -156,6 +156,6 @@ final class StoredReset {
                 }
             });
         }
-        return new ResetPlan(plan.request().withDone(acknowledged), changes, List.of(), notes);
+        return new ResetPlan(plan.request().withAcknowledged(acknowledged), changes, List.of(), notes);
     }
 }

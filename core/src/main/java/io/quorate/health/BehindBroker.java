@@ -33,7 +33,7 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
                 "has just restarted and is catching up",
                 "Wait until the broker has caught up before restarting another."),
         /** A log dir of the broker failed. */
-        LOG_DIR_FAILED("has a failed log dir", DiskRemedies.FAILED),
+        LOG_DIR_FAILED("has a failed log dir", DiskRemedies.FAILED_LOG_DIR),
         /** A log dir of the broker is almost full. */
         LOG_DIR_FULL("has a log dir that is almost full", DiskRemedies.FREE_SPACE),
         /** A replication throttle is set for the replica or for its leader. */

@@ -58,7 +58,7 @@ final class BehindTally {
                 if (adding != null) {
                     tally.causes.add(BehindBroker.Cause.REASSIGNMENT);
                 }
-                if (throttles.holdBack(topic.name(), index, topic.leader(index), nodeId)) {
+                if (throttles.limitsFollower(topic.name(), index, topic.leader(index), nodeId)) {
                     tally.causes.add(BehindBroker.Cause.THROTTLED);
                 }
                 found = true;
@@ -115,7 +115,7 @@ final class BehindTally {
         return new BehindBroker(
                 nodeId,
                 tally.partitions,
-                HealthMemory.lasting(since.memory().behindSince(), nodeId, since.now()),
+                HealthMemory.durationSince(since.memory().behindSince(), nodeId, since.now()),
                 tally.missingBytes,
                 causes);
     }

@@ -2,7 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.internal.DiskRemedies;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.List;
@@ -98,7 +98,7 @@ public sealed interface BrokerFinding extends HealthFinding
             return (restarting
                             ? "If a restart is in progress, wait for it and restart no other broker; otherwise start"
                             : "Start")
-                    + " the brokers. " + DiskRemedies.BEFORE_START + " " + LostBroker.REMOVE;
+                    + " the brokers. " + DiskRemedies.BEFORE_START + " " + LostNodeRemedies.REMOVE_BROKER;
         }
     }
 
@@ -127,7 +127,7 @@ public sealed interface BrokerFinding extends HealthFinding
 
         @Override
         public String what() {
-            return Few.counted(brokers, "broker is", "brokers are") + " listed as online but "
+            return FindingPhrases.countWithExamples(brokers, "broker is", "brokers are") + " listed as online but "
                     + Text.plural(brokers.size(), "has", "have") + " not caught up with the metadata log for up to "
                     + Text.duration(longest) + ".";
         }
@@ -145,7 +145,7 @@ public sealed interface BrokerFinding extends HealthFinding
         @Override
         public String remedy() {
             return "Check whether the process is running, hung (SIGSTOP, a full garbage collection, a failed disk)"
-                    + " or disconnected from the controllers; restart it if it is hung. " + LostBroker.REMOVE;
+                    + " or disconnected from the controllers; restart it if it is hung. " + LostNodeRemedies.REMOVE_BROKER;
         }
     }
 
@@ -174,7 +174,7 @@ public sealed interface BrokerFinding extends HealthFinding
 
         @Override
         public String what() {
-            return Few.counted(brokers, "broker has", "brokers have") + " been fenced for more than "
+            return FindingPhrases.countWithExamples(brokers, "broker has", "brokers have") + " been fenced for more than "
                     + Text.duration(after) + " and " + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";
         }
 

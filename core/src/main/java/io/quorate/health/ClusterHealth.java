@@ -145,7 +145,7 @@ public final class ClusterHealth {
      * that broker's finding. Each finding appears once, either as a cause or as an effect.
      */
     public List<HealthCause> causes() {
-        return HealthCause.of(findings);
+        return HealthCause.groupByCause(findings);
     }
 
     /**

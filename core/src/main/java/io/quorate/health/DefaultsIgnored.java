@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 record DefaultsIgnored(Map<Integer, List<String>> keys) implements SettingFinding {
     static Optional<DefaultsIgnored> find(ClusterState state) {
-        return Optional.of(IgnoredDefaults.byBroker(state))
+        return Optional.of(IgnoredDefaults.ignoredKeysByBroker(state))
                 .filter(keys -> !keys.isEmpty())
                 .map(DefaultsIgnored::new);
     }

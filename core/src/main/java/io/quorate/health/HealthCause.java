@@ -47,7 +47,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
         return finding.describe()
                 + effects.stream()
                         .map(effect -> "\n  resulting in " + effect.severity() + " " + effect.id() + ": "
-                                + effect.what() + Few.impact(effect, "    ")
+                                + effect.what() + FindingPhrases.impact(effect, "    ")
                                 + (needsItsOwnRemedy(effect) ? "\n    remedy:    " + effect.remedy() : ""))
                         .collect(Collectors.joining());
     }
@@ -68,7 +68,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
      * Groups each finding under the finding about missing brokers, silent brokers or failed log dirs that explains it. Every other finding
      * is a cause of its own. The worst cause comes first.
      */
-    static List<HealthCause> of(List<HealthFinding> findings) {
+    static List<HealthCause> groupByCause(List<HealthFinding> findings) {
         Map<HealthFinding, List<HealthFinding>> effects = new LinkedHashMap<>();
         Map<HealthFinding, Set<Integer>> causes = new LinkedHashMap<>();
         findings.forEach(finding -> {

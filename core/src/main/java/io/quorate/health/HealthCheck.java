@@ -76,8 +76,8 @@ public final class HealthCheck {
         HealthMemory memory = remember(now, before, roster, behind);
 
         List<HealthFinding> findings = new ArrayList<>();
-        findings.addAll(QuorumRules.check(now, policy));
-        findings.addAll(new BrokerRules(now, policy, roster, partitions.holders()).check(memory));
+        findings.addAll(QuorumHealthRules.check(now, policy));
+        findings.addAll(new BrokerHealthRules(now, policy, roster, partitions.holders()).check(memory));
         findings.addAll(partitions.findings(policy.leaderImbalance(), new BehindTally.Since(memory, now.observedAt())));
         findings.addAll(logDirs.findings());
         throttles.leftBehind().ifPresent(findings::add);
@@ -89,7 +89,7 @@ public final class HealthCheck {
         if (now.topics().value().isPresent() && !now.claims().equals(Observed.present(List.of()))) {
             findings.add(new SettingFinding.Claimed(now.claims()));
         }
-        findings.addAll(SightRules.check(now, partitions.unread(), policy));
+        findings.addAll(GapRules.check(now, partitions.gaps(), policy));
         return new ClusterHealth(Optional.of(now.clusterId()), now.observedAt(), isStale(now), findings, memory);
     }
 
@@ -109,7 +109,7 @@ public final class HealthCheck {
             ClusterHealth verdict,
             Observed<List<OpenTransaction>> transactions,
             Observed<List<TieredPartition>> tiered) {
-        List<HealthFinding> findings = SightRules.extend(
+        List<HealthFinding> findings = GapRules.extend(
                 verdict.findings(),
                 Map.of(HealthSection.TRANSACTIONS, transactions.gaps(), HealthSection.TIERED_STORAGE, tiered.gaps()),
                 policy);
@@ -125,7 +125,7 @@ public final class HealthCheck {
     }
 
     private boolean isStale(ClusterState now) {
-        return SightRules.isQuorumUnreadable(now, policy)
+        return GapRules.isQuorumUnreadable(now, policy)
                 || now.quorum()
                         .value()
                         .filter(quorum -> quorum.leadership().leaderId() < 0)
@@ -141,10 +141,10 @@ public final class HealthCheck {
         return new HealthMemory(
                 now.brokers().value().isEmpty()
                         ? before.fencedSince()
-                        : HealthMemory.carried(before.fencedSince(), fenced, now.observedAt()),
+                        : HealthMemory.carryOverStartTimes(before.fencedSince(), fenced, now.observedAt()),
                 now.topics().value().isEmpty()
                         ? before.behindSince()
-                        : HealthMemory.carried(before.behindSince(), behind.nodeIds(), now.observedAt()),
+                        : HealthMemory.carryOverStartTimes(before.behindSince(), behind.nodeIds(), now.observedAt()),
                 now.brokers().value().isEmpty() || now.topics().value().isEmpty()
                         ? before.phases()
                         : Optional.of(BrokerPhase.next(now, roster, behind.nodeIds(), before.phases())));

@@ -16,10 +16,10 @@ final class HealthJson {
                 .put("observedAt", health.observedAt())
                 .put("status", health.status().name())
                 .put("stale", health.isStale())
-                .put("findings", JsonParts.each(health.findings(), HealthJson::finding))
-                .put("causes", JsonParts.each(health.causes(), cause -> JsonObject.of(
+                .put("findings", JsonParts.array(health.findings(), HealthJson::finding))
+                .put("causes", JsonParts.array(health.causes(), cause -> JsonObject.of(
                                 "id", cause.finding().id())
-                        .put("effects", JsonParts.each(cause.effects(), HealthFinding::id)))));
+                        .put("effects", JsonParts.array(cause.effects(), HealthFinding::id)))));
     }
 
     private static JsonObject finding(HealthFinding finding) {

@@ -33,14 +33,14 @@ record HealthMemory(
     }
 
     /** Returns a start time for each of {@code nodeIds}: its time in {@code before}, or else {@code now}. Other nodes are dropped. */
-    static Map<Integer, Instant> carried(Map<Integer, Instant> before, Collection<Integer> nodeIds, Instant now) {
+    static Map<Integer, Instant> carryOverStartTimes(Map<Integer, Instant> before, Collection<Integer> nodeIds, Instant now) {
         Map<Integer, Instant> carried = new HashMap<>();
         nodeIds.forEach(nodeId -> carried.put(nodeId, before.getOrDefault(nodeId, now)));
         return carried;
     }
 
     /** Returns the time since the node's entry in {@code since}; zero if it has no entry or the clock went back. */
-    static Duration lasting(Map<Integer, Instant> since, int nodeId, Instant now) {
+    static Duration durationSince(Map<Integer, Instant> since, int nodeId, Instant now) {
         Instant from = since.getOrDefault(nodeId, now);
         return from.isAfter(now) ? Duration.ZERO : Duration.between(from, now);
     }

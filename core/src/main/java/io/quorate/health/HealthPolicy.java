@@ -92,7 +92,7 @@ public final class HealthPolicy {
         return leaderImbalance;
     }
 
-    boolean isToBeSeen(HealthSection section) {
+    boolean isRequired(HealthSection section) {
         return !ignored.contains(section);
     }
 
@@ -203,7 +203,7 @@ public final class HealthPolicy {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder quorumTolerance(Duration behind) {
-            this.quorumTolerance = Durations.positive("quorumTolerance", behind);
+            this.quorumTolerance = Durations.requirePositive("quorumTolerance", behind);
             return this;
         }
 
@@ -215,7 +215,7 @@ public final class HealthPolicy {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder staleRegistrationAfter(Duration fenced) {
-            this.staleRegistrationAfter = Durations.positive("staleRegistrationAfter", fenced);
+            this.staleRegistrationAfter = Durations.requirePositive("staleRegistrationAfter", fenced);
             return this;
         }
 

@@ -18,7 +18,7 @@ public sealed interface LogDirFinding extends HealthFinding {
     record Place(int nodeId, String path) {
         @Override
         public String toString() {
-            return "broker " + nodeId + ": " + Few.cut(path);
+            return "broker " + nodeId + ": " + FindingPhrases.truncate(path);
         }
     }
 
@@ -46,7 +46,7 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(logDirs, "log dir has", "log dirs have") + " failed: " + Few.cut(problem) + ".";
+            return FindingPhrases.countWithExamples(logDirs, "log dir has", "log dirs have") + " failed: " + FindingPhrases.truncate(problem) + ".";
         }
 
         @Override
@@ -61,7 +61,7 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return DiskRemedies.FAILED
+            return DiskRemedies.FAILED_LOG_DIR
                     + " Meanwhile, ReassignmentGoal.repairLogDirs() restores the replicas on brokers that have none of the partition.";
         }
     }
@@ -76,7 +76,7 @@ public sealed interface LogDirFinding extends HealthFinding {
     record Fill(Place place, double usable, long usableBytes) {
         @Override
         public String toString() {
-            return place + " has " + Few.percent(usable) + " free (" + Text.bytes(usableBytes) + ")";
+            return place + " has " + FindingPhrases.percent(usable) + " free (" + Text.bytes(usableBytes) + ")";
         }
     }
 
@@ -131,7 +131,7 @@ public sealed interface LogDirFinding extends HealthFinding {
         }
 
         private Optional<FillingDisk.Explanation> fullest() {
-            return PlannedSteps.basis(logDirs, FillingDisk.Explanation.class);
+            return PlannedSteps.basisOf(logDirs, FillingDisk.Explanation.class);
         }
     }
 
@@ -158,7 +158,7 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(logDirs, "log dir is", "log dirs are") + " cordoned.";
+            return FindingPhrases.countWithExamples(logDirs, "log dir is", "log dirs are") + " cordoned.";
         }
 
         @Override

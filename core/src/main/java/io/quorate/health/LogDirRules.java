@@ -77,7 +77,7 @@ final class LogDirRules {
             FillingDisk fullest = new FillingDisk(fills.get(0).place().nodeId(), dir, cluster, policy.usableWarning());
             var topics = filling.values().stream().flatMap(one -> one.topics().stream());
             findings.add(new LogDirFinding.Filling(
-                    PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.ofTiered(state, topics))),
+                    PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.adviceForTieredTopics(state, topics))),
                     brokersWithFullDir.isEmpty() ? HealthSeverity.WARNING : HealthSeverity.CRITICAL));
         }
         if (!cordoned.isEmpty()) {

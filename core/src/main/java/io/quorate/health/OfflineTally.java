@@ -25,26 +25,26 @@ import org.apache.kafka.common.TopicPartition;
 final class OfflineTally {
     private final Roster roster;
     private final List<TopicPartition> partitions = new ArrayList<>();
-    private final Map<Way, Integer> partitionCountByOption = new HashMap<>();
+    private final Map<RecoveryOption, Integer> partitionCountByOption = new HashMap<>();
 
     OfflineTally(Roster roster) {
         this.roster = roster;
     }
 
     /** The brokers that could lead an offline partition again, and whether records would be lost. */
-    private record Way(Recovery recovery, Set<Integer> brokers) {}
+    private record RecoveryOption(Recovery recovery, Set<Integer> brokers) {}
 
     void add(Topic topic, int index) {
         partitions.add(topic.topicPartition(index));
         partitionCountByOption.merge(recoveryOption(topic.partition(index)), 1, Integer::sum);
     }
 
-    private static Way recoveryOption(Partition partition) {
-        Set<Integer> eligible = new TreeSet<>(Partitions.eligible(partition));
+    private static RecoveryOption recoveryOption(Partition partition) {
+        Set<Integer> eligible = new TreeSet<>(Partitions.electableReplicas(partition));
         return eligible.isEmpty()
-                ? new Way(Recovery.UNCLEAN, new TreeSet<>(partition.replicas()))
-                : new Way(
-                        Partitions.complete(partition).isEmpty() ? Recovery.LAST_KNOWN : Recovery.NOTHING_LOST,
+                ? new RecoveryOption(Recovery.UNCLEAN, new TreeSet<>(partition.replicas()))
+                : new RecoveryOption(
+                        Partitions.replicasWithAllRecords(partition).isEmpty() ? Recovery.LAST_KNOWN : Recovery.NOTHING_LOST,
                         eligible);
     }
 
@@ -55,7 +55,7 @@ final class OfflineTally {
     private List<StartFirst> startOrder() {
         List<StartFirst> order = new ArrayList<>();
         for (Recovery recovery : Recovery.values()) {
-            List<Map.Entry<Way, Integer>> left = new ArrayList<>(partitionCountByOption.entrySet().stream()
+            List<Map.Entry<RecoveryOption, Integer>> left = new ArrayList<>(partitionCountByOption.entrySet().stream()
                     .filter(way -> way.getKey().recovery() == recovery
                             && !way.getKey().brokers().isEmpty())
                     .toList());
@@ -68,7 +68,7 @@ final class OfflineTally {
         return order;
     }
 
-    private StartFirst bestBrokerToStart(Collection<Map.Entry<Way, Integer>> left, Recovery recovery) {
+    private StartFirst bestBrokerToStart(Collection<Map.Entry<RecoveryOption, Integer>> left, Recovery recovery) {
         Map<Integer, Integer> byBroker = new TreeMap<>();
         left.forEach(
                 way -> way.getKey().brokers().forEach(nodeId -> byBroker.merge(nodeId, way.getValue(), Integer::sum)));

@@ -2,7 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.internal.InternalTopics;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have") + " no leader.";
+            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have") + " no leader.";
         }
 
         @Override
@@ -59,7 +59,7 @@ public sealed interface PartitionFinding extends HealthFinding {
                     ? "Start the brokers that host their replicas."
                     : startFirst.stream().limit(3).map(StartFirst::describe).collect(Collectors.joining(" Then: "))
                             + " Check again after each start, because the eligible leaders can change.";
-            return start + " " + LostBroker.ELECT;
+            return start + " " + LostNodeRemedies.ELECT_UNCLEANLY;
         }
     }
 
@@ -86,7 +86,7 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have")
+            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " fewer in-sync replicas than min.insync.replicas.";
         }
 
@@ -134,7 +134,7 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have")
+            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " exactly min.insync.replicas in-sync replicas, with others out of sync.";
         }
 
@@ -145,7 +145,7 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String consumerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override
@@ -182,7 +182,7 @@ public sealed interface PartitionFinding extends HealthFinding {
         @Override
         public String what() {
             boolean common = behind.size() == 1 && partitions.size() > 1;
-            return Few.counted(partitions, "partition is", "partitions are") + " under-replicated. "
+            return FindingPhrases.countWithExamples(partitions, "partition is", "partitions are") + " under-replicated. "
                     + behind.stream().limit(3).map(BehindBroker::describe).collect(Collectors.joining(" "))
                     + (behind.size() > 3
                             ? " " + Text.count(behind.size() - 3L, "more broker is", "more brokers are")
@@ -198,7 +198,7 @@ public sealed interface PartitionFinding extends HealthFinding {
 
         @Override
         public String consumerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override
@@ -212,7 +212,7 @@ public sealed interface PartitionFinding extends HealthFinding {
                                             BehindBroker.Cause.LOG_DIR_FAILED)
                                     .containsAll(causes)
                             ? ""
-                            : " If a replica does not grow, " + LostBroker.CORRUPT_SOURCE
+                            : " If a replica does not grow, " + LostNodeRemedies.CORRUPT_SOURCE
                                     + ". If it repeats \"out of range\" for an idle partition whose leader has changed its log dir"
                                     + " (KAFKA-15608), write a record to the partition, or change or restart its leader.");
         }

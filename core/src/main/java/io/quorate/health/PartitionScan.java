@@ -104,7 +104,7 @@ final class PartitionScan {
                 unregisteredHolders.add(nodeId);
             }
         }
-        if (roster.racks() > 1 && !topic.isReassigning(index) && roster.isUneven(topic, index)) {
+        if (roster.racks() > 1 && !topic.isReassigning(index) && roster.isUnevenAcrossRacks(topic, index)) {
             rackUnsafe.add(topic.topicPartition(index));
         }
         if (topic.targetReplicationFactor(index) == 1) {
@@ -151,7 +151,7 @@ final class PartitionScan {
     }
 
     /** Returns the gaps that the scan found itself: topics whose replicas or effective {@code min.insync.replicas} are unknown. */
-    List<Gap> unread() {
+    List<Gap> gaps() {
         return List.copyOf(gaps);
     }
 

@@ -32,7 +32,7 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have")
+            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " more replicas in one rack than necessary; the cluster has " + racks + " racks.";
         }
 
@@ -76,7 +76,7 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(partitions, "partition has", "partitions have") + " a single replica"
+            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have") + " a single replica"
                     + (internal > 0 ? ", " + internal + " of them in internal topics" : "") + ".";
         }
 
@@ -124,7 +124,7 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return Few.counted(topics, "topic has", "topics have")
+            return FindingPhrases.countWithExamples(topics, "topic has", "topics have")
                     + " a min.insync.replicas equal to or above the replication factor.";
         }
 
@@ -177,7 +177,7 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return partitions + " of " + Text.count(of, "partition") + " (" + Few.percent((double) partitions / of)
+            return partitions + " of " + Text.count(of, "partition") + " (" + FindingPhrases.percent((double) partitions / of)
                     + ") " + Text.plural(partitions, "is", "are") + " not led by the preferred leader.";
         }
 

@@ -4,7 +4,7 @@ package io.quorate.health;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.ReplacedVoter;
 import io.quorate.internal.FailedLogins;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +40,13 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "The metadata quorum could not be read (" + gap.kind() + ": " + Few.cut(gap.cause())
+            return "The metadata quorum could not be read (" + gap.kind() + ": " + FindingPhrases.truncate(gap.cause())
                     + "). What brokers report about topics and each other may be out of date.";
         }
 
         @Override
         public String producerImpact() {
-            return isFailure() ? "If the quorum is lost, blocked " + Few.FROZEN : Few.UNKNOWN;
+            return isFailure() ? "If the quorum is lost, blocked " + FindingPhrases.QUORUM_LOST_IMPACT : FindingPhrases.UNKNOWN;
         }
 
         @Override
@@ -58,10 +58,10 @@ public sealed interface QuorumFinding extends HealthFinding {
         public String remedy() {
             return switch (gap.kind()) {
                 case DENIED ->
-                    FailedLogins.caused(gap) ? FailedLogins.ADVICE : "Grant the principal DESCRIBE on the cluster.";
+                    FailedLogins.isFailedLogin(gap) ? FailedLogins.REMEDY_SENTENCES : "Grant the principal DESCRIBE on the cluster.";
                 case NOT_ASKED -> "Include Section.QUORUM in the observation.";
                 default ->
-                    LostBroker.NO_MAJORITY
+                    LostNodeRemedies.NO_MAJORITY
                             + " is running; check their logs and the network between brokers and controllers.";
             };
         }
@@ -91,13 +91,13 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "The metadata quorum of " + Few.counted(voters, "voter", "voters") + " has no leader in epoch "
+            return "The metadata quorum of " + FindingPhrases.countWithExamples(voters, "voter", "voters") + " has no leader in epoch "
                     + epoch + ".";
         }
 
         @Override
         public String producerImpact() {
-            return "Blocked " + Few.FROZEN;
+            return "Blocked " + FindingPhrases.QUORUM_LOST_IMPACT;
         }
 
         @Override
@@ -107,7 +107,7 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return LostBroker.NO_MAJORITY + " (" + (voters.size() / 2 + 1)
+            return LostNodeRemedies.NO_MAJORITY + " (" + (voters.size() / 2 + 1)
                     + ") is running; the election then takes a few seconds.";
         }
     }
@@ -167,12 +167,12 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override
         public String consumerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override
@@ -181,7 +181,7 @@ public sealed interface QuorumFinding extends HealthFinding {
             replaced.forEach(voter -> down.remove((Integer) voter.nodeId()));
             String repair = down.isEmpty()
                     ? ""
-                    : "Start or repair " + Text.named("controller", down) + ". " + LostBroker.REPLACE_VOTER + " ";
+                    : "Start or repair " + Text.named("controller", down) + ". " + LostNodeRemedies.REPLACE_VOTER + " ";
             return repair + replaced.stream().map(voter -> voter.remedy() + " ").collect(Collectors.joining())
                     + "Do not restart any other controller until then.";
         }
@@ -210,12 +210,12 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override
         public String consumerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override

@@ -66,7 +66,7 @@ final class ReadinessCheck {
     }
 
     private void addAbsentTopic(String name) {
-        Optional<Gap> gap = GapSubjects.hidingTopic(state, name).findFirst();
+        Optional<Gap> gap = GapSubjects.gapsHidingTopic(state, name).findFirst();
         if (gap.isPresent()) {
             (gap.get().kind() == Gap.Kind.DENIED ? down : unknown)
                     .add("topic " + name + " could not be described: "
@@ -117,7 +117,7 @@ final class ReadinessCheck {
     private String whyNoMinIsr(String name) {
         return state.minIsr()
                 .unreported(name)
-                .or(() -> GapSubjects.hidingConfigs(state, name).findFirst())
+                .or(() -> GapSubjects.gapsHidingConfigs(state, name).findFirst())
                 .map(Gap::cause)
                 .orElse("the topic's configs were not read");
     }

@@ -26,7 +26,7 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
     static Optional<RetentionAtRisk> find(ClusterState state, Set<Integer> replicaHolders, HealthPolicy policy) {
         Map<Map<String, Long>, List<Integer>> brokers = new LinkedHashMap<>();
         BrokerSettings.byBroker(state).forEach((nodeId, broker) -> {
-            Map<String, Long> lost = RetentionReset.lost(broker);
+            Map<String, Long> lost = RetentionReset.lostTimes(broker);
             if (!lost.isEmpty() && RetentionReset.mayAffect(broker)) {
                 brokers.computeIfAbsent(lost, any -> new ArrayList<>()).add(nodeId);
             }
@@ -83,7 +83,7 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
         });
         return "Set the same time in milliseconds with quorate.configs(), which needs no restart: "
                 + String.join("; ", updates) + ". Removing the dynamic log setting does not restore the time."
-                + (brokers.keySet().stream().anyMatch(RetentionReset::hasShorterRetention)
+                + (brokers.keySet().stream().anyMatch(RetentionReset::hasRetentionBelowSevenDays)
                         ? " Records that were kept beyond the configured retention are then deleted."
                         : "")
                 + (isAccepted

@@ -16,7 +16,7 @@ record RetentionDiffers(Map<Long, List<Integer>> brokers) implements SettingFind
     static Optional<RetentionDiffers> find(ClusterState state) {
         Map<Long, List<Integer>> brokers = new TreeMap<>();
         BrokerSettings.byBroker(state)
-                .forEach((nodeId, broker) -> RetentionReset.millis(broker, RetentionReset.RETENTION)
+                .forEach((nodeId, broker) -> RetentionReset.configuredMillis(broker, RetentionReset.RETENTION_KEY)
                         .ifPresent(time -> brokers.computeIfAbsent(time, any -> new ArrayList<>())
                                 .add(nodeId)));
         return brokers.size() < 2 ? Optional.empty() : Optional.of(new RetentionDiffers(brokers));
@@ -35,7 +35,7 @@ record RetentionDiffers(Map<Long, List<Integer>> brokers) implements SettingFind
     @Override
     public String what() {
         List<String> times = new ArrayList<>();
-        brokers.forEach((time, ids) -> times.add(RetentionReset.describe(time) + " on " + Text.named("broker", ids)));
+        brokers.forEach((time, ids) -> times.add(RetentionReset.describeRetention(time) + " on " + Text.named("broker", ids)));
         return "The default retention differs between brokers: " + Text.clauses(times, 5) + ".";
     }
 

@@ -23,7 +23,7 @@ import java.util.function.BiFunction;
  * @param brokers the broker ids, grouped by their effective and overridden times
  */
 record RetentionOverridden(Map<Times, List<Integer>> brokers) implements SettingFinding {
-    private static final String KEY = RetentionReset.RETENTION;
+    private static final String KEY = RetentionReset.RETENTION_KEY;
     private static final ConfigSet NONE = new ConfigSet(Map.of());
 
     enum Kind {
@@ -46,7 +46,7 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
 
     static Optional<RetentionOverridden> find(ClusterState state) {
         // A broker that ignores the cluster's defaults might not fall back to them. It has a finding of its own.
-        Set<Integer> ignoring = IgnoredDefaults.byBroker(state).keySet();
+        Set<Integer> ignoring = IgnoredDefaults.ignoredKeysByBroker(state).keySet();
         Map<Times, List<Integer>> brokers = new LinkedHashMap<>();
         BrokerSettings.byBroker(state).forEach((nodeId, broker) -> {
             ConfigSet file = state.staticLogDefaults().getOrDefault(nodeId, NONE);
@@ -61,7 +61,7 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
 
     private static Optional<Times> longestOverridden(
             BrokerSettings broker, BrokerSettings file, BrokerSettings cluster) {
-        boolean isOwn = broker.at(ConfigValue.Source.DYNAMIC_BROKER, KEY).isPresent();
+        boolean isOwn = broker.valueFrom(ConfigValue.Source.DYNAMIC_BROKER, KEY).isPresent();
         if (isOwn && cluster.isDynamic(KEY) && isShorter(broker, cluster) && !isShorter(cluster, file)) {
             return Optional.of(times(broker, cluster, Kind.BROKER_BELOW_CLUSTER));
         }
@@ -71,13 +71,13 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
     }
 
     private static boolean isShorter(BrokerSettings one, BrokerSettings other) {
-        return other.effective(KEY).isPresent() && RetentionReset.keepsLess(one, other);
+        return other.effectiveValue(KEY).isPresent() && RetentionReset.retainsShorterThan(one, other);
     }
 
     private static Times times(BrokerSettings broker, BrokerSettings overridden, Kind kind) {
         return new Times(
-                RetentionReset.millis(broker, KEY).orElseThrow(),
-                RetentionReset.millis(overridden, KEY).orElseThrow(),
+                RetentionReset.configuredMillis(broker, KEY).orElseThrow(),
+                RetentionReset.configuredMillis(overridden, KEY).orElseThrow(),
                 kind);
     }
 
@@ -102,9 +102,9 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
     @Override
     public String what() {
         return "A dynamic log.retention.ms overrides a longer retention: "
-                + clauses((times, ids) -> RetentionReset.describe(times.dynamic()) + " instead of "
+                + clauses((times, ids) -> RetentionReset.describeRetention(times.dynamic()) + " instead of "
                         + (times.kind() == Kind.BROKER_BELOW_CLUSTER ? "the cluster's " : "the file's ")
-                        + RetentionReset.describe(times.overridden()) + " on " + ids)
+                        + RetentionReset.describeRetention(times.overridden()) + " on " + ids)
                 + ".";
     }
 

@@ -100,7 +100,7 @@ final class Roster {
      * Whether a rack holds at least two replicas more than one that can take another, so that {@code RepairRacks} would move one. Brokers
      * without a rack do not count: while racks are being set, that move would crowd the first brokers that have one.
      */
-    boolean isUneven(Topic topic, int partition) {
+    boolean isUnevenAcrossRacks(Topic topic, int partition) {
         Arrays.fill(replicasByRack, 0);
         System.arraycopy(receiversByRack, 0, freeReceiversByRack, 0, racks);
         int most = 0;

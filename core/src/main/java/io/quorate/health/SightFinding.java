@@ -30,9 +30,9 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return DiagnosedGap.in(gap)
+            return DiagnosedGap.diagnosisIn(gap)
                     .map(found -> "Cannot connect. " + found.summary())
-                    .orElse((FailedLogins.caused(gap) ? "The login failed (" : "No broker responded (") + gap.kind()
+                    .orElse((FailedLogins.isFailedLogin(gap) ? "The login failed (" : "No broker responded (") + gap.kind()
                             + ": " + gap.cause() + ").");
         }
 
@@ -48,11 +48,11 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return DiagnosedGap.in(gap)
+            return DiagnosedGap.diagnosisIn(gap)
                     .map(DiagnosedGap::remedy)
                     .orElse(
-                            FailedLogins.caused(gap)
-                                    ? FailedLogins.ADVICE
+                            FailedLogins.isFailedLogin(gap)
+                                    ? FailedLogins.REMEDY_SENTENCES
                                     : "Check that the brokers are running, and that their disks are not full. Then check"
                                             + " bootstrap.servers, the security settings and the network from this host.");
         }
@@ -84,31 +84,31 @@ public sealed interface SightFinding extends HealthFinding {
         public String what() {
             return "Could not read: "
                     + Text.list(gaps.stream()
-                            .map(gap -> Few.cut(DiagnosedGap.without(gap).describe()))
+                            .map(gap -> FindingPhrases.truncate(DiagnosedGap.withoutDiagnosis(gap).describe()))
                             .toList()) + "."
                     + diagnoses().map(found -> " " + found.summary()).distinct().collect(Collectors.joining());
         }
 
         private Stream<DiagnosedGap> diagnoses() {
-            return gaps.stream().flatMap(gap -> DiagnosedGap.in(gap).stream());
+            return gaps.stream().flatMap(gap -> DiagnosedGap.diagnosisIn(gap).stream());
         }
 
         @Override
         public String producerImpact() {
-            return Few.UNKNOWN;
+            return FindingPhrases.UNKNOWN;
         }
 
         @Override
         public String consumerImpact() {
-            return Few.UNKNOWN;
+            return FindingPhrases.UNKNOWN;
         }
 
         @Override
         public String remedy() {
             return gaps.stream()
-                    .map(gap -> DiagnosedGap.in(gap)
+                    .map(gap -> DiagnosedGap.diagnosisIn(gap)
                             .map(DiagnosedGap::remedy)
-                            .orElseGet(() -> FailedLogins.caused(gap) ? FailedLogins.ADVICE : remedy(gap.kind())))
+                            .orElseGet(() -> FailedLogins.isFailedLogin(gap) ? FailedLogins.REMEDY_SENTENCES : remedy(gap.kind())))
                     .distinct()
                     .collect(Collectors.joining(" "));
         }
@@ -162,12 +162,12 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return Few.UNKNOWN;
+            return FindingPhrases.UNKNOWN;
         }
 
         @Override
         public String consumerImpact() {
-            return Few.UNKNOWN;
+            return FindingPhrases.UNKNOWN;
         }
 
         @Override

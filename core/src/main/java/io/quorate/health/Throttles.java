@@ -71,7 +71,7 @@ final class Throttles {
     }
 
     /** Whether a throttle limits a follower's replication of a partition, either on the follower or on the leader. */
-    boolean holdBack(String topic, int partition, int leader, int follower) {
+    boolean limitsFollower(String topic, int partition, int leader, int follower) {
         return isThrottled(topic, partition, follower, FOLLOWER_REPLICAS, FOLLOWER_RATE)
                 || isThrottled(topic, partition, leader, LEADER_REPLICAS, LEADER_RATE);
     }

@@ -47,13 +47,13 @@ public sealed interface TieredStorageFinding extends HealthFinding {
         @Override
         public String producerImpact() {
             return severity() == HealthSeverity.INFO
-                    ? Few.NOT_YET_AFFECTED
+                    ? FindingPhrases.NOT_YET_AFFECTED
                     : "Unaffected until the disks are full: retention cannot delete segments that have not been uploaded.";
         }
 
         @Override
         public String consumerImpact() {
-            return Few.NOT_YET_AFFECTED;
+            return FindingPhrases.NOT_YET_AFFECTED;
         }
 
         @Override

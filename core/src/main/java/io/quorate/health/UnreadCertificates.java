@@ -29,12 +29,12 @@ record UnreadCertificates(List<Gap> gaps) implements SettingFinding {
 
     @Override
     public String producerImpact() {
-        return Few.UNKNOWN;
+        return FindingPhrases.UNKNOWN;
     }
 
     @Override
     public String consumerImpact() {
-        return Few.UNKNOWN;
+        return FindingPhrases.UNKNOWN;
     }
 
     @Override

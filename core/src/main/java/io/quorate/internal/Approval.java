@@ -37,7 +37,7 @@ import java.util.function.BiPredicate;
 @CanIgnoreReturnValue
 public final class Approval {
     /** Stands for the current value in a pending change, as in {@code any -> 42}, if that value keeps moving until the consumers stop. */
-    public static final String ANY = "any";
+    public static final String ANY_CURRENT_VALUE = "any";
 
     private static final String PENDING_FIELD = "pending";
     private static final String TERMS_FIELD = "terms";
@@ -49,28 +49,28 @@ public final class Approval {
     private final List<BiPredicate<String, Optional<String>>> toleranceRules = new ArrayList<>();
 
     /** Adds risks and options of the run. A ticket covers a plan that has fewer of them, but none that has a new one. */
-    public Approval terms(Collection<String> newTerms) {
+    public Approval addTerms(Collection<String> newTerms) {
         terms.addAll(newTerms);
         return this;
     }
 
     /** Adds the facts and terms that the plan would have once every consent is given and the consumers have stopped. */
-    public Approval onceAllowed(Map<String, String> facts, Collection<String> termsOnceAllowed) {
+    public Approval addPending(Map<String, String> facts, Collection<String> termsOnceAllowed) {
         pendingFacts.putAll(facts);
         pendingTerms.addAll(termsOnceAllowed);
         return this;
     }
 
     /** Adds the terms and the pending facts of another part of the same plan. */
-    public Approval and(Approval part) {
-        return terms(part.terms).onceAllowed(part.pendingFacts, part.pendingTerms);
+    public Approval addPart(Approval part) {
+        return addTerms(part.terms).addPending(part.pendingFacts, part.pendingTerms);
     }
 
     /**
      * Records that a change starts from a default that differs between brokers. The change's fact shows just one of these defaults, so two
      * plans may disagree on it. A ticket still covers the change if it lists the same set of defaults and the same new value.
      */
-    public Approval fromDefaults(String subject, Collection<String> defaults, String newValue) {
+    public Approval addChangeFromMixedDefaults(String subject, Collection<String> defaults, String newValue) {
         pendingFacts.put(INHERITED_PREFIX + subject, String.join(" or ", new TreeSet<>(defaults)) + " -> " + newValue);
         return this;
     }
@@ -85,7 +85,7 @@ public final class Approval {
     }
 
     /** Accepts a differing fact if its approved value is the one in the map, which holds the facts as an earlier release worded them. */
-    public Approval toleratingEarlier(Map<String, String> facts) {
+    public Approval toleratingEarlierWording(Map<String, String> facts) {
         return tolerating(
                 (subject, approved) -> approved.isPresent() && approved.get().equals(facts.get(subject)));
     }
@@ -94,7 +94,7 @@ public final class Approval {
      * Accepts a change of a fact whose value is a list, such as the active groups {@code [a, b]}, if the approved list contains every
      * current victim.
      */
-    public Approval toleratingFewer(String subject, Collection<String> victims) {
+    public Approval toleratingFewerVictims(String subject, Collection<String> victims) {
         return tolerating((differingSubject, approved) -> differingSubject.equals(subject)
                 && Set.copyOf(List.of(
                                 approved.orElse("").replaceAll("^\\[|]$", "").split(", ", -1)))
@@ -102,8 +102,8 @@ public final class Approval {
                 && approved.isPresent());
     }
 
-    /** Adds the pending facts, the terms and the checksums to the JSON that {@link PlanFacts#json} began, and returns the ticket. */
-    public String write(JsonObject json) {
+    /** Adds the pending facts, the terms and the checksums to the JSON that {@link PlanFacts#beginJson} began, and returns the ticket. */
+    public String writeTicket(JsonObject json) {
         Map<?, ?> facts = (Map<?, ?>) json.fields().getOrDefault("facts", Map.of());
         Map<String, String> onlyPending = new TreeMap<>(pendingFacts);
         onlyPending.keySet().removeIf(facts::containsKey);
@@ -116,13 +116,13 @@ public final class Approval {
     /** Returns the fields of a stored plan, and their checksums. */
     public static Map<String, Object> withChecksums(Map<String, Object> fields) {
         Map<String, Object> all = new LinkedHashMap<>(fields);
-        all.put(Checksums.KEY, Checksums.of(fields));
+        all.put(Checksums.FIELD_NAME, Checksums.computeByField(fields));
         return all;
     }
 
     /** Returns a clause for each field that differs from its checksum; none for a plan of a release that wrote no checksums. */
-    public static List<String> edits(String json) {
-        return StoredJson.read(json, Checksums::edits);
+    public static List<String> describeEditedFields(String json) {
+        return StoredPlanJson.read(json, Checksums::describeEditedFields);
     }
 
     /** Returns why the ticket does not cover a plan with these facts; empty if it does. */
@@ -139,18 +139,18 @@ public final class Approval {
      * @param unhiddenFacts the same facts with nothing hidden, as an earlier release may have written them
      */
     public List<String> differences(SortedMap<String, String> facts, Map<String, String> unhiddenFacts, String ticket) {
-        return StoredJson.read(ticket, stored -> {
+        return StoredPlanJson.read(ticket, stored -> {
             SortedMap<String, String> approved = stored.facts();
             // A value that the ticket shows in plain text counts as equal to its hidden form.
             approved.replaceAll(
                     (subject, value) -> value.equals(unhiddenFacts.get(subject)) ? facts.getOrDefault(subject, value) : value);
-            Map<String, String> approvedPending = stored.texts(PENDING_FIELD);
+            Map<String, String> approvedPending = stored.stringMap(PENDING_FIELD);
             // A pending fact of the ticket counts as approved if the current plan has its subject. A pending "any ->
             // X" approves a change to X from whatever the current value is.
             approvedPending.forEach((subject, value) -> {
                 String currentValue = facts.get(subject);
                 if (currentValue != null) {
-                    boolean matchesChangeFromAny = value.startsWith(ANY + " -> ") && currentValue.endsWith(value.substring(ANY.length()));
+                    boolean matchesChangeFromAny = value.startsWith(ANY_CURRENT_VALUE + " -> ") && currentValue.endsWith(value.substring(ANY_CURRENT_VALUE.length()));
                     approved.putIfAbsent(subject, matchesChangeFromAny ? currentValue : value);
                 }
             });
@@ -169,12 +169,12 @@ public final class Approval {
     }
 
     /** Describes the edited fields of the ticket or, if there are none, the terms of the current plan that the ticket lacks. */
-    private List<String> differencesBesideFacts(StoredJson stored) {
-        if (!stored.get(Checksums.KEY).isThere()) {
+    private List<String> differencesBesideFacts(StoredPlanJson stored) {
+        if (!stored.get(Checksums.FIELD_NAME).isPresent()) {
             // Earlier releases wrote neither checksums nor terms. Terms without checksums therefore show an edit.
-            return stored.get(TERMS_FIELD).isThere() ? List.of("checksums: removed after the plan was made") : List.of();
+            return stored.get(TERMS_FIELD).isPresent() ? List.of("checksums: removed after the plan was made") : List.of();
         }
-        List<String> edits = Checksums.edits(stored);
+        List<String> edits = Checksums.describeEditedFields(stored);
         if (!edits.isEmpty()) {
             return edits;
         }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * references to config providers.
  */
 public final class BrokerKeys {
-    public static final String PROVIDERS = "config.providers";
+    public static final String CONFIG_PROVIDERS = "config.providers";
 
     private static final Pattern PROVIDER_CLASS = Pattern.compile("^config\\.providers\\.([^.]+)\\.class$");
 
@@ -34,7 +34,7 @@ public final class BrokerKeys {
 
     /** The release lines of the table, oldest first. Reading {@link #DEFINITIONS} fills this list, so it must be declared first. */
     private static final List<String> RELEASE_LINES = new ArrayList<>();
-    private static final Map<String, Key> DEFINITIONS = readLinesAndDefinitions();
+    private static final Map<String, KeyDefinition> DEFINITIONS = readLinesAndDefinitions();
 
     /** Matches the keys that brokers do not define, but pass on to a listener, a config provider or the authorizer. */
     private static final Pattern PASSED_ON_KEY = Pattern.compile(
@@ -47,7 +47,7 @@ public final class BrokerKeys {
     private BrokerKeys() {}
 
     /** A property's type, and the first and the last release line that define it, as indexes into {@link #RELEASE_LINES}. */
-    private record Key(String type, int firstLineIndex, int lastLineIndex) {}
+    private record KeyDefinition(String type, int firstLineIndex, int lastLineIndex) {}
 
     /** What the table says about setting a key on a release. */
     public enum Verdict {
@@ -72,12 +72,12 @@ public final class BrokerKeys {
             return Verdict.NO_DATA;
         }
         // A key of another release is nearest to itself, so it counts as a mistake too.
-        return nearest(key).isPresent() ? Verdict.MISTAKE : Verdict.PLUGIN;
+        return suggestNearestKey(key).isPresent() ? Verdict.MISTAKE : Verdict.PLUGIN;
     }
 
     /** Returns whether brokers of a release read a property, because they define it or pass it on. */
     public static boolean isKnown(String key, int major, int minor) {
-        Key definition = DEFINITIONS.get(key);
+        KeyDefinition definition = DEFINITIONS.get(key);
         if (definition == null) {
             return PASSED_ON_KEY.matcher(key).matches();
         }
@@ -96,7 +96,7 @@ public final class BrokerKeys {
      * Returns the more general keys behind a key with a listener prefix, the most specific first; empty if the key has no such prefix. For
      * example, {@code listener.name.a.plain.sasl.jaas.config} gives {@code plain.sasl.jaas.config} and {@code sasl.jaas.config}.
      */
-    public static List<String> withoutListener(String key) {
+    public static List<String> unprefixedKeys(String key) {
         Matcher listener = LISTENER_PREFIXED_KEY.matcher(key);
         if (!listener.matches()) {
             return List.of();
@@ -106,9 +106,9 @@ public final class BrokerKeys {
     }
 
     private static Optional<String> typeOf(String key) {
-        return Stream.concat(Stream.of(key), withoutListener(key).stream())
+        return Stream.concat(Stream.of(key), unprefixedKeys(key).stream())
                 .flatMap(name -> Stream.ofNullable(DEFINITIONS.get(name)))
-                .map(Key::type)
+                .map(KeyDefinition::type)
                 .findFirst();
     }
 
@@ -141,7 +141,7 @@ public final class BrokerKeys {
                 .map(found -> found.group(1))
                 .filter(name -> providerList.map(all ->
                                 List.of(all.stripLeading().split(",", -1)).contains(name))
-                        .orElse(fileKeys.contains(PROVIDERS)))
+                        .orElse(fileKeys.contains(CONFIG_PROVIDERS)))
                 .sorted()
                 .toList();
     }
@@ -151,7 +151,7 @@ public final class BrokerKeys {
      *
      * @return what was expected, such as "an integer"; empty if the value passes
      */
-    public static Optional<String> complaint(String key, String value) {
+    public static Optional<String> expectedIfInvalid(String key, String value) {
         String text = value.strip();
         return switch (hasVariable(value) ? "" : typeOf(key).orElse("")) {
             case "SHORT" -> expectedIfNotInteger(text, Short.MAX_VALUE);
@@ -190,14 +190,14 @@ public final class BrokerKeys {
      *
      * @return the nearest property as text for a message (see {@link KeySuggestion}); empty if none is near
      */
-    public static Optional<String> nearest(String key) {
+    public static Optional<String> suggestNearestKey(String key) {
         String normalizedKey = key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
         return DEFINITIONS.keySet().stream()
                 .filter(known -> Math.abs(known.length() - key.length()) <= MAX_EDIT_DISTANCE)
-                .map(known -> Map.entry(NearestName.distance(normalizedKey, known), known))
+                .map(known -> Map.entry(NearestName.editDistance(normalizedKey, known), known))
                 .filter(entry -> entry.getKey() <= MAX_EDIT_DISTANCE)
                 .min(Comparator.comparing(Map.Entry<Integer, String>::getKey).thenComparing(Map.Entry::getValue))
-                .map(entry -> KeySuggestion.of(key, entry.getValue()));
+                .map(entry -> KeySuggestion.withUnitReminder(key, entry.getValue()));
     }
 
     /** Returns the index of the newest release line that is not newer than the release, or 0 if the release is older than the table. */
@@ -218,9 +218,9 @@ public final class BrokerKeys {
      * Returns the definitions by key, and fills {@link #RELEASE_LINES}. The file has one row {@code lines 2.1 2.2 ...}, and then a row
      * {@code KEY TYPE FIRST_LINE LAST_LINE} for each property.
      */
-    private static Map<String, Key> readLinesAndDefinitions() {
-        Map<String, Key> keys = new TreeMap<>();
-        DataFile.text(BrokerKeys.class, "broker-keys.txt")
+    private static Map<String, KeyDefinition> readLinesAndDefinitions() {
+        Map<String, KeyDefinition> keys = new TreeMap<>();
+        DataFile.readText(BrokerKeys.class, "broker-keys.txt")
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .forEach(line -> {
@@ -229,7 +229,7 @@ public final class BrokerKeys {
                         RELEASE_LINES.addAll(List.of(parts).subList(1, parts.length));
                         return;
                     }
-                    keys.put(parts[0], new Key(parts[1], RELEASE_LINES.indexOf(parts[2]), RELEASE_LINES.indexOf(parts[3])));
+                    keys.put(parts[0], new KeyDefinition(parts[1], RELEASE_LINES.indexOf(parts[2]), RELEASE_LINES.indexOf(parts[3])));
                 });
         return keys;
     }

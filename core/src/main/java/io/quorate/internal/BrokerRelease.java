@@ -21,7 +21,7 @@ public final class BrokerRelease {
      * The default of this key is the broker's release line, and a configured value is a lower bound of that line. Kafka 4.0 removed the
      * key.
      */
-    public static final String PROTOCOL = "inter.broker.protocol.version";
+    public static final String PROTOCOL_VERSION_KEY = "inter.broker.protocol.version";
 
     /**
      * Marker keys, each with the release line that added it. They are needed because many clusters keep an old protocol version after an
@@ -33,9 +33,9 @@ public final class BrokerRelease {
             "telemetry.max.bytes", "3.7",
             "group.share.session.timeout.ms", "3.9");
 
-    /** The configs that a read of a broker must keep for {@link #mayRun}, even if they have no value. */
-    public static final List<String> KEYS =
-            Stream.concat(Stream.of(PROTOCOL), LINE_BY_MARKER_KEY.keySet().stream()).toList();
+    /** The configs that a read of a broker must keep for {@link #mayRunLineBetween}, even if they have no value. */
+    public static final List<String> IDENTIFYING_KEYS =
+            Stream.concat(Stream.of(PROTOCOL_VERSION_KEY), LINE_BY_MARKER_KEY.keySet().stream()).toList();
 
     private static final Pattern RELEASE_LINE = Pattern.compile("(\\d)\\.(\\d{1,2})");
 
@@ -48,8 +48,8 @@ public final class BrokerRelease {
      * <p>For example, a broker with the configured protocol version 2.3 that defines the marker key of 2.6, but not that of 3.7, runs a
      * line from 2.6 to 3.6.
      */
-    public static boolean mayRun(BrokerSettings broker, String firstLine, String lastLine) {
-        Optional<ConfigValue> protocol = broker.strongest(PROTOCOL).filter(value -> !value.isHidden());
+    public static boolean mayRunLineBetween(BrokerSettings broker, String firstLine, String lastLine) {
+        Optional<ConfigValue> protocol = broker.strongestValue(PROTOCOL_VERSION_KEY).filter(value -> !value.isHidden());
         if (protocol.isEmpty()) {
             return false;
         }
@@ -73,7 +73,7 @@ public final class BrokerRelease {
     /** Returns whether the broker's release defines a key. A broker also describes the unknown keys of its file, but hides their values. */
     private static boolean definesKey(BrokerSettings broker, String key) {
         return broker.values().containsKey(key)
-                && broker.strongest(key).filter(ConfigValue::isHidden).isEmpty();
+                && broker.strongestValue(key).filter(ConfigValue::isHidden).isEmpty();
     }
 
     /** Returns 100 * major + minor for text that begins with a release line, such as {@code 3.6-IV2}; otherwise 0. */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * The values that one broker has for its configs, from all sources. From the strongest to the weakest, these are the broker's own dynamic
  * value, the cluster's dynamic default, the broker's file, and Kafka's default.
  *
- * <p>Plans and checks use it to find the value that applies now, and to predict the value that would apply after a change ({@link #with}).
+ * <p>Plans and checks use it to find the value that applies now, and to predict the value that would apply after a change ({@link #withEdits}).
  *
  * @param values the values of each key, strongest first. A list holds only the values of exactly that key, not those of its synonyms.
  */
@@ -46,7 +46,7 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
     }
 
     /** Returns a copy with edits applied to one source. An empty value removes the key from that source. */
-    public BrokerSettings with(ConfigValue.Source source, Map<String, Optional<ConfigValue>> edits) {
+    public BrokerSettings withEdits(ConfigValue.Source source, Map<String, Optional<ConfigValue>> edits) {
         Map<String, List<ConfigValue>> edited = new HashMap<>(values);
         edits.forEach((key, edit) -> {
             List<ConfigValue> valuesOfKey = new ArrayList<>(values.getOrDefault(key, List.of()));
@@ -59,41 +59,41 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
     }
 
     /** Returns the value that one source has for exactly this key, whether or not a stronger source overrides it. */
-    public Optional<ConfigValue> at(ConfigValue.Source source, String key) {
+    public Optional<ConfigValue> valueFrom(ConfigValue.Source source, String key) {
         return values.getOrDefault(key, List.of()).stream()
                 .filter(value -> value.source() == source)
                 .findFirst();
     }
 
-    /** Returns the value from the strongest source that has exactly this key. {@link #effective} also considers related keys. */
-    public Optional<ConfigValue> strongest(String key) {
+    /** Returns the value from the strongest source that has exactly this key. {@link #effectiveValue} also considers related keys. */
+    public Optional<ConfigValue> strongestValue(String key) {
         return values.getOrDefault(key, List.of()).stream().findFirst();
     }
 
     /** Whether the key has a dynamic value, on the broker or as the cluster's default. */
     public boolean isDynamic(String key) {
-        return at(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()
-                || at(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, key).isPresent();
+        return valueFrom(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()
+                || valueFrom(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, key).isPresent();
     }
 
     /**
      * Returns the value that applies. It is the first that exists of: the key's own value, that of the same config without a listener
      * prefix, and that of a synonym, such as the same time in hours or minutes, converted to milliseconds.
      */
-    public Optional<ConfigValue> effective(String key) {
-        return strongest(key)
-                .or(() -> BrokerKeys.withoutListener(key).stream()
-                        .flatMap(base -> strongest(base).stream())
+    public Optional<ConfigValue> effectiveValue(String key) {
+        return strongestValue(key)
+                .or(() -> BrokerKeys.unprefixedKeys(key).stream()
+                        .flatMap(base -> strongestValue(base).stream())
                         .findFirst())
-                .or(() -> InheritedConfigs.topicKey(key)
-                        .flatMap(name -> Optional.ofNullable(inherited().get(name))));
+                .or(() -> InheritedConfigs.topicKeyOf(key)
+                        .flatMap(name -> Optional.ofNullable(topicDefaults().get(name))));
     }
 
     /** Returns the defaults that topics inherit from this broker, by the keys of topic configs. */
-    public Map<String, ConfigValue> inherited() {
+    public Map<String, ConfigValue> topicDefaults() {
         Map<String, ConfigValue> strongest = new HashMap<>();
-        INHERITED_BROKER_KEYS.forEach(key -> strongest(key).ifPresent(value -> strongest.put(key, value)));
-        return InheritedConfigs.withSources(new ConfigSet(strongest));
+        INHERITED_BROKER_KEYS.forEach(key -> strongestValue(key).ifPresent(value -> strongest.put(key, value)));
+        return InheritedConfigs.topicDefaultsWithSources(new ConfigSet(strongest));
     }
 
     /**
@@ -103,23 +103,23 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
      * <p>The result is empty if the file does not have the key, if the file's value applies, or if the overriding value means the same. A
      * hidden value in the file cannot be compared, so it counts as different.
      */
-    public Optional<Map.Entry<String, ConfigValue>> overriding(String key) {
-        return at(ConfigValue.Source.STATIC_BROKER, key).flatMap(fileValue -> InheritedConfigs.synonyms(key).stream()
-                .flatMap(synonym -> strongest(synonym).map(value -> Map.entry(synonym, value)).stream())
+    public Optional<Map.Entry<String, ConfigValue>> overrideOfFileValue(String key) {
+        return valueFrom(ConfigValue.Source.STATIC_BROKER, key).flatMap(fileValue -> InheritedConfigs.synonyms(key).stream()
+                .flatMap(synonym -> strongestValue(synonym).map(value -> Map.entry(synonym, value)).stream())
                 .findFirst()
                 .filter(winner -> !winner.equals(Map.entry(key, fileValue)))
                 .filter(winner -> fileValue.isHidden()
-                        || !same(
-                                InheritedConfigs.converted(
+                        || !isSameValue(
+                                InheritedConfigs.toTopicUnit(
                                         winner.getKey(), winner.getValue().value()),
-                                InheritedConfigs.converted(key, fileValue.value()))));
+                                InheritedConfigs.toTopicUnit(key, fileValue.value()))));
     }
 
     /**
      * Returns whether two texts stand for the same config value. Brokers report values as they parsed them: without spaces around the
      * elements of a list, and with numbers and booleans in Java's form.
      */
-    public static boolean same(String one, String other) {
+    public static boolean isSameValue(String one, String other) {
         return normalised(one).equals(normalised(other));
     }
 

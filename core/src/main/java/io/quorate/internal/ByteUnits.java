@@ -30,7 +30,7 @@ public final class ByteUnits {
     private ByteUnits() {}
 
     /** Returns the bytes in one unit, or empty for an unknown prefix. The prefix may be in any case, and excludes the final {@code B}. */
-    public static Optional<Long> bytes(String prefix) {
+    public static Optional<Long> bytesPerUnit(String prefix) {
         return Optional.ofNullable(BYTES_BY_PREFIX.get(prefix.toLowerCase(Locale.ROOT)));
     }
 }

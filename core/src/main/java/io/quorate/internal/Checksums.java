@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * not a signature: anybody can compute them again.
  */
 final class Checksums {
-    static final String KEY = "checksums";
+    static final String FIELD_NAME = "checksums";
 
     /** The fields without a checksum. The fingerprint already covers the facts. The others are only shown, and never read back. */
     private static final Set<String> UNCHECKED_FIELDS = Set.of(
@@ -37,26 +37,26 @@ final class Checksums {
     private Checksums() {}
 
     /** Returns the checksums of the fields that are about to be written, by field name. They are computed from the serialized form. */
-    static Map<String, String> of(Map<String, ?> fields) {
+    static Map<String, String> computeByField(Map<String, ?> fields) {
         Map<String, ?> checked = new TreeMap<>(fields);
         checked.keySet().removeAll(UNCHECKED_FIELDS);
-        return StoredJson.read(JsonWriter.line(checked), json -> of(json, checked.keySet()));
+        return StoredPlanJson.read(JsonWriter.line(checked), json -> computeByField(json, checked.keySet()));
     }
 
     /** Returns a clause for each field that differs from its checksum. A field that a service has added has no checksum, and is ignored. */
-    static List<String> edits(StoredJson json) {
+    static List<String> describeEditedFields(StoredPlanJson json) {
         Map<String, String> storedChecksums =
-                json.get(KEY).ifThere(all -> all.fields(JsonTree::text)).orElse(Map.of());
-        return of(json, storedChecksums.keySet()).entrySet().stream()
+                json.get(FIELD_NAME).mapIfPresent(all -> all.fields(JsonTree::text)).orElse(Map.of());
+        return computeByField(json, storedChecksums.keySet()).entrySet().stream()
                 .filter(field -> !field.getValue().equals(storedChecksums.get(field.getKey())))
                 .map(field -> field.getKey() + ": edited after the plan was made")
                 .toList();
     }
 
-    private static Map<String, String> of(StoredJson json, Set<String> names) {
+    private static Map<String, String> computeByField(StoredPlanJson json, Set<String> names) {
         Map<String, String> sums = new TreeMap<>();
         names.forEach(name -> sums.put(name, ABSENT));
-        try (JsonParser parser = json.parser()) {
+        try (JsonParser parser = json.newParser()) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
@@ -67,7 +67,7 @@ final class Checksums {
                 }
             }
         } catch (IOException e) {
-            throw StoredJson.unreadable(e);
+            throw StoredPlanJson.unchecked(e);
         }
         return sums;
     }

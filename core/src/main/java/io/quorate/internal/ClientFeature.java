@@ -89,7 +89,7 @@ public enum ClientFeature {
      *
      * @throws IllegalStateException if it is older than the version of {@link #OLDEST}
      */
-    public static void demandOldest() {
+    public static void requireSupportedClient() {
         if (!OLDEST.available) {
             throw new IllegalStateException(
                     "Unsupported kafka-clients: found " + clientVersion() + " on the class path, but " + OLDEST.sinceVersion

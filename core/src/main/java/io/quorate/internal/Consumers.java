@@ -23,7 +23,7 @@ public final class Consumers {
      * Closes a consumer that has no group. Kafka's {@code close} throws on an interrupted thread, so the interrupt flag is cleared for the
      * call and set again afterwards.
      */
-    public static void closeReader(Consumer<?, ?> consumer) {
+    public static void closeEvenIfInterrupted(Consumer<?, ?> consumer) {
         boolean interrupted = Thread.interrupted();
         try {
             close(consumer, Duration.ofSeconds(1));

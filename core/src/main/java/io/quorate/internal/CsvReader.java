@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads CSV (RFC 4180) as editors and spreadsheets save it: with commas, semicolons or tabs, and any line ending. The readers of offset
- * files and traffic files use it: they call {@link #start} once to detect the separator, and then {@link #next} for each record. The file
+ * files and traffic files use it: they call {@link #detectSeparatorAndPeek} once to detect the separator, and then {@link #next} for each record. The file
  * is streamed, within the limits of {@code docs/limits.md}. Not thread-safe.
  */
 public final class CsvReader implements Closeable {
@@ -83,7 +83,7 @@ public final class CsvReader implements Closeable {
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .replaceWith(String.valueOf(MALFORMED_MARKER));
-        return new CsvReader(new BufferedReader(new InputStreamReader(TextFile.open(file), decoder)), allowsComments, toException);
+        return new CsvReader(new BufferedReader(new InputStreamReader(TextFile.openAsUtf8(file), decoder)), allowsComments, toException);
     }
 
     private static void checkSize(long size, Function<String, IllegalArgumentException> toException) {
@@ -97,7 +97,7 @@ public final class CsvReader implements Closeable {
      * that gives the most records at least {@code minColumns} fields wins; in a tie, a comma precedes a semicolon, and that a tab. The
      * result omits comments, blank records and a record with an unclosed quote.
      */
-    public List<Line> start(int minColumns) throws IOException {
+    public List<Line> detectSeparatorAndPeek(int minColumns) throws IOException {
         CharBuffer beginning = CharBuffer.allocate(MAX_RECORD_CHARACTERS);
         text.mark(MAX_RECORD_CHARACTERS + 1);
         for (int read = 0; beginning.hasRemaining() && read >= 0; ) {

@@ -27,10 +27,10 @@ public final class DataFile {
      * @throws IllegalStateException if the resource is missing
      */
     public static Map<String, String> read(Class<?> classInPackage, String name) {
-        return parse(text(classInPackage, name));
+        return parse(readText(classInPackage, name));
     }
 
-    static String text(Class<?> classInPackage, String name) {
+    static String readText(Class<?> classInPackage, String name) {
         try (InputStream resource = classInPackage.getResourceAsStream(name)) {
             if (resource == null) {
                 throw new IllegalStateException(

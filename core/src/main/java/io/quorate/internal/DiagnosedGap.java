@@ -20,7 +20,7 @@ public record DiagnosedGap(String summary, String remedy) {
     /** Returns a copy of the gap whose cause ends with this diagnosis, in place of any earlier one. */
     public Gap addTo(Gap gap) {
         return new Gap(
-                gap.subject(), gap.kind(), Reasons.from(addTo(without(gap).cause()), gap.cause()));
+                gap.subject(), gap.kind(), Reasons.from(addTo(withoutDiagnosis(gap).cause()), gap.cause()));
     }
 
     public String addTo(String message) {
@@ -28,8 +28,8 @@ public record DiagnosedGap(String summary, String remedy) {
     }
 
     /** Returns the gap as Kafka reported it, without a diagnosis. */
-    public static Gap without(Gap gap) {
-        return in(gap).isEmpty()
+    public static Gap withoutDiagnosis(Gap gap) {
+        return diagnosisIn(gap).isEmpty()
                 ? gap
                 : new Gap(
                         gap.subject(),
@@ -37,12 +37,12 @@ public record DiagnosedGap(String summary, String remedy) {
                         Reasons.from(gap.cause().substring(0, gap.cause().indexOf(SUMMARY_LABEL)), gap.cause()));
     }
 
-    public static Optional<DiagnosedGap> in(Gap gap) {
-        return in(gap.cause());
+    public static Optional<DiagnosedGap> diagnosisIn(Gap gap) {
+        return diagnosisIn(gap.cause());
     }
 
     /** Parses the diagnosis at the end of a cause or message; empty if there is none. */
-    public static Optional<DiagnosedGap> in(String cause) {
+    public static Optional<DiagnosedGap> diagnosisIn(String cause) {
         int summaryStart = cause.indexOf(SUMMARY_LABEL);
         int remedyStart = cause.lastIndexOf(REMEDY_LABEL);
         return summaryStart < 0 || remedyStart < summaryStart + SUMMARY_LABEL.length()

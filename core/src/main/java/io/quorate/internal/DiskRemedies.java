@@ -21,7 +21,7 @@ public final class DiskRemedies {
      * recovered before the disk is replaced, because a last in-sync replica that returns empty makes the other replicas truncate their
      * logs.
      */
-    public static final String FAILED = "If the disk is full or can be repaired, fix that and restart the broker."
+    public static final String FAILED_LOG_DIR = "If the disk is full or can be repaired, fix that and restart the broker."
             + " Otherwise first recover the offline partitions that have another replica. Then stop the broker,"
             + " replace the disk, format it (KRaft:"
             + " kafka-storage format --ignore-formatted; on a controller of a dynamic quorum, add"
@@ -37,7 +37,7 @@ public final class DiskRemedies {
      * Returns the advice that corrects {@link #FREE_SPACE} for those of the topics that use tiered storage: shorten only their local
      * retention. Empty if none of the topics is tiered.
      */
-    public static Optional<String> ofTiered(ClusterState state, Stream<String> topics) {
+    public static Optional<String> adviceForTieredTopics(ClusterState state, Stream<String> topics) {
         List<String> tiered = topics.filter(topic -> Tiering.isTiered(state, topic))
                 .distinct()
                 .sorted()

@@ -11,13 +11,13 @@ import java.util.List;
  */
 public final class DriftText {
     /** The warning of what adding partitions does to consumers. */
-    public static final String SKIPPED = "consumers with auto.offset.reset=latest (the default) skip the records"
+    public static final String CONSUMERS_SKIP_RECORDS = "consumers with auto.offset.reset=latest (the default) skip the records"
             + " that reach a new partition before they do";
 
     private DriftText() {}
 
     /** {@code 2 violations and 1 remark}, omitting a count of zero. */
-    public static String counts(int violations, int remarks) {
+    public static String describeCounts(int violations, int remarks) {
         if (remarks == 0) {
             return Text.count(violations, "violation");
         }
@@ -28,7 +28,7 @@ public final class DriftText {
      * Returns the two lines of a violation in a report, each after a line break. The risks are those of the fix, under the names that a
      * consent needs; there must be at least one.
      */
-    public static String violation(String text, List<? extends Enum<?>> risks, String remedy) {
+    public static String violationLines(String text, List<? extends Enum<?>> risks, String remedy) {
         String label = risks.get(0).name().equals("IMPOSSIBLE")
                 ? "no automatic fix"
                 : Text.plural(risks.size(), "risk", "risks") + " of the fix: " + Text.and(risks);
@@ -36,17 +36,17 @@ public final class DriftText {
     }
 
     /** Returns the two lines of a remark in a report, each after a line break. */
-    public static String remark(String text, String remedy) {
+    public static String remarkLines(String text, String remedy) {
         return "\n  remark: " + text + "\n    -> " + remedy;
     }
 
     /** Returns the reason for leaving a drift unfixed because the mode allows too little. */
-    public static String needsMode(String needed, String actual) {
+    public static String modeRequiredReason(String needed, String actual) {
         return Reasons.notAllowed("mode " + needed + " is required, but the mode is " + actual);
     }
 
-    /** Returns whether the reason has the wording of {@link #needsMode}. */
-    public static boolean isAboutMode(String reason) {
-        return reason.matches(needsMode(".+", ".+"));
+    /** Returns whether the reason has the wording of {@link #modeRequiredReason}. */
+    public static boolean isModeRequiredReason(String reason) {
+        return reason.matches(modeRequiredReason(".+", ".+"));
     }
 }

@@ -12,14 +12,14 @@ public final class Durations {
      *
      * @throws IllegalArgumentException if it is not, with the name of the setting
      */
-    public static Duration positive(String setting, Duration value) {
+    public static Duration requirePositive(String setting, Duration value) {
         if (value.isNegative() || value.isZero()) {
             throw new IllegalArgumentException(setting + " must be more than zero, not " + value);
         }
         return value;
     }
 
-    public static Duration notNegative(String setting, Duration value) {
+    public static Duration requireNotNegative(String setting, Duration value) {
         if (value.isNegative()) {
             throw new IllegalArgumentException(setting + " must not be negative, but is " + value);
         }

@@ -52,7 +52,7 @@ public final class FileLease implements AutoCloseable {
      */
     public static FileLease take(Path directory, String purpose) throws IOException {
         Path file = directory.toRealPath().resolve("lock");
-        String newOwner = thisProcess() + ", " + purpose;
+        String newOwner = describeThisProcess() + ", " + purpose;
         String ownerInThisProcess = OWNERS_IN_THIS_PROCESS.putIfAbsent(file, newOwner);
         if (ownerInThisProcess != null) {
             throw new HeldException(file, ownerInThisProcess);
@@ -99,7 +99,7 @@ public final class FileLease implements AutoCloseable {
     }
 
     /** Names this process to others that find its lock or claim. */
-    public static String thisProcess() {
+    public static String describeThisProcess() {
         return "process " + ProcessHandle.current().pid() + " on " + hostName();
     }
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * could silently stop all others.
  */
 public final class FirstAcls {
-    public static final String RISK = "may lock out all other principals";
+    public static final String LOCKOUT_RISK = "may lock out all other principals";
     public static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
 
     private final Set<ResourcePattern> existingPatterns;
@@ -34,7 +34,7 @@ public final class FirstAcls {
      * Returns whether resources without ACLs may be open to everyone. Brokers reveal that the config is set, but not its value, so the
      * answer is true if any broker has the key, or if the configs of some broker were not read.
      */
-    public static boolean mayBeOpen(ClusterState cluster) {
+    public static boolean mayBeOpenWithoutAcls(ClusterState cluster) {
         return !cluster.brokerConfigs().isComplete()
                 || cluster.brokerConfigs().orElse(Map.of()).values().stream()
                         .anyMatch(config -> config.values().containsKey(OPEN_WITHOUT_ACLS));
@@ -44,7 +44,7 @@ public final class FirstAcls {
      * Returns whether no existing ACL covers everything that this pattern matches. An ACL covers it if it has the same pattern, the
      * wildcard {@code *}, or a prefix of the pattern's name.
      */
-    public boolean isFirstOn(ResourcePattern pattern) {
+    public boolean wouldBeFirstAclOn(ResourcePattern pattern) {
         ResourceType type = pattern.resourceType();
         return !existingPatterns.contains(pattern)
                 && !existingPatterns.contains(new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL))
@@ -55,15 +55,15 @@ public final class FirstAcls {
     }
 
     /** Describes the risk of the first ACLs on these resources, as a clause that continues "the first ACL on ...". */
-    public static String effect(Collection<ResourcePattern> patterns) {
-        return RISK + " (" + OPEN_WITHOUT_ACLS + ")" + onBrokers(patterns);
+    public static String describeLockoutRisk(Collection<ResourcePattern> patterns) {
+        return LOCKOUT_RISK + " (" + OPEN_WITHOUT_ACLS + ")" + describeRiskToNodes(patterns);
     }
 
     /**
      * Returns a warning to append if the cluster resource is among the patterns, because the nodes can be locked out too; otherwise an
      * empty string.
      */
-    public static String onBrokers(Collection<ResourcePattern> patterns) {
+    public static String describeRiskToNodes(Collection<ResourcePattern> patterns) {
         return patterns.stream().anyMatch(pattern -> pattern.resourceType() == ResourceType.CLUSTER)
                 ? "; these can be the brokers and controllers: replication stops unless they are super users or have CLUSTER_ACTION on the cluster"
                 : "";

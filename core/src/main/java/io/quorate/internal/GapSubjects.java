@@ -28,38 +28,38 @@ public final class GapSubjects {
     private GapSubjects() {}
 
     /** Returns the topic's name if a gap concerns one topic, a part of it such as its configs, or one of its partitions. */
-    public static Optional<String> topicOf(Gap gap) {
+    public static Optional<String> affectedTopic(Gap gap) {
         return Optional.of(TOPIC_OR_PARTITION_SUBJECT.matcher(gap.subject()))
                 .filter(Matcher::matches)
                 .map(found -> found.group(found.group(1) == null ? 2 : 1));
     }
 
     /** Returns the subject for a topic config that the brokers do not report, such as {@code retention.ms of topic orders}. */
-    public static String key(String key, String topic) {
+    public static String configKeySubject(String key, String topic) {
         return key + " of " + Gap.topicSubject(topic);
     }
 
-    /** Returns the config's key if the subject is one that {@link #key} builds for this topic. */
-    public static Optional<String> keyIn(String subject, String topic) {
-        return Optional.of(subject.split(" ", 2)[0]).filter(key -> subject.equals(key(key, topic)));
+    /** Returns the config's key if the subject is one that {@link #configKeySubject} builds for this topic. */
+    public static Optional<String> parseConfigKeySubject(String subject, String topic) {
+        return Optional.of(subject.split(" ", 2)[0]).filter(key -> subject.equals(configKeySubject(key, topic)));
     }
 
-    /** Returns the subject that a backup has for a topic whose replication factor is {@linkplain ReplicaLists#unconfirmed unconfirmed}. */
-    public static String replicationFactor(String topic) {
-        return key("replication factor", topic);
+    /** Returns the subject that a backup has for a topic whose replication factor is {@linkplain ReplicationFactorEvidence#unconfirmedPartitions unconfirmed}. */
+    public static String replicationFactorSubject(String topic) {
+        return configKeySubject("replication factor", topic);
     }
 
     public static boolean isOfReplicationFactor(Gap gap) {
-        return gap.subject().startsWith(replicationFactor(""));
+        return gap.subject().startsWith(replicationFactorSubject(""));
     }
 
     /** Returns the subject that a backup has for a committed offset whose saved time may be that of a transaction marker. */
-    public static String markerCheck(TopicPartition partition, long offset) {
+    public static String markerCheckSubject(TopicPartition partition, long offset) {
         return MARKER_CHECK_PREFIX + offset + " of " + partition;
     }
 
     /**
-     * Drops the gaps with a {@link #markerCheck} subject. They matter only to a restore by timestamp, because the offset itself is saved.
+     * Drops the gaps with a {@link #markerCheckSubject} subject. They matter only to a restore by timestamp, because the offset itself is saved.
      */
     public static <T> Observed<T> withoutMarkerChecks(Observed<T> offsets) {
         var gaps = offsets.gaps().stream()
@@ -69,7 +69,7 @@ public final class GapSubjects {
     }
 
     /** Returns the topic's name if the subject is a whole topic, as {@link Gap#topicSubject} builds it. */
-    public static Optional<String> topicIn(String subject) {
+    public static Optional<String> parseTopicSubject(String subject) {
         String prefix = Gap.topicSubject("");
         return subject.startsWith(prefix) ? Optional.of(subject.substring(prefix.length())) : Optional.empty();
     }
@@ -83,7 +83,7 @@ public final class GapSubjects {
     }
 
     /** Returns the gaps that explain why a state lacks a topic: those of this topic, or all gaps of the topics if none was read. */
-    public static Stream<Gap> hidingTopic(ClusterState state, String topic) {
+    public static Stream<Gap> gapsHidingTopic(ClusterState state, String topic) {
         return gapsHidingSubject(state.topics(), Gap.topicSubject(topic));
     }
 
@@ -91,7 +91,7 @@ public final class GapSubjects {
      * Returns the gaps that explain why a state lacks a topic's configs: those of these configs, or all gaps of the configs if none were
      * read.
      */
-    public static Stream<Gap> hidingConfigs(ClusterState state, String topic) {
+    public static Stream<Gap> gapsHidingConfigs(ClusterState state, String topic) {
         return gapsHidingSubject(state.topicConfigs(), Gap.topicConfigsSubject(topic));
     }
 

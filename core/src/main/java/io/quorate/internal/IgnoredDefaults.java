@@ -33,10 +33,10 @@ public final class IgnoredDefaults {
      * Returns the keys of the ignored cluster defaults by node id, only for the brokers that ignore any. What could not be read is not
      * judged.
      */
-    public static SortedMap<Integer, List<String>> byBroker(ClusterState state) {
+    public static SortedMap<Integer, List<String>> ignoredKeysByBroker(ClusterState state) {
         SortedMap<Integer, List<String>> brokers = new TreeMap<>();
         ConfigSet defaults = state.clusterDefaults().orElse(new ConfigSet(Map.of()));
-        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, inUse) -> brokers.put(nodeId, of(defaults, inUse)));
+        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, inUse) -> brokers.put(nodeId, ignoredDefaultKeys(defaults, inUse)));
         brokers.values().removeIf(List::isEmpty);
         return brokers;
     }
@@ -47,7 +47,7 @@ public final class IgnoredDefaults {
      * @param inUse the broker's effective values, as in {@link ClusterState#brokerConfigs()}. Do not take them from the synonyms of its
      *     configs, which also list the values that the broker has rejected.
      */
-    public static List<String> of(ConfigSet defaults, ConfigSet inUse) {
+    public static List<String> ignoredDefaultKeys(ConfigSet defaults, ConfigSet inUse) {
         return defaults.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)
                 .filter(entry -> !entry.getValue().isHidden()
@@ -58,17 +58,17 @@ public final class IgnoredDefaults {
     }
 
     /**
-     * Like {@link #of}, and adds the keys of the broker's own dynamic values that it ignores. An own value that is hidden or has a variable
+     * Like {@link #ignoredDefaultKeys}, and adds the keys of the broker's own dynamic values that it ignores. An own value that is hidden or has a variable
      * cannot be compared, and is skipped.
      *
      * @param configured read with synonyms, which are the only place where a broker reports an own value that it has rejected
      */
-    public static List<String> includingOwn(ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
-        SortedSet<String> keys = new TreeSet<>(of(defaults, inUse));
+    public static List<String> ignoredDefaultAndOwnKeys(ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
+        SortedSet<String> keys = new TreeSet<>(ignoredDefaultKeys(defaults, inUse));
         for (String key : configured.values().keySet()) {
             ConfigValue valueInUse = inUse.values().get(key);
             configured
-                    .at(ConfigValue.Source.DYNAMIC_BROKER, key)
+                    .valueFrom(ConfigValue.Source.DYNAMIC_BROKER, key)
                     .filter(own -> !own.isHidden() && !BrokerKeys.hasVariable(own.value()))
                     .filter(own -> valueInUse == null || isKnownToDiffer(valueInUse, own.value()))
                     .ifPresent(own -> keys.add(key));
@@ -90,7 +90,7 @@ public final class IgnoredDefaults {
 
     private static boolean isKnownToDiffer(ConfigValue value, String expected) {
         return !value.isHidden()
-                && !BrokerSettings.same(value.value(), expected)
+                && !BrokerSettings.isSameValue(value.value(), expected)
                 && !isSameDouble(value.value(), expected);
     }
 

@@ -32,7 +32,7 @@ public final class InheritedConfigs {
      * A stand-in for the topics that are hidden or could not be read. It has one replica, no leader and an empty ISR, the state in which a
      * change does most harm.
      */
-    public static final Topic UNSEEN = Topic.builder("unseen")
+    public static final Topic UNOBSERVED_TOPIC = Topic.builder("unseen")
             .partition(Partition.builder(0)
                     .replicas(List.of(0))
                     .isr(List.of())
@@ -57,7 +57,7 @@ public final class InheritedConfigs {
     private final List<Map<String, String>> distinctDefaults;
 
     public InheritedConfigs(ClusterState state) {
-        state.brokerConfigs().orElse(Map.of()).forEach((broker, configs) -> defaultsByBroker.put(broker, of(configs)));
+        state.brokerConfigs().orElse(Map.of()).forEach((broker, configs) -> defaultsByBroker.put(broker, topicDefaults(configs)));
         this.distinctDefaults = defaultsByBroker.values().stream().distinct().toList();
     }
 
@@ -110,7 +110,7 @@ public final class InheritedConfigs {
      * Returns a gap that explains why the cluster may have more topics than the state shows; empty if the state has all of them. A topic
      * that was not found hides nothing.
      */
-    public static Optional<Gap> unseen(ClusterState state) {
+    public static Optional<Gap> gapThatMayHideTopics(ClusterState state) {
         return state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                 .findFirst()
@@ -118,7 +118,7 @@ public final class InheritedConfigs {
     }
 
     /** Returns the brokers that have a replica of the topic, or {@code fallback} if the cluster does not report its replicas. */
-    public static Set<Integer> hosts(Topic topic, Set<Integer> fallback) {
+    public static Set<Integer> replicaBrokers(Topic topic, Set<Integer> fallback) {
         Set<Integer> nodeIds = new TreeSet<>();
         topic.partitions().forEach(partition -> nodeIds.addAll(partition.replicas()));
         return nodeIds.isEmpty() || topic.replicaGap().isPresent() ? fallback : nodeIds;
@@ -130,9 +130,9 @@ public final class InheritedConfigs {
     }
 
     /** Returns what topics inherit from a broker with these effective configs, by the keys of topic configs. A missing key is unknown. */
-    public static Map<String, String> of(ConfigSet broker) {
+    public static Map<String, String> topicDefaults(ConfigSet broker) {
         Map<String, String> values = new HashMap<>();
-        withSources(broker).forEach((key, value) -> values.put(key, value.value()));
+        topicDefaultsWithSources(broker).forEach((key, value) -> values.put(key, value.value()));
         return values;
     }
 
@@ -142,7 +142,7 @@ public final class InheritedConfigs {
     }
 
     /** Returns the topic config that takes its default from this broker config; empty if topics do not inherit it. */
-    public static Optional<String> topicKey(String brokerKey) {
+    public static Optional<String> topicKeyOf(String brokerKey) {
         return BROKER_KEYS_BY_TOPIC_KEY.entrySet().stream()
                 .filter(entry -> entry.getValue().contains(brokerKey))
                 .map(Map.Entry::getKey)
@@ -154,11 +154,11 @@ public final class InheritedConfigs {
      * {@code log.roll.hours} gives {@code log.roll.ms} and {@code log.roll.hours}. Any other key is its only synonym.
      */
     public static List<String> synonyms(String brokerKey) {
-        return topicKey(brokerKey).map(BROKER_KEYS_BY_TOPIC_KEY::get).orElse(List.of(brokerKey));
+        return topicKeyOf(brokerKey).map(BROKER_KEYS_BY_TOPIC_KEY::get).orElse(List.of(brokerKey));
     }
 
     /** Returns the strongest broker config behind a topic config; empty if it has none. */
-    public static Optional<String> brokerKey(String topicKey) {
+    public static Optional<String> strongestBrokerKeyOf(String topicKey) {
         return BROKER_KEYS_BY_TOPIC_KEY.getOrDefault(topicKey, List.of()).stream().findFirst();
     }
 
@@ -167,12 +167,12 @@ public final class InheritedConfigs {
         return OFF_UNLESS_SET;
     }
 
-    /** Like {@link #of}, with the source of each value. The strongest synonym that has a value wins, whatever its source. */
-    public static Map<String, ConfigValue> withSources(ConfigSet broker) {
+    /** Like {@link #topicDefaults}, with the source of each value. The strongest synonym that has a value wins, whatever its source. */
+    public static Map<String, ConfigValue> topicDefaultsWithSources(ConfigSet broker) {
         Map<String, ConfigValue> values = new HashMap<>();
         BROKER_KEYS_BY_TOPIC_KEY.forEach((topicKey, brokerKeys) -> brokerKeys.stream()
                 .flatMap(brokerKey -> Optional.ofNullable(broker.values().get(brokerKey))
-                        .map(value -> new ConfigValue(converted(brokerKey, value.value()), value.source()))
+                        .map(value -> new ConfigValue(toTopicUnit(brokerKey, value.value()), value.source()))
                         .stream())
                 .findFirst()
                 .ifPresent(value -> values.put(topicKey, value)));
@@ -183,7 +183,7 @@ public final class InheritedConfigs {
      * Converts a broker config's value to the unit of its topic config: hours and minutes become milliseconds, and any negative retention
      * time becomes -1 (unlimited). Every other value is returned as it is.
      */
-    public static String converted(String brokerKey, String value) {
+    public static String toTopicUnit(String brokerKey, String value) {
         // Synonyms show a value as the broker's file spells it, with any trailing space.
         String number = value.strip();
         if (brokerKey.startsWith("log.retention.") && !brokerKey.endsWith(".bytes") && number.matches("-\\d+")) {
@@ -197,16 +197,16 @@ public final class InheritedConfigs {
      * Returns the distinct sets of defaults of all brokers that were read, not only of those with a replica of the topic. An empty set is
      * added for the unknown defaults if no broker was read, or if a broker with a replica was not.
      */
-    public List<Map<String, String>> alternatives(Topic topic) {
+    public List<Map<String, String>> possibleDefaults(Topic topic) {
         List<Map<String, String>> all = new ArrayList<>(distinctDefaults);
-        if (all.isEmpty() || !unread(topic).isEmpty()) {
+        if (all.isEmpty() || !unreadBrokersOf(topic).isEmpty()) {
             all.add(Map.of());
         }
         return all;
     }
 
     /** Returns the brokers that have a replica of the topic and whose configs were not read. */
-    public List<Integer> unread(Topic topic) {
+    public List<Integer> unreadBrokersOf(Topic topic) {
         return topic.partitions().stream()
                 .flatMap(partition -> partition.replicas().stream())
                 .filter(broker -> !defaultsByBroker.containsKey(broker))
@@ -216,7 +216,7 @@ public final class InheritedConfigs {
     }
 
     /** Returns whether the topic has a partition none of whose brokers was read, although other brokers were. */
-    public boolean missesPartitionOf(Topic topic) {
+    public boolean hasPartitionOnlyOnUnreadBrokers(Topic topic) {
         return !defaultsByBroker.isEmpty()
                 && topic.partitions().stream()
                         .anyMatch(partition -> !partition.replicas().isEmpty()
@@ -224,7 +224,7 @@ public final class InheritedConfigs {
     }
 
     /** Returns each default that was read for a topic config, with the node ids of the brokers that have it. */
-    public Map<String, List<Integer>> known(String key) {
+    public Map<String, List<Integer>> brokersByDefaultValue(String key) {
         Map<String, List<Integer>> values = new TreeMap<>();
         defaultsByBroker.forEach((broker, defaults) -> Optional.ofNullable(defaults.get(key))
                 .ifPresent(value ->
@@ -236,27 +236,27 @@ public final class InheritedConfigs {
      * Returns whether a topic with these effective configs is compacted on any broker, as far as is known. The configs are the view of one
      * broker, so without an override the defaults of the other brokers count too.
      */
-    public boolean compacts(ConfigSet topicConfigs) {
+    public boolean isCompactedOnAnyBroker(ConfigSet topicConfigs) {
         String key = "cleanup.policy";
         ConfigValue policy = topicConfigs.values().get(key);
         return policy != null
                 && (policy.value().contains("compact")
                         || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
-                                && known(key).keySet().stream().anyMatch(value -> value.contains("compact"))));
+                                && brokersByDefaultValue(key).keySet().stream().anyMatch(value -> value.contains("compact"))));
     }
 
-    /** Returns the value that a topic config has without an override, given one of the {@link #alternatives}; empty if it is unknown. */
-    public static Optional<String> afterRemoval(Map<String, String> defaults, String key) {
+    /** Returns the value that a topic config has without an override, given one of the {@link #possibleDefaults}; empty if it is unknown. */
+    public static Optional<String> valueWithoutOverride(Map<String, String> defaults, String key) {
         return OFF_UNLESS_SET.contains(key) ? Optional.of("false") : Optional.ofNullable(defaults.get(key));
     }
 
     /**
      * Describes the value that a topic config has without an override. If brokers differ, their values are joined with "or". The result is
-     * empty if any of the {@link #alternatives} lacks the value.
+     * empty if any of the {@link #possibleDefaults} lacks the value.
      */
-    public Optional<String> describe(Topic topic, String key) {
-        List<Optional<String>> values = alternatives(topic).stream()
-                .map(defaults -> afterRemoval(defaults, key))
+    public Optional<String> describeValueWithoutOverride(Topic topic, String key) {
+        List<Optional<String>> values = possibleDefaults(topic).stream()
+                .map(defaults -> valueWithoutOverride(defaults, key))
                 .toList();
         return values.stream().anyMatch(Optional::isEmpty)
                 ? Optional.empty()
@@ -271,7 +271,7 @@ public final class InheritedConfigs {
      * Returns the name, such as {@code default of retention.ms}, under which a step of a topic plan records the default that it was planned
      * with. The step is stale if that default changes before it is applied.
      */
-    public static String defaultOf(String key) {
+    public static String recordedDefaultName(String key) {
         return RECORDED_DEFAULT_PREFIX + key;
     }
 }

@@ -42,7 +42,7 @@ public final class InternalTopics {
      *
      * @param value the new value, or empty if the override is removed. The removal of a required config is always objected to.
      */
-    public static Optional<String> objection(String topic, String key, Optional<String> value) {
+    public static Optional<String> objectionToConfigChange(String topic, String key, Optional<String> value) {
         Map<String, String> required = COMPACTED.contains(topic)
                 ? Map.of("cleanup.policy", "compact")
                 : RETAINED_WITHOUT_LIMIT.contains(topic)

@@ -31,25 +31,25 @@ public final class JournalFile implements AutoCloseable {
     private final Path file;
     private FileChannel channel;
     private final FileLease lease;
-    private final Failure exceptions;
+    private final ExceptionFactory exceptions;
     /** Set after a failed write and by {@link #delete}; every later append is refused. */
     private boolean refusesWrites;
 
     /** Creates the journal exception of the calling module, which this module does not know. */
     @FunctionalInterface
-    public interface Failure {
+    public interface ExceptionFactory {
         /** Returns the exception to throw. */
-        RuntimeException because(String message, @Nullable Exception cause);
+        RuntimeException create(String message, @Nullable Exception cause);
     }
 
     /** Receives the lines of a file, in order. */
     @FunctionalInterface
-    public interface Reader {
+    public interface LineHandler {
         /** Receives the text of a line without its checksum. {@code where} names the line and the file, for messages. */
-        void read(String text, String where);
+        void handle(String text, String where);
     }
 
-    private JournalFile(Path file, FileChannel channel, FileLease lease, Failure exceptions) {
+    private JournalFile(Path file, FileChannel channel, FileLease lease, ExceptionFactory exceptions) {
         this.file = file;
         this.channel = channel;
         this.lease = lease;
@@ -57,7 +57,7 @@ public final class JournalFile implements AutoCloseable {
     }
 
     /** Encodes an id as the name of a file or directory. Separators and dots are escaped, so no id can lead to another directory. */
-    public static String name(String id) {
+    public static String fileNameFor(String id) {
         if (id.isEmpty()) {
             throw new IllegalArgumentException("A journal id must not be empty");
         }
@@ -71,7 +71,7 @@ public final class JournalFile implements AutoCloseable {
      * @param purpose what the owner does, for the message to whoever is refused the lock
      * @throws FileLease.HeldException if somebody else has locked the directory
      */
-    public static JournalFile open(Path file, String purpose, Failure exceptions) throws IOException {
+    public static JournalFile open(Path file, String purpose, ExceptionFactory exceptions) throws IOException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         Files.createDirectories(directory);
         FileLease lease = FileLease.take(directory, purpose);
@@ -125,31 +125,31 @@ public final class JournalFile implements AutoCloseable {
     }
 
     /** Reads all complete lines of a file, without taking the lock. A missing file has no lines. */
-    public static void read(Path file, Failure exceptions, Reader handler) {
+    public static void read(Path file, ExceptionFactory exceptions, LineHandler handler) {
         try (InputStream in = Files.newInputStream(file)) {
             new JournalLines(file, exceptions, handler).read(in);
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException e) {
-            throw exceptions.because("Could not read the journal " + file + ": " + e + ".", e);
+            throw exceptions.create("Could not read the journal " + file + ": " + e + ".", e);
         }
     }
 
     /** Reads all lines, also those of earlier owners. */
-    public void read(Reader handler) {
+    public void read(LineHandler handler) {
         read(file, exceptions, handler);
     }
 
     /** Appends lines, and forces them to the disk. If it throws, some may have been written, and the file must be opened again. */
     public void append(List<String> texts) {
         if (refusesWrites) {
-            throw exceptions.because(
+            throw exceptions.create(
                     "Cannot write to the journal " + file
                             + ": an earlier write failed, so its content is unknown. Open it again.",
                     null);
         }
         StringBuilder lines = new StringBuilder();
-        texts.forEach(text -> lines.append(JournalLines.line(text)).append('\n'));
+        texts.forEach(text -> lines.append(JournalLines.withChecksum(text)).append('\n'));
         ByteBuffer bytes = ByteBuffer.wrap(lines.toString().getBytes(StandardCharsets.UTF_8));
         try {
             while (bytes.hasRemaining()) {
@@ -159,7 +159,7 @@ public final class JournalFile implements AutoCloseable {
         } catch (IOException e) {
             // After a failed fsync the next one may succeed without having written what the first one did not.
             refusesWrites = true;
-            throw exceptions.because(
+            throw exceptions.create(
                     "Could not write to the journal " + file + ": " + e + ". The step to be recorded was not executed.",
                     e);
         }
@@ -186,7 +186,7 @@ public final class JournalFile implements AutoCloseable {
             channel.force(true);
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            throw exceptions.because(
+            throw exceptions.create(
                     "Could not delete the journal " + file + " of a finished run: " + e
                             + ". It is no longer needed; delete it manually.",
                     e);
@@ -198,7 +198,7 @@ public final class JournalFile implements AutoCloseable {
         try (lease) {
             channel.close();
         } catch (IOException e) {
-            throw exceptions.because("Could not close the journal " + file + ": " + e, e);
+            throw exceptions.create("Could not close the journal " + file + ": " + e, e);
         }
     }
 }

@@ -19,22 +19,22 @@ final class JournalLines {
     private static final int MAX_LINE_BYTES = 16 << 20;
 
     private final Path file;
-    private final JournalFile.Failure exceptions;
-    private final JournalFile.Reader handler;
+    private final JournalFile.ExceptionFactory exceptions;
+    private final JournalFile.LineHandler handler;
     private final ByteArrayOutputStream currentLine = new ByteArrayOutputStream();
     /** The bytes of the current line so far, including those beyond the limit, which are not buffered. */
     private long currentLineBytes;
     private int lineNumber;
     private boolean requiresChecksum;
 
-    JournalLines(Path file, JournalFile.Failure exceptions, JournalFile.Reader handler) {
+    JournalLines(Path file, JournalFile.ExceptionFactory exceptions, JournalFile.LineHandler handler) {
         this.file = file;
         this.exceptions = exceptions;
         this.handler = handler;
     }
 
     /** Returns the line to store for a text: its checksum, a space and the text. */
-    static String line(String text) {
+    static String withChecksum(String text) {
         CRC32 crc = new CRC32();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
         return String.format("%08x", crc.getValue()) + " " + text;
@@ -66,7 +66,7 @@ final class JournalLines {
         lineNumber++;
         String where = "line " + lineNumber + " of " + file;
         if (currentLineBytes > MAX_LINE_BYTES) {
-            throw exceptions.because(
+            throw exceptions.create(
                     "Could not read the journal: " + where + " is damaged (longer than " + MAX_LINE_BYTES
                             + " bytes). Restore the file from a copy.",
                     null);
@@ -86,18 +86,18 @@ final class JournalLines {
      */
     private void verifyAndHandle(String line, String where) {
         if (!requiresChecksum && line.startsWith("{")) {
-            handler.read(line, where);
+            handler.handle(line, where);
             return;
         }
         requiresChecksum = true;
         String text = line.substring(Math.min(line.length(), CHECKSUM_DIGITS + 1));
-        if (!line.equals(line(text))) {
-            throw exceptions.because(
+        if (!line.equals(withChecksum(text))) {
+            throw exceptions.create(
                     "Could not read the journal: " + where
                             + " is damaged (checksum mismatch). Restore the file from a copy, or move it away and start again"
                             + " from the cluster's current state.",
                     null);
         }
-        handler.read(text, where);
+        handler.handle(text, where);
     }
 }

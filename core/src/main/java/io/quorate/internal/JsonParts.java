@@ -15,7 +15,7 @@ public final class JsonParts {
     private JsonParts() {}
 
     /** Begins the JSON of an {@code OperationResult}. */
-    public static JsonObject result(boolean success, String text) {
+    public static JsonObject beginResult(boolean success, String text) {
         return JsonObject.of("success", success).put("text", text);
     }
 
@@ -34,7 +34,7 @@ public final class JsonParts {
 
     /** Returns an array with an object for each gap, that is, for each thing that could not be read or done. */
     public static List<JsonObject> gaps(List<Gap> gaps) {
-        return each(gaps, gap -> JsonObject.of("subject", gap.subject())
+        return array(gaps, gap -> JsonObject.of("subject", gap.subject())
                 .put("kind", gap.kind())
                 .put("cause", gap.cause()));
     }
@@ -47,12 +47,12 @@ public final class JsonParts {
     }
 
     /** Returns an array of the converted elements, in their order. */
-    public static <T, J> List<J> each(Collection<T> elements, Function<T, J> toJson) {
+    public static <T, J> List<J> array(Collection<T> elements, Function<T, J> toJson) {
         return elements.stream().map(toJson).toList();
     }
 
     /** Returns an object of the converted values, sorted by key. */
-    public static <T> Map<String, Object> byName(Map<String, T> values, Function<T, ?> toJson) {
+    public static <T> Map<String, Object> sortedObject(Map<String, T> values, Function<T, ?> toJson) {
         Map<String, Object> sorted = new TreeMap<>();
         values.forEach((name, value) -> sorted.put(name, toJson.apply(value)));
         return sorted;

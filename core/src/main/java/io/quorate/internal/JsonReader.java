@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * limits hold for each one.
  */
 final class JsonReader {
-    static final int DEPTH = 100;
-    static final int CHARACTERS = 20_000_000;
-    static final int VALUES = 500_000;
+    static final int MAX_DEPTH = 100;
+    static final int MAX_CHARACTERS = 20_000_000;
+    static final int MAX_VALUES = 500_000;
 
     /** A marker to register in place of a translator: the value is skipped without taking memory, and reads as null. */
     static final Function<JsonTree, ?> SKIP = any -> any;
@@ -36,26 +36,26 @@ final class JsonReader {
      * A node in the tree of the paths that have translators. Its children are fields by name, with {@code *} for every field that has no
      * node of its own, and {@code []} for the elements of an array. The read methods get a null node where no such path continues.
      */
-    private static final class Step {
-        final Map<String, Step> fields = new HashMap<>();
+    private static final class PathNode {
+        final Map<String, PathNode> fields = new HashMap<>();
 
         @Nullable
-        Step elements;
+        PathNode elements;
 
         @Nullable
         Function<JsonTree, ?> translator;
 
-        Step getOrAddChild(String name) {
+        PathNode getOrAddChild(String name) {
             if (!name.equals("[]")) {
-                return fields.computeIfAbsent(name, any -> new Step());
+                return fields.computeIfAbsent(name, any -> new PathNode());
             }
-            elements = elements == null ? new Step() : elements;
+            elements = elements == null ? new PathNode() : elements;
             return elements;
         }
     }
 
     private final JsonParser parser;
-    private final Step root = new Step();
+    private final PathNode root = new PathNode();
     private final Map<String, String> stringCache = new HashMap<>();
     private @Nullable IllegalArgumentException firstFailure;
     private int valueCount;
@@ -64,7 +64,7 @@ final class JsonReader {
     JsonReader(JsonParser parser, Map<String, Function<JsonTree, ?>> translators) {
         this.parser = parser;
         translators.forEach((path, translator) -> {
-            Step node = root;
+            PathNode node = root;
             for (String name : path.split("\\.", -1)) {
                 node = node.getOrAddChild(name);
             }
@@ -73,7 +73,7 @@ final class JsonReader {
     }
 
     @Nullable
-    Object document() throws IOException {
+    Object readDocument() throws IOException {
         Object document = parser.nextToken() == null ? null : readValue(root, "", 0);
         if (parser.nextToken() != null) {
             throw new IllegalArgumentException("unexpected content after the end of the document");
@@ -87,7 +87,7 @@ final class JsonReader {
      *
      * @param depth 1 for a member of the document's root
      */
-    private @Nullable Object readMember(@Nullable Step node, String parentPath, String name, int depth) throws IOException {
+    private @Nullable Object readMember(@Nullable PathNode node, String parentPath, String name, int depth) throws IOException {
         int valuesBefore = valueCount;
         long charactersBefore = characterCount;
         countAgainstLimits(1, name.length());
@@ -119,9 +119,9 @@ final class JsonReader {
         }
     }
 
-    private @Nullable Object readValue(@Nullable Step node, String path, int depth) throws IOException {
-        if (parser.currentToken().isStructStart() && depth == DEPTH) {
-            throw limitExceeded("values are nested more than " + DEPTH + " levels deep");
+    private @Nullable Object readValue(@Nullable PathNode node, String path, int depth) throws IOException {
+        if (parser.currentToken().isStructStart() && depth == MAX_DEPTH) {
+            throw limitExceeded("values are nested more than " + MAX_DEPTH + " levels deep");
         }
         return switch (parser.currentToken()) {
             case START_OBJECT -> readObject(node, path, depth + 1);
@@ -134,7 +134,7 @@ final class JsonReader {
         };
     }
 
-    private Map<String, @Nullable Object> readObject(@Nullable Step node, String path, int depth) throws IOException {
+    private Map<String, @Nullable Object> readObject(@Nullable PathNode node, String path, int depth) throws IOException {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
@@ -142,13 +142,13 @@ final class JsonReader {
                 throw new IllegalArgumentException("duplicate field " + name);
             }
             parser.nextToken();
-            Step fieldNode = node == null ? null : node.fields.getOrDefault(name, node.fields.get("*"));
+            PathNode fieldNode = node == null ? null : node.fields.getOrDefault(name, node.fields.get("*"));
             fields.put(name, readMember(fieldNode, path, name, depth));
         }
         return fields;
     }
 
-    private List<@Nullable Object> readArray(@Nullable Step elementNode, String path, int depth) throws IOException {
+    private List<@Nullable Object> readArray(@Nullable PathNode elementNode, String path, int depth) throws IOException {
         List<@Nullable Object> elements = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             elements.add(readMember(elementNode, path, elementNode == null ? "" : "[" + elements.size() + "]", depth));
@@ -169,11 +169,11 @@ final class JsonReader {
     private void countAgainstLimits(int moreValues, int moreCharacters) {
         valueCount += moreValues;
         characterCount += moreCharacters;
-        if (valueCount > VALUES) {
-            throw limitExceeded("there are more than " + VALUES + " values");
+        if (valueCount > MAX_VALUES) {
+            throw limitExceeded("there are more than " + MAX_VALUES + " values");
         }
-        if (characterCount > CHARACTERS) {
-            throw limitExceeded("names and strings have more than " + CHARACTERS + " characters in total");
+        if (characterCount > MAX_CHARACTERS) {
+            throw limitExceeded("names and strings have more than " + MAX_CHARACTERS + " characters in total");
         }
     }
 

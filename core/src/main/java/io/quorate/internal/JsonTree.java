@@ -40,17 +40,17 @@ public record JsonTree(String path, @Nullable Object value) {
 
     /**
      * Reads a document of any size, by replacing each value that has a translator with the translator's result as soon as the value has
-     * been read. {@link #translated} returns such a result. If a translator throws an {@code IllegalArgumentException}, reading goes on,
+     * been read. {@link #valueAs} returns such a result. If a translator throws an {@code IllegalArgumentException}, reading goes on,
      * and asking for that value throws the exception or, below the top level, the first one of the document.
      *
      * @param translators by path, such as {@code topics.content.*} for each field or {@code acls.content.[]} for each element
      */
     public static JsonTree parse(JsonParser json, Map<String, Function<JsonTree, ?>> translators) throws IOException {
-        return new JsonTree("", new JsonReader(json, translators).document());
+        return new JsonTree("", new JsonReader(json, translators).readDocument());
     }
 
     /** Returns a builder for a parser factory whose limits depend neither on the version of Jackson nor on an application's defaults. */
-    public static JsonFactoryBuilder parsers() {
+    public static JsonFactoryBuilder parserFactoryBuilder() {
         return RequiredJar.JACKSON.call(() -> new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                 .streamReadConstraints(limits()));
@@ -58,8 +58,8 @@ public record JsonTree(String path, @Nullable Object value) {
 
     private static StreamReadConstraints limits() {
         StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
-                .maxNestingDepth(JsonReader.DEPTH + 1)
-                .maxStringLength(JsonReader.CHARACTERS);
+                .maxNestingDepth(JsonReader.MAX_DEPTH + 1)
+                .maxStringLength(JsonReader.MAX_CHARACTERS);
         try {
             return limits.maxNameLength(1 << 20).build();
         } catch (NoSuchMethodError e) {
@@ -69,7 +69,7 @@ public record JsonTree(String path, @Nullable Object value) {
     }
 
     /** Returns the value as this type: the result of a translator of {@link #parse(JsonParser, Map)}, or a plain value such as a boolean. */
-    public <T> T translated(Class<T> type) {
+    public <T> T valueAs(Class<T> type) {
         return requireType(type, "a " + type.getSimpleName());
     }
 
@@ -80,16 +80,16 @@ public record JsonTree(String path, @Nullable Object value) {
 
     /** Converts a field of this object; empty if the field is missing or null. */
     public <T> Optional<T> optional(String field, Function<JsonTree, T> convert) {
-        return get(field).ifThere(convert);
+        return get(field).mapIfPresent(convert);
     }
 
     /** Converts this value; empty if it is missing or null. */
-    public <T> Optional<T> ifThere(Function<JsonTree, T> convert) {
-        return isThere() ? Optional.of(convert.apply(this)) : Optional.empty();
+    public <T> Optional<T> mapIfPresent(Function<JsonTree, T> convert) {
+        return isPresent() ? Optional.of(convert.apply(this)) : Optional.empty();
     }
 
     /** Returns whether the value is neither missing nor null. */
-    public boolean isThere() {
+    public boolean isPresent() {
         return value != null;
     }
 
@@ -124,7 +124,7 @@ public record JsonTree(String path, @Nullable Object value) {
     }
 
     /** Returns the enum constant that this string names. */
-    public <E extends Enum<E>> E constant(Class<E> type) {
+    public <E extends Enum<E>> E enumConstant(Class<E> type) {
         return parse(text -> Enum.valueOf(type, text), "one of " + Arrays.toString(type.getEnumConstants()));
     }
 
@@ -168,15 +168,15 @@ public record JsonTree(String path, @Nullable Object value) {
     }
 
     /** Returns the exception "PATH is not EXPECTED but VALUE", for the caller to throw. */
-    public IllegalArgumentException wrong(String expected) {
-        return wrong(expected, null);
+    public IllegalArgumentException unexpectedValue(String expected) {
+        return unexpectedValue(expected, null);
     }
 
     private <T> T convertOrThrow(Supplier<T> parser, String expected) {
         try {
             return parser.get();
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            throw wrong(expected, e);
+            throw unexpectedValue(expected, e);
         }
     }
 
@@ -190,12 +190,12 @@ public record JsonTree(String path, @Nullable Object value) {
             throw failure;
         }
         if (!type.isInstance(value)) {
-            throw wrong(expected, null);
+            throw unexpectedValue(expected, null);
         }
         return type.cast(value);
     }
 
-    private Wrong wrong(String expected, @Nullable Exception cause) {
+    private Wrong unexpectedValue(String expected, @Nullable Exception cause) {
         String found = String.valueOf(value);
         return new Wrong(
                 describePath() + " is not " + expected + " but "

@@ -20,18 +20,18 @@ public final class KeySuggestion {
     private KeySuggestion() {}
 
     /** Returns the suggested key, followed by a reminder if the value may need converting. The last word of a key is taken as its unit. */
-    public static String of(String writtenKey, String suggestedKey) {
+    public static String withUnitReminder(String writtenKey, String suggestedKey) {
         String writtenUnit = lastWord(writtenKey);
         String suggestedUnit = lastWord(suggestedKey);
         // One edit that keeps the first letter is a misspelling, such as "hour" for "hours". In contrast, "kbytes" is
         // another unit than "bytes". "ms" is too short for this rule, because "mb" is one edit away too.
         boolean isUnitMisspelt =
-                suggestedUnit.length() > 2 && writtenUnit.startsWith(suggestedUnit.substring(0, 1)) && NearestName.distance(writtenUnit, suggestedUnit) == 1;
+                suggestedUnit.length() > 2 && writtenUnit.startsWith(suggestedUnit.substring(0, 1)) && NearestName.editDistance(writtenUnit, suggestedUnit) == 1;
         // No reminder if the unit is the same or only misspelt, or if the keys differ only in case and separators.
         if (writtenUnit.equals(suggestedUnit)
                 || (suggestedUnit.equals("ms") && writtenUnit.matches("sm|mss"))
                 || isUnitMisspelt
-                || NearestName.uniform(writtenKey).equals(NearestName.uniform(suggestedKey))) {
+                || NearestName.normalize(writtenKey).equals(NearestName.normalize(suggestedKey))) {
             return suggestedKey;
         }
         if (KAFKA_UNITS.contains(suggestedUnit)) {

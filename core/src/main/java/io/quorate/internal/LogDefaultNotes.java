@@ -27,9 +27,9 @@ public final class LogDefaultNotes {
      *
      * @param pins the pins of the planned change, which also hold the brokers' settings before and after it
      */
-    public static List<String> of(RetentionPins pins, ClusterState state) {
+    public static List<String> describePinsAndBugs(RetentionPins pins, ClusterState state) {
         List<String> notes = describeBugsBefore26(pins);
-        if (pins.values().isEmpty()) {
+        if (pins.byResource().isEmpty()) {
             return notes;
         }
         notes.add("Quorate pins " + pins + ", as in the brokers' files, because a dynamic log setting may make these"
@@ -38,14 +38,14 @@ public final class LogDefaultNotes {
                 "A pin overrides later edits of the files, so change it with quorate.configs(). Remove it only once"
                         + " the brokers run with the same key in their files, or an upgrade to Kafka 3.9 or later is finalized.");
         Set<Integer> unreadBrokers = unreadBrokers(pins, state);
-        if (pins.values().containsKey(RetentionPins.CLUSTER) && !unreadBrokers.isEmpty()) {
+        if (pins.byResource().containsKey(RetentionPins.CLUSTER) && !unreadBrokers.isEmpty()) {
             notes.add("Records may be deleted on " + Text.named("broker", unreadBrokers) + ", which could not be read, because"
                     + " the cluster's pin also overrides a longer retention there. Unless the files agree, start the"
                     + " broker and plan again.");
         }
         // A broker that the bug has already reset keeps records for seven days. The pin returns it to its configured
         // retention, which deletes records if that is shorter.
-        if (pins.before().values().stream().map(RetentionReset::lost).anyMatch(RetentionReset::hasShorterRetention)) {
+        if (pins.settingsBefore().values().stream().map(RetentionReset::lostTimes).anyMatch(RetentionReset::hasRetentionBelowSevenDays)) {
             notes.add("A broker that already uses seven days will delete the records beyond its configured retention.");
         }
         return notes;
@@ -55,11 +55,11 @@ public final class LogDefaultNotes {
      * Returns warnings for the brokers on which the change shortens the default retention, one for each pair of old and new time. This also
      * concerns topics that do not exist yet, so restore plans add these warnings.
      */
-    public static List<String> ofShorterRetention(RetentionPins pins) {
+    public static List<String> describeShortenedRetention(RetentionPins pins) {
         Map<String, List<Integer>> brokersByChange = new LinkedHashMap<>();
-        pins.before().forEach((nodeId, before) -> {
-            BrokerSettings after = Objects.requireNonNull(pins.after().get(nodeId));
-            if (RetentionReset.keepsLess(after, before)) {
+        pins.settingsBefore().forEach((nodeId, before) -> {
+            BrokerSettings after = Objects.requireNonNull(pins.settingsAfter().get(nodeId));
+            if (RetentionReset.retainsShorterThan(after, before)) {
                 brokersByChange.computeIfAbsent(describeRetention(before) + " to " + describeRetention(after), any -> new ArrayList<>())
                         .add(nodeId);
             }
@@ -73,15 +73,15 @@ public final class LogDefaultNotes {
     }
 
     private static String describeRetention(BrokerSettings broker) {
-        return RetentionReset.describe(
-                RetentionReset.millis(broker, RetentionReset.RETENTION).orElseThrow());
+        return RetentionReset.describeRetention(
+                RetentionReset.configuredMillis(broker, RetentionReset.RETENTION_KEY).orElseThrow());
     }
 
     /** Returns the known brokers whose configs were not read. Before Kafka 4.0, a broker that is down appears only in replica lists. */
     private static Set<Integer> unreadBrokers(RetentionPins pins, ClusterState state) {
         Set<Integer> all = new TreeSet<>(state.onlineBrokers());
-        state.topics().orElse(Map.of()).values().forEach(topic -> all.addAll(InheritedConfigs.hosts(topic, Set.of())));
-        all.removeAll(pins.before().keySet());
+        state.topics().orElse(Map.of()).values().forEach(topic -> all.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
+        all.removeAll(pins.settingsBefore().keySet());
         return all;
     }
 
@@ -92,14 +92,14 @@ public final class LogDefaultNotes {
     private static List<String> describeBugsBefore26(RetentionPins pins) {
         Set<Integer> mayDropOverrides = new TreeSet<>();
         Set<Integer> mayIgnoreRemoval = new TreeSet<>();
-        pins.before().forEach((nodeId, before) -> {
-            if (!BrokerRelease.mayRun(before, "2.1", "2.5")) {
+        pins.settingsBefore().forEach((nodeId, before) -> {
+            if (!BrokerRelease.mayRunLineBetween(before, "2.1", "2.5")) {
                 return;
             }
-            BrokerSettings after = Objects.requireNonNull(pins.after().get(nodeId));
-            boolean mayBeBefore25 = BrokerRelease.mayRun(before, "2.1", "2.4");
+            BrokerSettings after = Objects.requireNonNull(pins.settingsAfter().get(nodeId));
+            boolean mayBeBefore25 = BrokerRelease.mayRunLineBetween(before, "2.1", "2.4");
             for (String key : InheritedConfigs.brokerKeys()) {
-                if (before.strongest(key).equals(after.strongest(key))) {
+                if (before.strongestValue(key).equals(after.strongestValue(key))) {
                     continue;
                 }
                 if (mayBeBefore25) {
@@ -107,7 +107,7 @@ public final class LogDefaultNotes {
                 }
                 // A removal is ignored if the key has no value afterwards, as when a time falls back to hours or
                 // minutes. Before Kafka 2.5 it is also ignored if the key falls back to Kafka's default.
-                if (after.strongest(key)
+                if (after.strongestValue(key)
                         .map(value -> mayBeBefore25 && value.source() == ConfigValue.Source.DEFAULT)
                         .orElse(true)) {
                     mayIgnoreRemoval.add(nodeId);

@@ -17,7 +17,7 @@ public final class MinIsrReplay {
     public static final String BUG = "KAFKA-19497, fixed in Kafka 4.2.0";
 
     /** The warning for a plan that writes the cluster's default, as text that continues a sentence. */
-    public static final String NOTE =
+    public static final String WARNING =
             "after the cluster's min.insync.replicas is written, a node cannot start if a topic was"
                     + " created and deleted since its last metadata snapshot (" + BUG
                     + "). Unless you can rule that out, restart"
@@ -38,9 +38,9 @@ public final class MinIsrReplay {
         return major == 4 && minor < 2;
     }
 
-    /** Returns the {@link #NOTE} if the cluster may have the bug; empty if it cannot, or if its features were not read. */
-    public static Optional<String> note(ClusterState state) {
-        return state.features().value().filter(MinIsrReplay::mayAffect).map(features -> NOTE);
+    /** Returns the {@link #WARNING} if the cluster may have the bug; empty if it cannot, or if its features were not read. */
+    public static Optional<String> warningIfAffected(ClusterState state) {
+        return state.features().value().filter(MinIsrReplay::mayAffect).map(features -> WARNING);
     }
 
     /**

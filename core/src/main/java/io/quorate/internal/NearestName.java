@@ -15,19 +15,19 @@ public final class NearestName {
      * count. Beyond those, one edit is allowed, and one more for every five characters, up to three in all. A tie goes to the candidate
      * that sorts first.
      */
-    public static Optional<String> of(String name, Collection<String> candidates) {
-        String wanted = uniform(name);
+    public static Optional<String> find(String name, Collection<String> candidates) {
+        String wanted = normalize(name);
         int maxEdits = Math.min(3, 1 + wanted.length() / 5);
         return candidates.stream()
-                .filter(candidate -> !candidate.equals(name) && Math.abs(uniform(candidate).length() - wanted.length()) <= maxEdits)
-                .map(candidate -> Map.entry(candidate, distance(wanted, uniform(candidate))))
+                .filter(candidate -> !candidate.equals(name) && Math.abs(normalize(candidate).length() - wanted.length()) <= maxEdits)
+                .map(candidate -> Map.entry(candidate, editDistance(wanted, normalize(candidate))))
                 .filter(entry -> entry.getValue() <= maxEdits)
                 .min(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);
     }
 
     /** How many characters must be inserted, deleted, replaced or swapped with their neighbour to turn one text into the other. */
-    public static int distance(String from, String to) {
+    public static int editDistance(String from, String to) {
         // Cell [i][j] of the table is the distance between the first i characters of "from" and the first j of "to".
         // Only the last three rows are kept, because a text may come from a file and be long.
         int[][] rows = new int[3][to.length() + 1];
@@ -52,7 +52,7 @@ public final class NearestName {
     }
 
     /** Returns only the letters and digits of the name, in lower case. */
-    public static String uniform(String name) {
+    public static String normalize(String name) {
         StringBuilder normalized = new StringBuilder(name.length());
         name.codePoints()
                 .filter(Character::isLetterOrDigit)

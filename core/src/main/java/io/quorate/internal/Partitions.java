@@ -30,7 +30,7 @@ public final class Partitions {
      * Explains why {@link #find} did not find a partition: its topic has no such partition, the topic could not be read, or the topic does
      * not exist.
      */
-    public static Gap absent(ClusterState state, TopicPartition name) {
+    public static Gap explainAbsence(ClusterState state, TopicPartition name) {
         Optional<Topic> topic = state.topic(name.topic());
         if (topic.isPresent()) {
             return new Gap(
@@ -41,7 +41,7 @@ public final class Partitions {
                                     + topic.get().partitionCount(),
                             UnknownTopicOrPartitionException::new));
         }
-        return GapSubjects.hidingTopic(state, name.topic())
+        return GapSubjects.gapsHidingTopic(state, name.topic())
                 .findFirst()
                 .map(gap -> new Gap(name.toString(), gap.kind(), gap.cause()))
                 .orElseGet(() -> new Gap(
@@ -54,7 +54,7 @@ public final class Partitions {
      * Returns the replicas that have every committed record: the ISR and the eligible leader replicas (ELR). After a reassignment, Kafka's
      * ELR can list brokers that are no longer replicas, and those are left out.
      */
-    public static List<Integer> complete(Partition partition) {
+    public static List<Integer> replicasWithAllRecords(Partition partition) {
         return Stream.concat(partition.isr().stream(), partition.elr().stream().filter(partition.replicas()::contains))
                 .distinct()
                 .toList();
@@ -64,11 +64,11 @@ public final class Partitions {
      * Returns the replicas that Kafka makes leader without an unclean election once their broker runs. It uses the last known ELR, which
      * may lack records, only if both the ISR and the ELR are empty. Even an ELR that lists only former replicas prevents that.
      */
-    public static List<Integer> eligible(Partition partition) {
+    public static List<Integer> electableReplicas(Partition partition) {
         return partition.isr().isEmpty() && partition.elr().isEmpty()
                 ? partition.lastKnownElr().stream()
                         .filter(partition.replicas()::contains)
                         .toList()
-                : complete(partition);
+                : replicasWithAllRecords(partition);
     }
 }

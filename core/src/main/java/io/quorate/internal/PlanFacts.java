@@ -66,17 +66,17 @@ public final class PlanFacts {
     }
 
     @CanIgnoreReturnValue
-    public PlanFacts change(String subject, @Nullable Object from, @Nullable Object to) {
+    public PlanFacts putChange(String subject, @Nullable Object from, @Nullable Object to) {
         return put(subject, formatValue(from) + ARROW + formatValue(to));
     }
 
     @CanIgnoreReturnValue
-    public PlanFacts topic(String name, Uuid id) {
+    public PlanFacts putTopicId(String name, Uuid id) {
         return put("id of topic " + name, id);
     }
 
     @CanIgnoreReturnValue
-    public PlanFacts acl(AclBinding acl, String action) {
+    public PlanFacts putAcl(AclBinding acl, String action) {
         var entry = acl.entry();
         var resource = acl.pattern();
         return put(
@@ -87,11 +87,11 @@ public final class PlanFacts {
 
     /** Adds the change of a quota. The entity maps each type, such as user, to a name, or to empty for the default entity. */
     @CanIgnoreReturnValue
-    public PlanFacts quota(Map<String, Optional<String>> entity, String key, @Nullable Object from, Object to) {
+    public PlanFacts putQuotaChange(Map<String, Optional<String>> entity, String key, @Nullable Object from, Object to) {
         Map<String, String> names = new TreeMap<>();
         entity.forEach(
                 (type, name) -> names.put(type, name.map(entityName -> '"' + entityName + '"').orElse("default")));
-        return change(key + " of " + names, from, to);
+        return putChange(key + " of " + names, from, to);
     }
 
     /** Formats a value so that equal values give equal text: sets and maps are sorted, and an absent value is "none". */
@@ -101,7 +101,7 @@ public final class PlanFacts {
         } else if (value instanceof OptionalLong number) {
             return number.isPresent() ? String.valueOf(number.getAsLong()) : NONE;
         } else if (value instanceof Double number) {
-            return decimal(number);
+            return formatDecimal(number);
         } else if (value instanceof Set<?> set) {
             return new TreeSet<>(set).toString();
         } else if (value instanceof Map<?, ?> map) {
@@ -111,7 +111,7 @@ public final class PlanFacts {
     }
 
     /** Formats a number with up to 15 significant digits, alike on every JDK. The text of {@code Double.toString} changed with JDK 19. */
-    public static String decimal(double number) {
+    public static String formatDecimal(double number) {
         return Double.isFinite(number)
                 ? new BigDecimal(number, new MathContext(15))
                         .stripTrailingZeros()
@@ -120,7 +120,7 @@ public final class PlanFacts {
     }
 
     /** Begins the JSON of a plan. */
-    public static JsonObject json(boolean executable, SortedMap<String, String> facts) {
+    public static JsonObject beginJson(boolean executable, SortedMap<String, String> facts) {
         return JsonObject.of("executable", executable)
                 .put("fingerprint", fingerprint(facts))
                 .put("facts", facts);

@@ -41,11 +41,11 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
      * planning, so the supplier is called only on demand.
      */
     public static <S> List<S> withApproval(List<S> steps, Supplier<Approval> approval) {
-        return new PlannedSteps<>(steps, basis(steps, Object.class).orElseThrow(), approval);
+        return new PlannedSteps<>(steps, basisOf(steps, Object.class).orElseThrow(), approval);
     }
 
     /** Makes the approval of these steps. It has no terms and no pending facts unless {@link #withApproval} has attached a supplier. */
-    public static Approval approval(List<?> steps) {
+    public static Approval approvalOf(List<?> steps) {
         return steps instanceof PlannedSteps<?> planned ? planned.approval.get() : new Approval();
     }
 
@@ -55,7 +55,7 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
     }
 
     /** The basis of the steps; empty if they have none of this type. */
-    public static <B> Optional<B> basis(List<?> steps, Class<B> type) {
+    public static <B> Optional<B> basisOf(List<?> steps, Class<B> type) {
         return steps instanceof PlannedSteps<?> planned && type.isInstance(planned.basis)
                 ? Optional.of(type.cast(planned.basis))
                 : Optional.empty();
@@ -68,29 +68,29 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
      * @param elrRisks by topic, the name of the accepted risk to its eligible leader replicas (ELR)
      * @param warnings by topic, the warning about adding partitions to it
      */
-    public static <S> List<S> of(
+    public static <S> List<S> withTopicBasis(
             List<S> steps, Set<String> uncompacted, Map<String, String> elrRisks, Map<String, GrowthWarning> warnings) {
-        return withBasis(steps, new OfTopics(Set.copyOf(uncompacted), Map.copyOf(elrRisks), Map.copyOf(warnings)));
+        return withBasis(steps, new TopicBasis(Set.copyOf(uncompacted), Map.copyOf(elrRisks), Map.copyOf(warnings)));
     }
 
     /** Returns an immutable copy of some steps of a topic plan, with the basis and the approval of the whole plan. */
-    public static <S> List<S> partOf(List<S> plan, List<S> steps) {
-        return withApproval(of(steps, uncompacted(plan), elrRisks(plan), warnings(plan)), () -> approval(plan));
+    public static <S> List<S> partOfTopicPlan(List<S> plan, List<S> steps) {
+        return withApproval(withTopicBasis(steps, topicsAssumedUncompacted(plan), acceptedElrRisks(plan), growthWarnings(plan)), () -> approvalOf(plan));
     }
 
-    /** The accepted risks to eligible leader replicas; none if the list was not made by {@link #of}. */
-    public static Map<String, String> elrRisks(List<?> steps) {
-        return basis(steps, OfTopics.class).map(OfTopics::elrRisks).orElse(Map.of());
+    /** The accepted risks to eligible leader replicas; none if the list was not made by {@link #withTopicBasis}. */
+    public static Map<String, String> acceptedElrRisks(List<?> steps) {
+        return basisOf(steps, TopicBasis.class).map(TopicBasis::elrRisks).orElse(Map.of());
     }
 
-    /** The warning for each topic that grows; none if the list was not made by {@link #of}. */
-    public static Map<String, GrowthWarning> warnings(List<?> steps) {
-        return basis(steps, OfTopics.class).map(OfTopics::warnings).orElse(Map.of());
+    /** The warning for each topic that grows; none if the list was not made by {@link #withTopicBasis}. */
+    public static Map<String, GrowthWarning> growthWarnings(List<?> steps) {
+        return basisOf(steps, TopicBasis.class).map(TopicBasis::warnings).orElse(Map.of());
     }
 
-    /** The topics whose growth was planned on the premise that they are not compacted; none if the list was not made by {@link #of}. */
-    public static Set<String> uncompacted(List<?> steps) {
-        return basis(steps, OfTopics.class).map(OfTopics::uncompacted).orElse(Set.of());
+    /** The topics whose growth was planned on the premise that they are not compacted; none if the list was not made by {@link #withTopicBasis}. */
+    public static Set<String> topicsAssumedUncompacted(List<?> steps) {
+        return basisOf(steps, TopicBasis.class).map(TopicBasis::uncompacted).orElse(Set.of());
     }
 
     @Override
@@ -103,11 +103,11 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
         return steps.size();
     }
 
-    private record OfTopics(
+    private record TopicBasis(
             Set<String> uncompacted, Map<String, String> elrRisks, Map<String, GrowthWarning> warnings) {}
 
     /** The basis of the drifts in a topic report: for each topic that may grow, the warning about the groups that read it. */
-    public record Readers(Map<String, GrowthWarning> byTopic) {}
+    public record ReaderWarnings(Map<String, GrowthWarning> byTopic) {}
 
     /**
      * What adding partitions to a topic means for its consumers.
@@ -121,7 +121,7 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
 
     /** The warning for a step that adds partitions to the topic, if a Kafka Streams application depends on it. */
     public static Optional<String> streamsWarning(List<?> steps, String topic) {
-        return Optional.ofNullable(warnings(steps).get(topic))
+        return Optional.ofNullable(growthWarnings(steps).get(topic))
                 .filter(warning -> !warning.streams().isEmpty())
                 .map(warning -> "more partitions for topic " + topic + ": " + String.join("; ", warning.streams()));
     }

@@ -18,7 +18,7 @@ public final class RecordTime {
     /**
      * Returns the milliseconds since 1970. An earlier time gives 0, and a time too late for a {@code long} gives {@code Long.MAX_VALUE}.
      */
-    public static long millis(Instant time) {
+    public static long clampedMillis(Instant time) {
         if (time.isBefore(Instant.EPOCH)) {
             return 0;
         }
@@ -30,7 +30,7 @@ public final class RecordTime {
     }
 
     /** Returns {@code now} minus {@code ago}, or the earliest or latest {@code Instant} if the result is out of range. */
-    public static Instant before(Instant now, Duration ago) {
+    public static Instant clampedMinus(Instant now, Duration ago) {
         try {
             return now.minus(ago);
         } catch (DateTimeException | ArithmeticException e) {

@@ -26,7 +26,7 @@ public final class Redaction {
     public static String hideSecrets(String text, Collection<String> secrets, int minLength) {
         List<String> secretsAndParts = new ArrayList<>(secrets);
         for (String secret : secrets) {
-            SecretKeys.OPTION.matcher(secret).results().forEach(option -> {
+            SecretKeys.EMBEDDED_SECRET.matcher(secret).results().forEach(option -> {
                 for (int group = 1; group <= option.groupCount(); group++) {
                     secretsAndParts.add(Objects.requireNonNullElse(option.group(group), ""));
                 }

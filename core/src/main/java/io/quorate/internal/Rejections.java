@@ -15,12 +15,12 @@ public final class Rejections {
     private Rejections() {}
 
     /** Returns the reason for a rejected change. Its exception type is that of the cause, or else {@link InvalidConfigurationException}. */
-    public static String reason(String cause) {
+    public static String rejectionReason(String cause) {
         return Reasons.typed(Reasons.concat(PREFIX, cause), InvalidConfigurationException::new);
     }
 
     /** Returns the note for a change that stays in the plan although brokers could not validate it. */
-    public static String unvalidated(String cause) {
+    public static String unvalidatedNote(String cause) {
         return "not validated by brokers: " + cause;
     }
 

@@ -74,8 +74,8 @@ public final class RetentionPins {
     }
 
     /** Returns whether a request to remove a broker's own dynamic value of this key would write a pin instead. */
-    public static boolean replacesRemoval(BrokerSettings broker, String key) {
-        return RetentionReset.KEYS.contains(key) && needsPin(List.of(withoutOwnDynamicValue(broker, key)), key);
+    public static boolean pinReplacesRemoval(BrokerSettings broker, String key) {
+        return RetentionReset.RESET_KEYS.contains(key) && needsPin(List.of(withoutOwnDynamicValue(broker, key)), key);
     }
 
     /**
@@ -86,7 +86,7 @@ public final class RetentionPins {
         if (edits.keySet().stream().noneMatch(RetentionReset::isTrigger)) {
             return;
         }
-        for (String key : RetentionReset.KEYS) {
+        for (String key : RetentionReset.RESET_KEYS) {
             Map<Integer, BrokerSettings> brokersInScope = new TreeMap<>(brokersAfter);
             brokersInScope.keySet().removeIf(nodeId -> !appliesToBroker(resourceName, nodeId));
             if (resourceName.equals(CLUSTER)) {
@@ -101,7 +101,7 @@ public final class RetentionPins {
     }
 
     private static BrokerSettings withoutOwnDynamicValue(BrokerSettings broker, String key) {
-        return broker.with(DYNAMIC_BROKER, Map.of(key, Optional.empty()));
+        return broker.withEdits(DYNAMIC_BROKER, Map.of(key, Optional.empty()));
     }
 
     /**
@@ -111,7 +111,7 @@ public final class RetentionPins {
     private static boolean needsPin(Collection<BrokerSettings> brokers, String key) {
         return brokers.stream()
                         .anyMatch(broker -> RetentionReset.mayAffect(broker) && RetentionReset.isAtRisk(broker, key))
-                && brokers.stream().allMatch(broker -> broker.at(DYNAMIC_CLUSTER_DEFAULT, key)
+                && brokers.stream().allMatch(broker -> broker.valueFrom(DYNAMIC_CLUSTER_DEFAULT, key)
                         .isEmpty());
     }
 
@@ -122,7 +122,7 @@ public final class RetentionPins {
     private void addPinsForKey(String resourceName, String key, Map<Integer, BrokerSettings> brokers) {
         Map<Integer, Long> millisByBroker = new TreeMap<>();
         brokers.forEach(
-                (nodeId, broker) -> RetentionReset.millis(broker, key).ifPresent(time -> millisByBroker.put(nodeId, time)));
+                (nodeId, broker) -> RetentionReset.configuredMillis(broker, key).ifPresent(time -> millisByBroker.put(nodeId, time)));
         // -1 means unlimited, which is longer than any time.
         long longest = millisByBroker.containsValue(-1L) ? -1 : Collections.max(millisByBroker.values());
         millisByBroker.forEach((nodeId, time) -> {
@@ -143,7 +143,7 @@ public final class RetentionPins {
     private void simulateEdit(String resourceName, String key, Optional<String> value) {
         ConfigValue.Source source = resourceName.equals(CLUSTER) ? DYNAMIC_CLUSTER_DEFAULT : DYNAMIC_BROKER;
         brokersAfter.replaceAll((nodeId, broker) -> appliesToBroker(resourceName, nodeId)
-                ? broker.with(source, Map.of(key, value.map(text -> new ConfigValue(text, source))))
+                ? broker.withEdits(source, Map.of(key, value.map(text -> new ConfigValue(text, source))))
                 : broker);
     }
 
@@ -152,23 +152,23 @@ public final class RetentionPins {
     }
 
     /** Returns the pinned milliseconds, by resource name and then by key; empty if the change needs no pin. */
-    public Map<String, Map<String, String>> values() {
+    public Map<String, Map<String, String>> byResource() {
         return Collections.unmodifiableMap(pins);
     }
 
     /** Returns a copy of a resource's edits with its pins added. A pin replaces an edit of the same key. */
-    public Map<String, Optional<String>> addTo(ConfigResource resource, Map<String, Optional<String>> edits) {
+    public Map<String, Optional<String>> editsWithPins(ConfigResource resource, Map<String, Optional<String>> edits) {
         Map<String, Optional<String>> all = new TreeMap<>(edits);
         pins.getOrDefault(resource.name(), Map.of()).forEach((key, value) -> all.put(key, Optional.of(value)));
         return all;
     }
 
-    Map<Integer, BrokerSettings> before() {
+    Map<Integer, BrokerSettings> settingsBefore() {
         return brokersBefore;
     }
 
     /** Returns the brokers' settings as they will be after the changes and the pins. */
-    public Map<Integer, BrokerSettings> after() {
+    public Map<Integer, BrokerSettings> settingsAfter() {
         return Collections.unmodifiableMap(brokersAfter);
     }
 
@@ -176,7 +176,7 @@ public final class RetentionPins {
      * Compares the pins of a plan with those computed again just before it is applied, and returns a reason to refuse the plan if they
      * differ and a broker can no longer be read. The fresh pins do not know that broker's time, and could change it.
      */
-    public Optional<String> outdatedBy(RetentionPins fresh) {
+    public Optional<String> staleReason(RetentionPins fresh) {
         Set<Integer> noLongerRead = new TreeSet<>(brokersBefore.keySet());
         noLongerRead.removeAll(fresh.brokersBefore.keySet());
         return noLongerRead.isEmpty() || pins.equals(fresh.pins)

@@ -22,16 +22,16 @@ public final class RetentionReset {
     /** The bug and its releases, for messages. */
     public static final String BUG = "KAFKA-17584, fixed in Kafka 3.7.2, 3.8.1 and 3.9.0";
 
-    public static final String RETENTION = "log.retention.ms";
+    public static final String RETENTION_KEY = "log.retention.ms";
 
-    /** Kafka's default of both {@link #KEYS}, in milliseconds. */
+    /** Kafka's default of both {@link #RESET_KEYS}, in milliseconds. */
     public static final long SEVEN_DAYS = Duration.ofDays(7).toMillis();
 
     /**
      * The keys in milliseconds whose time the bug resets. The roll time matters to retention too, because a segment is deleted only when
      * its newest record has expired.
      */
-    static final List<String> KEYS = List.of(RETENTION, "log.roll.ms");
+    static final List<String> RESET_KEYS = List.of(RETENTION_KEY, "log.roll.ms");
 
     private RetentionReset() {}
 
@@ -43,12 +43,12 @@ public final class RetentionReset {
 
     /** Returns whether a broker may run a release line that has the bug in any patch release. Brokers do not report the patch release. */
     public static boolean mayAffect(BrokerSettings broker) {
-        return BrokerRelease.mayRun(broker, "2.6", "3.8");
+        return BrokerRelease.mayRunLineBetween(broker, "2.6", "3.8");
     }
 
     /** Whether a dynamic change of this broker config triggers the bug. */
     public static boolean isTrigger(String key) {
-        return InheritedConfigs.topicKey(key).isPresent();
+        return InheritedConfigs.topicKeyOf(key).isPresent();
     }
 
     /**
@@ -57,31 +57,31 @@ public final class RetentionReset {
      *
      * <p>This method assumes that the broker's release has the bug, which {@link #mayAffect} and {@link #affects} check.
      */
-    public static SortedMap<String, Long> lost(BrokerSettings broker) {
+    public static SortedMap<String, Long> lostTimes(BrokerSettings broker) {
         SortedMap<String, Long> lost = new TreeMap<>();
         if (broker.values().keySet().stream().anyMatch(key -> broker.isDynamic(key) && isTrigger(key))) {
-            KEYS.stream().filter(key -> isAtRisk(broker, key)).forEach(key -> millis(broker, key)
+            RESET_KEYS.stream().filter(key -> isAtRisk(broker, key)).forEach(key -> configuredMillis(broker, key)
                     .ifPresent(time -> lost.put(key, time)));
         }
         return lost;
     }
 
     /**
-     * Returns whether the bug would change one of the {@link #KEYS}: the key itself has no value, and the time that the broker has in hours
+     * Returns whether the bug would change one of the {@link #RESET_KEYS}: the key itself has no value, and the time that the broker has in hours
      * or minutes is not seven days.
      */
     static boolean isAtRisk(BrokerSettings broker, String key) {
-        return broker.strongest(key).isEmpty()
-                && millis(broker, key).filter(time -> time != SEVEN_DAYS).isPresent();
+        return broker.strongestValue(key).isEmpty()
+                && configuredMillis(broker, key).filter(time -> time != SEVEN_DAYS).isPresent();
     }
 
     /**
-     * Returns the configured time for one of the {@link #KEYS} in milliseconds, whichever unit it was set in: -1 if it is unlimited, seven
+     * Returns the configured time for one of the {@link #RESET_KEYS} in milliseconds, whichever unit it was set in: -1 if it is unlimited, seven
      * days if it is not set, and empty if it is not a number.
      */
-    public static Optional<Long> millis(BrokerSettings broker, String key) {
+    public static Optional<Long> configuredMillis(BrokerSettings broker, String key) {
         try {
-            return Optional.of(broker.effective(key)
+            return Optional.of(broker.effectiveValue(key)
                     .map(value -> Math.max(-1, Long.parseLong(value.value().strip())))
                     .orElse(SEVEN_DAYS));
         } catch (NumberFormatException e) {
@@ -89,22 +89,22 @@ public final class RetentionReset {
         }
     }
 
-    /** Returns whether the {@linkplain #lost lost times} include a retention below seven days, so that returning to it deletes records. */
-    public static boolean hasShorterRetention(Map<String, Long> times) {
-        long retention = times.getOrDefault(RETENTION, SEVEN_DAYS);
+    /** Returns whether the {@linkplain #lostTimes lost times} include a retention below seven days, so that returning to it deletes records. */
+    public static boolean hasRetentionBelowSevenDays(Map<String, Long> times) {
+        long retention = times.getOrDefault(RETENTION_KEY, SEVEN_DAYS);
         return retention >= 0 && retention < SEVEN_DAYS;
     }
 
     /** Returns whether the configured retention of {@code one} is shorter than that of {@code other}; false if either is not a number. */
-    public static boolean keepsLess(BrokerSettings one, BrokerSettings other) {
-        return millis(one, RETENTION)
+    public static boolean retainsShorterThan(BrokerSettings one, BrokerSettings other) {
+        return configuredMillis(one, RETENTION_KEY)
                 .filter(time -> time >= 0)
-                .flatMap(time -> millis(other, RETENTION).filter(longer -> longer < 0 || longer > time))
+                .flatMap(time -> configuredMillis(other, RETENTION_KEY).filter(longer -> longer < 0 || longer > time))
                 .isPresent();
     }
 
     /** Formats a retention in milliseconds for a message. */
-    public static String describe(long millis) {
+    public static String describeRetention(long millis) {
         return millis < 0 ? "unlimited" : Text.duration(Duration.ofMillis(millis));
     }
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.config.types.Password;
  * Decides which settings are secret. It judges by the words in a key and the form of a value, not by a list of keys, because a misspelt key
  * or a plugin's key may hold a secret too.
  *
- * <p>Topologies, generated properties and the lint use {@link #isSecret(String, String)} to object to a secret in a file that others can
+ * <p>Topologies, generated properties and the lint use {@link #isKnownSecret(String, String)} to object to a secret in a file that others can
  * read. Upgrades use {@link #mayBeSecret}, for which weaker signs suffice, to keep a value out of what they show and store.
  */
 public final class SecretKeys {
@@ -17,7 +17,7 @@ public final class SecretKeys {
      * Matches a secret inside a value, such as {@code password="..."} in a JAAS config or {@code ://user:password@} in a URL. Of the four
      * groups, the one that took part in the match is the secret.
      */
-    public static final Pattern OPTION =
+    public static final Pattern EMBEDDED_SECRET =
             Pattern.compile("(?i)(?:passw\\w*|secret|user_[\\w.-]+|(?:account|access|api)_?key)"
                     + "\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))|://[^/\\s:@]*:([^/\\s@]+)@");
 
@@ -48,7 +48,7 @@ public final class SecretKeys {
     private SecretKeys() {}
 
     /** Whether the words of a key suggest a secret. */
-    public static boolean isSecret(String key) {
+    public static boolean keySuggestsSecret(String key) {
         return SECRET_WORD.matcher(key.toLowerCase(Locale.ROOT)).find();
     }
 
@@ -62,12 +62,12 @@ public final class SecretKeys {
      * names a secret and is not one whose value brokers report, if its value is Kafka's placeholder {@code [hidden]}, or if its value
      * embeds a secret. An empty value, or one that is only a reference such as {@code ${file:...}}, is no secret.
      */
-    public static boolean isSecret(String key, String value) {
-        boolean isSecretByKey = isSecret(key) && !ABOUT_A_SECRET.matcher(key).matches() && !BrokerKeys.isDisclosed(key);
+    public static boolean isKnownSecret(String key, String value) {
+        boolean isSecretByKey = keySuggestsSecret(key) && !ABOUT_A_SECRET.matcher(key).matches() && !BrokerKeys.isDisclosed(key);
         return isLiteral(value)
                 && (isSecretByKey
                         || value.equals(Password.HIDDEN)
-                        || OPTION.matcher(value).find());
+                        || EMBEDDED_SECRET.matcher(value).find());
     }
 
     /**
@@ -76,8 +76,8 @@ public final class SecretKeys {
      * secret.
      */
     public static boolean mayBeSecret(String key, String value) {
-        return isSecret(key, value)
-                || (isLiteral(value) && isSecret(key) && !isAboutASecret(key))
+        return isKnownSecret(key, value)
+                || (isLiteral(value) && keySuggestsSecret(key) && !isAboutASecret(key))
                 || (isUndisclosedText(key, value)
                         && (PLUGIN_SECRET_KEY.matcher(key).find()
                                 || PLUGIN_SECRET_VALUE.matcher(value).find()));

@@ -28,7 +28,7 @@ public final class StreamsApplications {
      * {@code shop-eu-counts-changelog} belongs to {@code shop-eu}, not to {@code shop}. A topic that fits no group is ignored.
      */
     public StreamsApplications(Set<String> groups, Collection<String> topics) {
-        topics.stream().filter(StreamsApplications::isInternal).sorted().forEach(topic -> {
+        topics.stream().filter(StreamsApplications::isStreamsInternalTopic).sorted().forEach(topic -> {
             // Skip the suffix, then cut the name at each earlier dash until the rest is a group id.
             int idEnd = topic.lastIndexOf('-');
             do {
@@ -42,7 +42,7 @@ public final class StreamsApplications {
         });
     }
 
-    public static boolean isInternal(String topic) {
+    public static boolean isStreamsInternalTopic(String topic) {
         return topic.endsWith("-changelog") || topic.endsWith("-repartition");
     }
 
@@ -58,7 +58,7 @@ public final class StreamsApplications {
      *
      * @param readers the ids of the groups that read the topic
      */
-    public List<String> ofGrowth(String topic, Collection<String> readers) {
+    public List<String> warningsForAddedPartitions(String topic, Collection<String> readers) {
         return describeDependents(topic, readers)
                 .map(application ->
                         application + " and stops if the partition counts no longer match; to start it again, " + RESET_ADVICE
@@ -66,8 +66,8 @@ public final class StreamsApplications {
                 .toList();
     }
 
-    /** Like {@link #ofGrowth}, for the deletion of the topic. */
-    public List<String> ofDeletion(String topic, Collection<String> readers) {
+    /** Like {@link #warningsForAddedPartitions}, for the deletion of the topic. */
+    public List<String> warningsForDeletion(String topic, Collection<String> readers) {
         return describeDependents(topic, readers)
                 .map(application ->
                         application + " and stops or loses state without it; retire or change the application first")

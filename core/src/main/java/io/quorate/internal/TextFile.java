@@ -38,7 +38,7 @@ public final class TextFile {
     private TextFile() {}
 
     /** Returns which limit on characters or lines the text of a settings file or a manifest exceeds; empty if none. */
-    public static Optional<String> tooLarge(String text) {
+    public static Optional<String> sizeProblem(String text) {
         if (text.length() > MAX_CHARACTERS) {
             return Optional.of("it has more than " + MAX_CHARACTERS + " characters");
         }
@@ -80,7 +80,7 @@ public final class TextFile {
     }
 
     /** Reads another program's file. Bytes that are not valid UTF-8 or UTF-16 become U+FFFD, so that the rest can still be checked. */
-    public static String readAllOfIt(Path file) throws IOException {
+    public static String readReplacingInvalidBytes(Path file) throws IOException {
         byte[] bytes = readBytes(file);
         try {
             return decodeStrictly(bytes);
@@ -90,7 +90,7 @@ public final class TextFile {
     }
 
     /** Opens a file of any size as UTF-8 without a byte order mark. UTF-16 is converted; any other bytes are passed on unchecked. */
-    public static InputStream open(Path file) throws IOException {
+    public static InputStream openAsUtf8(Path file) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
         try {
             in.mark(4);
@@ -109,7 +109,7 @@ public final class TextFile {
     }
 
     /** Returns whether the file starts with a byte order mark or is in UTF-16. Java's own reader of properties would misread such a file. */
-    public static boolean isMarked(Path file) throws IOException {
+    public static boolean hasByteOrderMarkOrIsUtf16(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] start = in.readNBytes(4);
             return isUtf16(start) || utf8MarkLength(start) > 0;
@@ -117,7 +117,7 @@ public final class TextFile {
     }
 
     /** Returns the clause that tells a user why a file could not be read. */
-    public static String why(IOException problem) {
+    public static String describeReadFailure(IOException problem) {
         if (problem instanceof NoSuchFileException) {
             return "there is no such file";
         }

@@ -15,7 +15,7 @@ public final class TextTable {
     }
 
     /** Adds a row with a cell for each heading. */
-    public void row(Object... cells) {
+    public void addRow(Object... cells) {
         rows.add(Stream.of(cells).map(String::valueOf).map(Text::printable).toList());
     }
 

@@ -75,22 +75,22 @@ public final class ThreadCounts {
      *
      * @param broker read with synonyms, and with the static values that it will start with
      */
-    public static List<Jump> rejected(BrokerSettings broker) {
+    public static List<Jump> rejectedAtStart(BrokerSettings broker) {
         List<Jump> jumps = new ArrayList<>();
         for (String key : KEYS) {
-            int staticCount = parseCount(broker.at(ConfigValue.Source.STATIC_BROKER, key)
+            int staticCount = parseCount(broker.valueFrom(ConfigValue.Source.STATIC_BROKER, key)
                     // The deprecated key still sizes the follower pool if the file lacks the new one.
                     .or(() -> key.equals(FOLLOWER_POOL_KEY)
-                            ? broker.at(ConfigValue.Source.STATIC_BROKER, "remote.log.manager.thread.pool.size")
+                            ? broker.valueFrom(ConfigValue.Source.STATIC_BROKER, "remote.log.manager.thread.pool.size")
                             : Optional.empty())
-                    .or(() -> broker.at(ConfigValue.Source.DEFAULT, key)));
-            int dynamicCount = broker.isDynamic(key) ? parseCount(broker.strongest(key)) : 0;
+                    .or(() -> broker.valueFrom(ConfigValue.Source.DEFAULT, key)));
+            int dynamicCount = broker.isDynamic(key) ? parseCount(broker.strongestValue(key)) : 0;
             if (staticCount > 0 && dynamicCount > 0 && (dynamicCount > 2 * staticCount || dynamicCount < staticCount / 2)) {
                 jumps.add(new Jump(
                         key,
                         staticCount,
                         dynamicCount,
-                        broker.at(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()));
+                        broker.valueFrom(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()));
             }
         }
         return jumps;

@@ -11,7 +11,7 @@ import java.util.Optional;
  * can have records in remote storage, which the sizes of log dirs do not include.
  */
 public final class Tiering {
-    public static final String BROKER_KEY = "remote.log.storage.system.enable";
+    public static final String BROKER_ENABLE_KEY = "remote.log.storage.system.enable";
 
     /** The topic in which Kafka tracks the remote segments. Brokers do not flag it as internal. */
     public static final String METADATA_TOPIC = "__remote_log_metadata";
@@ -29,12 +29,12 @@ public final class Tiering {
     }
 
     public static boolean isEnabled(BrokerSettings broker) {
-        return isTrue(broker.strongest(BROKER_KEY));
+        return isTrue(broker.strongestValue(BROKER_ENABLE_KEY));
     }
 
     public static boolean isEnabled(Map<String, String> brokerProperties) {
         return Boolean.parseBoolean(
-                brokerProperties.getOrDefault(BROKER_KEY, "").strip());
+                brokerProperties.getOrDefault(BROKER_ENABLE_KEY, "").strip());
     }
 
     private static boolean isTrue(Optional<ConfigValue> config) {

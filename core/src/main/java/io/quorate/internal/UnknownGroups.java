@@ -18,7 +18,7 @@ public final class UnknownGroups {
      * Returns the gap for these groups. Its cause is worded so that {@link Gap#needsNewerClient()} holds: the groups exist, so a backup
      * without them is partial.
      */
-    public static Gap gap(Collection<String> ids) {
+    public static Gap gapFor(Collection<String> ids) {
         return new Gap(
                 SUBJECT,
                 Gap.Kind.UNSUPPORTED,
@@ -26,7 +26,7 @@ public final class UnknownGroups {
                         + Text.named("group", ids.stream().map(Text::printable).toList()));
     }
 
-    public static boolean is(Gap gap) {
+    public static boolean isUnknownGroupsGap(Gap gap) {
         return gap.subject().equals(SUBJECT);
     }
 }

@@ -10,7 +10,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Encodes the characters of a reader as UTF-8, a block at a time. {@link TextFile#open} uses it to stream a file saved in UTF-16. */
+/** Encodes the characters of a reader as UTF-8, a block at a time. {@link TextFile#openAsUtf8} uses it to stream a file saved in UTF-16. */
 final class Utf8Stream extends InputStream {
     private final Reader text;
     private final char[] block = new char[8_192];

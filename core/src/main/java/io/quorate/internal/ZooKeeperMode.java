@@ -23,7 +23,7 @@ public final class ZooKeeperMode {
      * Returns whether describing the quorum is unsupported and every broker that was read uses only ZooKeeper. The answer is false if no
      * broker's configs were read, and during a migration, when KRaft controllers may already be in charge.
      */
-    public static boolean isCertain(ClusterState state) {
+    public static boolean isKnownZooKeeperCluster(ClusterState state) {
         var brokers = state.brokerConfigs().orElse(Map.of()).values();
         return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
                 && !brokers.isEmpty()

@@ -195,7 +195,7 @@ final class AddressProbe {
         if (response.error() == Errors.UNSUPPORTED_SASL_MECHANISM) {
             throw new ConnectionFailure(
                     ConnectionProblem.MECHANISM_NOT_ENABLED,
-                    "The listener does not offer the SASL mechanism " + ProbeSettings.quote(mechanism) + ", only "
+                    "The listener does not offer the SASL mechanism " + ProbeSettings.sanitize(mechanism) + ", only "
                             + enabled(response) + ".",
                     "Set " + loginFor(response));
         }
@@ -207,7 +207,7 @@ final class AddressProbe {
             channel.prepare(login);
         } catch (SaslException | RuntimeException e) {
             // A client reports that the KDC has refused a service ticket as an I/O error.
-            if (ClientFailures.causes(e)
+            if (ClientFailures.causeChain(e)
                     .noneMatch(cause -> cause instanceof SaslException || AdminErrors.isFailedLogin(cause))) {
                 throw e;
             }
@@ -256,7 +256,7 @@ final class AddressProbe {
     }
 
     private static String enabled(SaslHandshakeResponse response) {
-        return ProbeSettings.quote(
+        return ProbeSettings.sanitize(
                 Text.list(response.enabledMechanisms().stream().sorted().toList(), 10));
     }
 

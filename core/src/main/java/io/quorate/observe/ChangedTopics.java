@@ -42,7 +42,7 @@ record ChangedTopics(AdminCalls calls, TopicReader topicReader, ConfigReader con
         Observed<Map<String, ConfigSet>> configs = configReader
                 .askTopics(state.topicConfigs().value().isPresent() ? changed : List.of(), Set.of())
                 .get();
-        Set<String> stillListed = calls.topics().names().observed("topics").orElse(listed);
+        Set<String> stillListed = calls.topics().listNames().observed("topics").orElse(listed);
         Set<String> deleted =
                 changed.stream().filter(name -> !stillListed.contains(name)).collect(Collectors.toSet());
         return state.toBuilder()

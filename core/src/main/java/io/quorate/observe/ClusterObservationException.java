@@ -14,7 +14,7 @@ public final class ClusterObservationException extends KafkaOperationException {
     ClusterObservationException(Gap gap, Throwable cause) {
         super(
                 "Could not read the cluster: " + gap.describe()
-                        + (DiagnosedGap.in(gap).isPresent()
+                        + (DiagnosedGap.diagnosisIn(gap).isPresent()
                                 ? ""
                                 : ". Check bootstrap.servers, the security settings and that a broker is running."),
                 cause);
@@ -24,7 +24,7 @@ public final class ClusterObservationException extends KafkaOperationException {
     private ClusterObservationException(ClusterObservationException failure, ConnectionDiagnosis diagnosis) {
         super(
                 "Could not read the cluster: "
-                        + DiagnosedGap.without(failure.gap).describe() + ".\n" + diagnosis.describe(),
+                        + DiagnosedGap.withoutDiagnosis(failure.gap).describe() + ".\n" + diagnosis.describe(),
                 failure.getCause());
         this.gap = new DiagnosedGap(diagnosis.summary(), diagnosis.remedy()).addTo(failure.gap);
     }

@@ -120,7 +120,7 @@ public final class ClusterObserver {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 

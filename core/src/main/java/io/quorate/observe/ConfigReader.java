@@ -95,10 +95,10 @@ final class ConfigReader {
         names.addAll(unlisted);
         names.removeIf(wantedTopics.negate());
         Replies<String, ConfigSet> replies =
-                calls.configs().describe(names, ConfigCalls::topic, (name, config) -> relevant(config, topicKeys));
+                calls.configs().describe(names, ConfigCalls::topicResource, (name, config) -> relevant(config, topicKeys));
         return () -> {
             Map<String, ConfigSet> configs = new LinkedHashMap<>();
-            List<Gap> gaps = replies.collect(Gap::topicConfigsSubject, configs::put);
+            List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicConfigsSubject, configs::put);
             gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED
                     && unlisted.stream().map(Gap::topicConfigsSubject).anyMatch(gap.subject()::equals));
             return Observed.of(configs, gaps);
@@ -113,17 +113,17 @@ final class ConfigReader {
                 .describeBrokersWithSynonyms(
                         online,
                         config -> new BrokerConfigs(
-                                ConfigCalls.brokerSet(
+                                ConfigCalls.withReleaseKeys(
                                         config, relevant(config, BROKER_KEYS).values()),
                                 staticLogDefaults(config)));
         return () -> replies.observed(nodeId -> "configs of broker " + nodeId);
     }
 
     private static ConfigSet staticLogDefaults(Config config) {
-        BrokerSettings broker = new BrokerSettings(ConfigCalls.bySource(config));
+        BrokerSettings broker = new BrokerSettings(ConfigCalls.valuesByPrecedence(config));
         Map<String, ConfigValue> values = new HashMap<>();
         for (String key : InheritedConfigs.brokerKeys()) {
-            broker.at(ConfigValue.Source.STATIC_BROKER, key).ifPresent(value -> values.put(key, value));
+            broker.valueFrom(ConfigValue.Source.STATIC_BROKER, key).ifPresent(value -> values.put(key, value));
         }
         return new ConfigSet(values);
     }
@@ -148,7 +148,7 @@ final class ConfigReader {
         return calls.configs()
                 .describe(everyBroker)
                 .map(config -> relevant(config, BROKER_KEYS))
-                .later("cluster-wide defaults");
+                .observedLater("cluster-wide defaults");
     }
 
     /**
@@ -170,9 +170,9 @@ final class ConfigReader {
                             && MORE_SECRETS.matcher(entry.name()).matches());
             String value = ConfigCalls.configuredValue(entry);
             if (setOnBroker && isKnownSecret) {
-                values.put(entry.name(), ConfigValue.hidden(ConfigCalls.source(entry.source())));
+                values.put(entry.name(), ConfigValue.hidden(ConfigCalls.toValueSource(entry.source())));
             } else if (value != null && !entry.isSensitive() && (set || keys.contains(entry.name()))) {
-                values.put(entry.name(), new ConfigValue(value, ConfigCalls.source(entry.source())));
+                values.put(entry.name(), new ConfigValue(value, ConfigCalls.toValueSource(entry.source())));
             }
         }
         return new ConfigSet(values);

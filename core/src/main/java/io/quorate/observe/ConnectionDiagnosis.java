@@ -93,7 +93,7 @@ public final class ConnectionDiagnosis implements OperationResult {
      *     with a shorter timeout
      */
     public static ConnectionDiagnosis of(Map<String, ?> settings, Duration timeout) {
-        Duration patience = Durations.positive("timeout", timeout);
+        Duration patience = Durations.requirePositive("timeout", timeout);
         try {
             return ClientContext.of(settings)
                     .withClassLoader(() -> new ConnectionProbe(patience, InetAddress::getAllByName).run(settings));
@@ -182,7 +182,7 @@ public final class ConnectionDiagnosis implements OperationResult {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("problem", problem().map(ConnectionProblem::name))
                 .put("summary", summary)
                 .put("remedy", remedy)

@@ -6,13 +6,13 @@ final class ConnectionFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     final ConnectionProblem problem;
-    final String seen;
+    final String symptom;
     final String remedy;
 
     ConnectionFailure(ConnectionProblem problem, String symptom, String remedy) {
         super(problem.name(), null, false, false);
         this.problem = problem;
-        this.seen = symptom;
+        this.symptom = symptom;
         this.remedy = remedy;
     }
 }

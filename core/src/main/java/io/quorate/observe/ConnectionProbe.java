@@ -99,7 +99,7 @@ final class ConnectionProbe {
             boolean definite = outcomes.values().stream()
                     .map(Outcome::failure)
                     .allMatch(one -> one != null && !TRANSIENT_PROBLEMS.contains(one.problem));
-            return new ConnectionDiagnosis(passed, warnings, e.problem, e.seen, e.remedy, definite);
+            return new ConnectionDiagnosis(passed, warnings, e.problem, e.symptom, e.remedy, definite);
         }
     }
 
@@ -116,17 +116,17 @@ final class ConnectionProbe {
         for (Endpoint endpoint : bootstrap) {
             addPassedSteps(name(endpoint), outcome(endpoint));
             if (!endpoint.equals(best)) {
-                failure(endpoint, metadata).ifPresent(e -> warnings.add(name(endpoint) + ": " + e.seen));
+                failure(endpoint, metadata).ifPresent(e -> warnings.add(name(endpoint) + ": " + e.symptom));
             }
         }
         ConnectionFailure failure = outcome(best).failure();
         if (failure != null) {
-            throw new ConnectionFailure(failure.problem, name(best) + ": " + failure.seen, failure.remedy);
+            throw new ConnectionFailure(failure.problem, name(best) + ": " + failure.symptom, failure.remedy);
         }
         checkAdvertised(settings, metadata, probe);
         String summary = settings.wantsControllers()
                 ? "Connected to a controller. Advertised addresses were not tested."
-                : "Connected to cluster " + ProbeSettings.quote(String.valueOf(metadata.clusterId())) + " and its "
+                : "Connected to cluster " + ProbeSettings.sanitize(String.valueOf(metadata.clusterId())) + " and its "
                         + Text.count(metadata.brokers().size(), "broker") + ".";
         return new ConnectionDiagnosis(passed, warnings, null, summary, "", false);
     }
@@ -159,7 +159,7 @@ final class ConnectionProbe {
                 boolean specific = BROKER_PROBLEMS.contains(e.problem);
                 failures.add(new ConnectionFailure(
                         specific ? e.problem : ConnectionProblem.ADVERTISED_ADDRESS,
-                        advertises + ", which does not work, although the bootstrap server does. " + e.seen,
+                        advertises + ", which does not work, although the bootstrap server does. " + e.symptom,
                         specific ? e.remedy : advertisedRemedy(e.problem, endpoint)));
             } else if (identity.id().orElse(broker.nodeId()) != broker.nodeId()) {
                 failures.add(misdirected(
@@ -176,11 +176,11 @@ final class ConnectionProbe {
             }
         }
         if (!failures.isEmpty()) {
-            failures.stream().skip(1).forEach(other -> warnings.add(other.seen));
+            failures.stream().skip(1).forEach(other -> warnings.add(other.symptom));
             ConnectionFailure first = failures.get(0);
             throw new ConnectionFailure(
                     first.problem,
-                    first.seen + (others.isEmpty() ? "" : " Also failing: " + Text.list(others, 10) + "."),
+                    first.symptom + (others.isEmpty() ? "" : " Also failing: " + Text.list(others, 10) + "."),
                     first.remedy);
         }
     }
@@ -278,7 +278,7 @@ final class ConnectionProbe {
             ConnectionFailure failure = results.get(i).failure();
             if (failure != null && outcome(target.endpoint()).failure() == null) {
                 warnings.add(name(target.endpoint()) + " at "
-                        + target.address().getAddress().getHostAddress() + ": " + failure.seen);
+                        + target.address().getAddress().getHostAddress() + ": " + failure.symptom);
             }
         }
     }

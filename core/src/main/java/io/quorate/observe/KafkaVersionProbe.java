@@ -133,7 +133,7 @@ public final class KafkaVersionProbe {
         String subject = "finalized features as seen by broker " + broker;
         if (ClientFeature.NODE_FEATURES.isAvailable()) {
             return calls.cluster()
-                    .features(broker)
+                    .describeFeatures(broker)
                     .map(KafkaVersionProbe::finalized)
                     .observed(subject);
         }
@@ -174,7 +174,7 @@ public final class KafkaVersionProbe {
         if (!ClientFeature.NODE_FEATURES.isAvailable()) {
             return () -> Observed.unavailable(ClientFeature.NODE_FEATURES.gap("features of node " + node));
         }
-        return calls.cluster().features(node).map(KafkaVersionProbe::supported).later("features of node " + node);
+        return calls.cluster().describeFeatures(node).map(KafkaVersionProbe::supported).observedLater("features of node " + node);
     }
 
     private static Map<String, VersionRange> supported(FeatureMetadata metadata) {
@@ -186,7 +186,7 @@ public final class KafkaVersionProbe {
 
     private Observed<InterBrokerProtocol> askProtocol(int node) {
         Observed<Optional<InterBrokerProtocol>> asked = calls.configs()
-                .describeWithSynonyms(ConfigCalls.broker(node))
+                .describeWithSynonyms(ConfigCalls.brokerResource(node))
                 .map(KafkaVersionProbe::protocol)
                 .observed(PROTOCOL + " of node " + node);
         return asked.value()
@@ -287,7 +287,7 @@ public final class KafkaVersionProbe {
          * @throws IllegalArgumentException if the timeout is not positive
          */
         public Builder callTimeout(Duration value) {
-            this.callTimeout = Durations.positive("callTimeout", value);
+            this.callTimeout = Durations.requirePositive("callTimeout", value);
             return this;
         }
 

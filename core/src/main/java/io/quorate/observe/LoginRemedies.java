@@ -11,7 +11,7 @@ record LoginRemedies(ProbeSettings settings) {
         if (ProbeSettings.mentions(error, "oauthbearer\\.allowed\\.")) {
             return "Add the value to that system property, with -D on the command line of this JVM.";
         }
-        if (ClientFailures.causes(error).anyMatch(NoClassDefFoundError.class::isInstance)) {
+        if (ClientFailures.causeChain(error).anyMatch(NoClassDefFoundError.class::isInstance)) {
             return "Add the jar with that class."
                     + (mechanism().equals("OAUTHBEARER")
                             ? " Kafka's OAuth login needs jackson-databind, and in some releases jose4j."
@@ -43,13 +43,13 @@ record LoginRemedies(ProbeSettings settings) {
     /** Returns the remedy if the login with a broker failed. */
     String rejected(Exception error, InetSocketAddress broker) {
         if (ProbeSettings.mentions(error, "Failed to (create|configure) SaslClient")) {
-            return "Use a login module that fits sasl.mechanism=" + ProbeSettings.quote(mechanism()) + " in "
+            return "Use a login module that fits sasl.mechanism=" + ProbeSettings.sanitize(mechanism()) + " in "
                     + settings.loginSource() + ".";
         }
         return switch (mechanism()) {
             case "GSSAPI" ->
                 "The client asks for the service principal "
-                        + ProbeSettings.quote(
+                        + ProbeSettings.sanitize(
                                 settings.text("sasl.kerberos.service.name", "SERVICE") + "/" + broker.getHostName())
                         + (ProbeSettings.mentions(error, "Server not found")
                                 ? ", which the KDC does not know. Correct sasl.kerberos.service.name or the host. For a DNS"

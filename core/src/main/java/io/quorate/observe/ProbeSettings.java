@@ -2,7 +2,7 @@
 package io.quorate.observe;
 
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.admin.Addresses;
+import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.admin.ClientFailures;
 import io.quorate.internal.text.Text;
 import java.lang.reflect.InvocationTargetException;
@@ -48,7 +48,7 @@ final class ProbeSettings {
 
         if (!protocol().matches("(SASL_)?(PLAINTEXT|SSL)")) {
             throw invalid(
-                    "Kafka has no security.protocol '" + quote(protocol()) + "'.",
+                    "Kafka has no security.protocol '" + sanitize(protocol()) + "'.",
                     "Set security.protocol to PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.");
         }
     }
@@ -102,7 +102,7 @@ final class ProbeSettings {
     List<Endpoint> bootstrap() throws ConnectionFailure {
         String remedy = "Set " + addressKey() + " to HOST:PORT or [IPV6]:PORT, with commas between several.";
         List<Endpoint> all = new ArrayList<>();
-        for (Optional<Endpoint> entry : Addresses.parse(values.getOrDefault(addressKey(), ""))) {
+        for (Optional<Endpoint> entry : BootstrapAddresses.parse(values.getOrDefault(addressKey(), ""))) {
             all.add(entry.orElseThrow(() ->
                     invalid("Entry " + (all.size() + 1) + " of " + addressKey() + " is not an address.", remedy)));
         }
@@ -114,7 +114,7 @@ final class ProbeSettings {
 
     /** Channels with the client's TLS settings, if it has any, that never log in. */
     ChannelBuilder transport() throws ConnectionFailure {
-        Optional<String> pasted = ClientFailures.contentInsteadOfPath(values);
+        Optional<String> pasted = ClientFailures.keyWithContentInsteadOfPath(values);
         if (pasted.isPresent()) {
             throw new ConnectionFailure(
                     pasted.get().contains("keystore")
@@ -171,9 +171,9 @@ final class ProbeSettings {
                                         : ""),
                         "Set " + loginWith(text("sasl.mechanism", "GSSAPI")));
             }
-            if (ClientFailures.causes(e).anyMatch(ClientFailures::isFromJaasParser)) {
+            if (ClientFailures.causeChain(e).anyMatch(ClientFailures::isFromJaasParser)) {
                 throw invalid(
-                        ClientFailures.invalidJaas(e),
+                        ClientFailures.describeInvalidJaas(e),
                         "Write sasl.jaas.config as: LoginModuleClass required name=\"value\" ...; with quotes around each value,"
                                 + " none around the whole text, and the final semicolon.");
             }
@@ -205,7 +205,7 @@ final class ProbeSettings {
     /** The settings of a login, with placeholders for the credentials. */
     static String loginWith(String mechanism) {
         String module = mechanism.startsWith("SCRAM") ? "scram.Scram" : mechanism.equals("PLAIN") ? "plain.Plain" : "";
-        return "sasl.mechanism=" + quote(mechanism) + " and sasl.jaas.config"
+        return "sasl.mechanism=" + sanitize(mechanism) + " and sasl.jaas.config"
                 + (module.isEmpty()
                         ? " for it."
                         : "=org.apache.kafka.common.security." + module
@@ -247,14 +247,14 @@ final class ProbeSettings {
 
     static boolean mentions(Throwable error, String regex) {
         Pattern words = Pattern.compile(regex);
-        return ClientFailures.causes(error).anyMatch(cause -> words.matcher(String.valueOf(cause.getMessage()))
+        return ClientFailures.causeChain(error).anyMatch(cause -> words.matcher(String.valueOf(cause.getMessage()))
                 .find());
     }
 
     /** The messages of all causes, without repetitions, as a sentence that is safe to print. */
     String reason(Throwable error) {
         List<String> messages = new ArrayList<>();
-        ClientFailures.causes(error).forEach(cause -> {
+        ClientFailures.causeChain(error).forEach(cause -> {
             // The message of a FileSystemException is only the path.
             String message = cause.getMessage() == null
                             || cause instanceof FileSystemException
@@ -268,12 +268,12 @@ final class ProbeSettings {
             }
         });
         String reason = String.join(": ", messages);
-        reason = quote(ClientFailures.withoutStackFrames(ClientFailures.withoutSecrets(values, reason)));
+        reason = sanitize(ClientFailures.withoutStackFrames(ClientFailures.withoutSecrets(values, reason)));
         return Text.withoutPeriod(reason) + ".";
     }
 
     /** Puts text from a peer or a plugin on one line, without control characters. Only extremely long text is truncated. */
-    static String quote(String foreign) {
+    static String sanitize(String foreign) {
         String text = foreign.replaceAll("[\\p{Cc}\\p{Cf}\\s]+", " ");
         return text.length() <= LONGEST_QUOTE ? text : text.substring(0, LONGEST_QUOTE) + "...";
     }

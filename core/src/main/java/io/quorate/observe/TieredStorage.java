@@ -15,7 +15,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.OffsetQuery;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +62,7 @@ public final class TieredStorage {
     private final Time time;
 
     private TieredStorage(Admin admin, Duration callTimeout, Time time) {
-        this.callTimeout = Durations.positive("callTimeout", callTimeout);
+        this.callTimeout = Durations.requirePositive("callTimeout", callTimeout);
         this.calls = new AdminCalls(Objects.requireNonNull(admin, "admin"), callTimeout);
         this.time = Objects.requireNonNull(time, "time");
     }
@@ -94,7 +94,7 @@ public final class TieredStorage {
                     .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
                     .build()
                     .observe();
-            return Visibility.partial(observe(state), state.topicVisibility().gap(topic -> true));
+            return ListingVisibility.withGap(observe(state), state.topicVisibility().gap(topic -> true));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }
@@ -119,7 +119,7 @@ public final class TieredStorage {
                 .flatMap(topic -> cluster.topic(topic.getKey()).stream())
                 .toList();
         LeaderCalls leaders = calls.leaders(topics);
-        Map<TopicPartition, TieredPartition.Offsets> offsets = readOffsets(leaders, LeaderCalls.partitions(topics), gaps);
+        Map<TopicPartition, TieredPartition.Offsets> offsets = readOffsets(leaders, LeaderCalls.allPartitionsOf(topics), gaps);
         if (offsets.isEmpty()) {
             return Observed.of(List.of(), gaps);
         }
@@ -168,7 +168,7 @@ public final class TieredStorage {
                 partition -> cluster.topic(partition.topic()).orElseThrow().leader(partition.partition());
         var askedConfigs = new ConfigReader(calls, LocalLog.KEYS).askTopics(topics, Set.of());
         Observed<Map<Integer, List<LogDir>>> dirs = new LogDirReader(calls)
-                .ask(offsets.keySet().stream().map(leader).collect(Collectors.toSet()))
+                .request(offsets.keySet().stream().map(leader).collect(Collectors.toSet()))
                 .get();
         Observed<Map<String, ConfigSet>> configs = askedConfigs.get();
         gaps.addAll(dirs.gaps());
@@ -198,7 +198,7 @@ public final class TieredStorage {
         logs.forEach((partition, log) -> {
             if (new TieredPartition(partition, log.offsets(), Optional.of(log.backlog(0))).isBehind()) {
                 log.retention()
-                        .ifPresent(kept -> limits.put(partition, RecordTime.millis(RecordTime.before(now, kept))));
+                        .ifPresent(kept -> limits.put(partition, RecordTime.clampedMillis(RecordTime.clampedMinus(now, kept))));
             }
         });
         Map<TopicPartition, Long> first = read(
@@ -211,7 +211,7 @@ public final class TieredStorage {
         var unfound = first.keySet().stream()
                 .filter(partition -> first.getOrDefault(partition, 0L) < 0)
                 .toList();
-        leaders.offsets(OffsetQuery.HIGHEST_TIMESTAMP, unfound, ListOffsetsResultInfo::timestamp)
+        leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, unfound, ListOffsetsResultInfo::timestamp)
                 .forEach((partition, reply) -> {
                     Observed<Long> highest = reply.observed(UPLOADS + partition);
                     gaps.addAll(highest.gaps());

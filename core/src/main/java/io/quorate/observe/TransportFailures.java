@@ -58,7 +58,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
             }
             // Some proxies close the connection without an alert.
             return !ApiVersionsExchange.isNotKafka(error)
-                            && !TlsGreeting.of(address, timeout).chain().isEmpty()
+                            && !TlsGreeting.fromHandshake(address, timeout).chain().isEmpty()
                     ? tlsRequired()
                     : notKafkaOrUndetermined(error);
         }
@@ -72,7 +72,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
         if (ProbeSettings.mentions(error, "protocol_version|No appropriate protocol")) {
             return tlsMismatch(error);
         }
-        TlsGreeting greeting = TlsGreeting.of(address, timeout);
+        TlsGreeting greeting = TlsGreeting.fromHandshake(address, timeout);
         if (greeting.chain().isEmpty()) {
             return diagnoseInPlaintext(error);
         }
@@ -81,7 +81,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
         }
         // A missing client certificate can cause the same alert, but only after the listener has shown its own.
         if (ProbeSettings.mentions(error, "handshake_failure")
-                && TlsGreeting.of(address, timeout, settings.cipherSuites())
+                && TlsGreeting.fromHandshake(address, timeout, settings.cipherSuites())
                         .chain()
                         .isEmpty()) {
             return tlsMismatch(error);
@@ -140,7 +140,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
             return new ConnectionFailure(
                     ConnectionProblem.CERTIFICATE_EXPIRED,
                     "The certificate "
-                            + ProbeSettings.quote(
+                            + ProbeSettings.sanitize(
                                     invalid.getSubjectX500Principal().getName())
                             + " is valid only from " + invalid.getNotBefore().toInstant() + " to "
                             + invalid.getNotAfter().toInstant() + ".",
@@ -149,8 +149,8 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
         if (ProbeSettings.mentions(error, "No (subject alternative|name matching)")) {
             return new ConnectionFailure(
                     ConnectionProblem.CERTIFICATE_FOR_OTHER_HOST,
-                    "The certificate is for " + ProbeSettings.quote(Text.list(greeting.names(), 10)) + ", not for "
-                            + ProbeSettings.quote(address.getHostString()) + ".",
+                    "The certificate is for " + ProbeSettings.sanitize(Text.list(greeting.names(), 10)) + ", not for "
+                            + ProbeSettings.sanitize(address.getHostString()) + ".",
                     "Use one of its names in " + settings.addressKey() + " and advertised.listeners, or reissue it with"
                             + " this host among its subject alternative names.");
         }
@@ -158,7 +158,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
             String issuer = chain.get(chain.size() - 1).getIssuerX500Principal().getName();
             return new ConnectionFailure(
                     ConnectionProblem.CERTIFICATE_UNTRUSTED,
-                    "The certificate was issued by " + ProbeSettings.quote(issuer)
+                    "The certificate was issued by " + ProbeSettings.sanitize(issuer)
                             + ", and the client does not trust it: " + settings.reason(error),
                     "If that is your authority, set ssl.truststore.location to a trust store with its certificate"
                             + " (and ssl.truststore.type=PEM for a PEM file).");
@@ -205,7 +205,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
     }
 
     private static boolean has(Throwable error, Class<?>... types) {
-        return ClientFailures.causes(error)
+        return ClientFailures.causeChain(error)
                 .anyMatch(cause -> Stream.of(types).anyMatch(type -> type.isInstance(cause)));
     }
 }

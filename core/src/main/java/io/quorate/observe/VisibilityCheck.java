@@ -9,7 +9,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LogDirReader;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ final class VisibilityCheck {
 
     private TopicVisibility resolve(Gap doubt, ClusterState state) {
         Observed<Map<Integer, List<LogDir>>> dirs =
-                new LogDirReader(calls).ask(state.onlineBrokers()).get();
+                new LogDirReader(calls).request(state.onlineBrokers()).get();
         TopicVisibility found = byLogDirs(state, dirs);
         return found.status() == TopicVisibility.Status.UNKNOWN ? unknown(doubt, dirs) : found;
     }
@@ -109,9 +109,9 @@ final class VisibilityCheck {
 
     /** Returns why a topic may be hidden; empty if none can be. */
     private Optional<Gap> byAcls() {
-        Set<String> names = new HashSet<>(Set.of(Visibility.UNUSED_NAME));
+        Set<String> names = new HashSet<>(Set.of(ListingVisibility.UNUSED_NAME));
         try {
-            for (AclBinding acl : calls.access().acls(TOPIC_ACLS).get()) {
+            for (AclBinding acl : calls.access().describeAcls(TOPIC_ACLS).get()) {
                 String name = acl.pattern().name();
                 if (acl.pattern().patternType() == PatternType.PREFIXED) {
                     names.add(name + "._");
@@ -125,7 +125,7 @@ final class VisibilityCheck {
         }
         names.removeIf(name -> !TOPIC_NAME.matcher(name).matches());
         Map<String, KafkaException> failures = probe(names);
-        KafkaException ofAnyName = failures.get(Visibility.UNUSED_NAME);
+        KafkaException ofAnyName = failures.get(ListingVisibility.UNUSED_NAME);
         if (ofAnyName != null && AdminErrors.isMissingAcl(ofAnyName)) {
             return Optional.of(new Gap("topics", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on all topics"));
         }

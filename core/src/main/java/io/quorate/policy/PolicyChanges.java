@@ -53,7 +53,7 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
     @Override
     public String toJson() {
         return approval()
-                .write(PlanFacts.json(isExecutable(), facts())
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("topics", JsonWriter.embedded(topics.toJson()))
                         .put("access", JsonWriter.embedded(access.toJson())));
     }
@@ -75,7 +75,7 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
     }
 
     private Approval approval() {
-        return PlannedSteps.approval(topics.steps()).and(PlannedSteps.approval(access.steps()));
+        return PlannedSteps.approvalOf(topics.steps()).addPart(PlannedSteps.approvalOf(access.steps()));
     }
 
     @Override

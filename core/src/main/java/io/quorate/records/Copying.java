@@ -45,11 +45,11 @@ final class Copying<K, V> {
 
     private final Reading<K, V> reading;
     private final Decoding<K, V> decoding;
-    private final Targets targets;
+    private final TargetTopics targets;
     private final Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping;
     private final List<Gap> doubts = new ArrayList<>();
     private final Set<String> unknownPolicy = new TreeSet<>();
-    private final Map<Integer, Progress> progress = new HashMap<>();
+    private final Map<Integer, CopyProgress> progress = new HashMap<>();
     private final Map<String, SizeRetention> retention = new TreeMap<>();
     private final List<String> retentionNotes = new ArrayList<>();
     private final List<Gap> overflows = new ArrayList<>();
@@ -68,19 +68,19 @@ final class Copying<K, V> {
     private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
 
     Copying(
-            Cluster cluster,
+            ClusterAccess cluster,
             RecordQuery<K, V> query,
             Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
         this.reading = new Reading<>(cluster, query);
         this.decoding = query.decoding();
-        this.targets = new Targets(reading.cluster);
+        this.targets = new TargetTopics(reading.cluster);
         this.mapping = mapping;
     }
 
     /** Checks the target first, so that a misspelt one is noticed even if there is nothing to copy. */
-    CopyResult to(String topic) {
+    CopyResult copyTo(String topic) {
         reading.cluster.requireOpen();
-        targets.objection(topic).ifPresent(failures::add);
+        targets.reasonToRefuse(topic).ifPresent(failures::add);
         if (!failures.isEmpty()) {
             return run();
         }
@@ -102,7 +102,7 @@ final class Copying<K, V> {
     CopyResult run() {
         reading.locate(Scan.Mode.BOUNDED);
         if (failures.isEmpty() && !reading.isStopped()) {
-            copy(Writing.forCopy(reading.cluster, targets, Optional.empty()), Streaming::toTheEnd);
+            copy(Writing.forCopy(reading.cluster, targets, Optional.empty()), Streaming::readToEnd);
         }
         return result();
     }
@@ -120,7 +120,7 @@ final class Copying<K, V> {
             }
             writing.flush();
             retention.forEach((topic, target) ->
-                    target.judge(writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
+                    target.reportOverflow(writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
         } catch (OperationInterruptedException e) {
             // The producer is closed, so each record that is not acknowledged has been noted.
             OperationInterruptedException withProgress = new OperationInterruptedException("the copy of topic "
@@ -154,7 +154,7 @@ final class Copying<K, V> {
     }
 
     private long countCopiedAfterFailure() {
-        return progress.values().stream().mapToLong(Progress::afterFailure).sum();
+        return progress.values().stream().mapToLong(CopyProgress::afterFailure).sum();
     }
 
     private String notes() {
@@ -226,7 +226,7 @@ final class Copying<K, V> {
                     copyOf(raw).ifPresent(record -> values.offer(raw, record, Use.EARLIER));
                     return true;
                 })
-                .toTheEnd();
+                .readToEnd();
         before.gaps.forEach(
                 gap -> addDoubt(
                         gap.kind(),
@@ -266,7 +266,7 @@ final class Copying<K, V> {
             return false;
         }
         ProducerRecord<byte[], byte[]> record = requireNonNull(mapping.apply(raw), "the mapping returned null");
-        Optional<Gap> objection = targets.objection(record);
+        Optional<Gap> objection = targets.reasonToRefuse(record);
         if (objection.isPresent()) {
             trackDelivery(raw).accept(Delivery.notWritten(objection.get()));
             return false;
@@ -275,7 +275,7 @@ final class Copying<K, V> {
             superseded++;
         } else {
             maySplitKeys = maySplitKeys || maySplitKey(raw, record);
-            writing.fit(targets, record.topic());
+            writing.fitBatchSizeTo(targets, record.topic());
             long bytes = Writing.size(record);
             SizeRetention target = retention.computeIfAbsent(
                     record.topic(), topic -> new SizeRetention(reading.cluster, targets, topic));
@@ -300,7 +300,7 @@ final class Copying<K, V> {
     private Consumer<Delivery> trackDelivery(ConsumerRecord<byte[], byte[]> raw) {
         int partition = raw.partition();
         long offset = raw.offset();
-        return progress.computeIfAbsent(partition, any -> new Progress())
+        return progress.computeIfAbsent(partition, any -> new CopyProgress())
                 .sending(offset)
                 .andThen(delivery -> recordOutcome(partition, offset, delivery));
     }

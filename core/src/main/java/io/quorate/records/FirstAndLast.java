@@ -37,7 +37,7 @@ final class FirstAndLast<K, V> {
     private record Ranked<K, V>(long time, Found<K, V> found) {}
 
     /** The state of the search in one partition. */
-    private static final class Progress {
+    private static final class PartitionSearch {
         int selected;
         /** The highest timestamp so far. */
         long time = -1;
@@ -93,7 +93,7 @@ final class FirstAndLast<K, V> {
     }
 
     /** Adds the record if it is selected, and then drops the surplus one. */
-    private void offer(Progress progress, ConsumerRecord<byte[], byte[]> raw, Runnable drop) {
+    private void offer(PartitionSearch progress, ConsumerRecord<byte[], byte[]> raw, Runnable drop) {
         Found<K, V> found = reading.select(raw);
         if (found == null) {
             return;
@@ -112,9 +112,9 @@ final class FirstAndLast<K, V> {
     }
 
     private void firstOfEach(Scan scan, List<Span> spans) {
-        Map<TopicPartition, Progress> all = new HashMap<>();
+        Map<TopicPartition, PartitionSearch> all = new HashMap<>();
         scan.read(spans, (span, raw) -> {
-            Progress progress = all.computeIfAbsent(span.partition, any -> new Progress());
+            PartitionSearch progress = all.computeIfAbsent(span.partition, any -> new PartitionSearch());
             offer(progress, raw, best::pollLast);
             if (progress.selected == wanted) {
                 span.end = raw.offset() + 1;
@@ -128,7 +128,7 @@ final class FirstAndLast<K, V> {
      * not always enough, because an offset need not hold a selected record. No record is selected twice.
      */
     private void lastOfEach(Scan scan, List<Span> spans) {
-        Map<TopicPartition, Progress> all = new HashMap<>();
+        Map<TopicPartition, PartitionSearch> all = new HashMap<>();
         List<Span> left = new ArrayList<>(spans);
         for (long width = wanted; !left.isEmpty() && !reading.isStopped(); width = Math.min(width * 4, 1L << 60)) {
             Map<TopicPartition, Span> windows = new HashMap<>();
@@ -137,16 +137,16 @@ final class FirstAndLast<K, V> {
                 long start = Math.max(span.next, span.end - width);
                 long lead = reading.spans.size() > 1 ? LEAD_IN_OFFSETS : 0;
                 Span window = new Span(span.partition, Math.max(span.next, start - lead), span.end);
-                window.pinned = span.pinned;
+                window.deletionIsGap = span.deletionIsGap;
                 span.end = start;
                 windows.put(span.partition, window);
                 starts.put(span.partition, start);
-                Progress progress = all.computeIfAbsent(span.partition, any -> new Progress());
+                PartitionSearch progress = all.computeIfAbsent(span.partition, any -> new PartitionSearch());
                 progress.time = -1;
                 progress.ceiling = progress.lowest;
             }
             scan.read(windows.values(), (window, raw) -> {
-                Progress progress = requireNonNull(all.get(window.partition));
+                PartitionSearch progress = requireNonNull(all.get(window.partition));
                 progress.time = Math.max(progress.time, raw.timestamp());
                 if (raw.offset() >= requireNonNull(starts.get(window.partition))) {
                     offer(progress, raw, best::pollFirst);

@@ -34,11 +34,11 @@ final class Following {
         this.partitionCount = reading.partitionCount();
     }
 
-    void until(BooleanSupplier stop, Scan.Sink sink) {
+    void followUntil(BooleanSupplier stop, Scan.Sink sink) {
         if (reading.isStopped()) {
             return;
         }
-        long interval = Math.min(reading.cluster.patience().toNanos() / 6, TimeUnit.SECONDS.toNanos(5));
+        long interval = Math.min(reading.cluster.stallTimeout().toNanos() / 6, TimeUnit.SECONDS.toNanos(5));
         BooleanSupplier closed = reading.cluster.closed();
         try (Scan scan = Scan.open(reading, Scan.Mode.FOLLOW, Long.MAX_VALUE)) {
             scan.add(reading.spans);
@@ -51,7 +51,7 @@ final class Following {
                 }
                 if (!reading.isStopped() && Time.system().nanos() - checked >= interval) {
                     checkTopic(scan);
-                    checkPartitions(reading.cluster.patience());
+                    checkPartitions(reading.cluster.stallTimeout());
                     if (awaitsPartitions() && !closed.getAsBoolean()) {
                         scan.add(reading.locateAwaited());
                     }
@@ -78,19 +78,19 @@ final class Following {
     private void checkTopic(Scan scan) {
         Topic now;
         try {
-            now = reading.cluster.topic(reading.selection.topic).get();
+            now = reading.cluster.describeTopic(reading.selection.topic).get();
         } catch (KafkaException e) {
             if (!AdminErrors.isTransient(e) && !reading.cluster.closed().getAsBoolean()) {
-                reading.gap(Cluster.gap(reading.selection.topic, e));
+                reading.addGap(ClusterAccess.gap(reading.selection.topic, e));
                 reading.stop();
             }
             return;
         }
-        if (reading.isSameTopic(now) && reading.selection.partitions == null && reading.selection.untilOffset == null) {
+        if (reading.confirmTopicId(now) && reading.selection.partitions == null && reading.selection.untilOffset == null) {
             for (; partitionCount < now.partitionCount(); partitionCount++) {
                 Span span = new Span(now.topicPartition(partitionCount), 0, Long.MAX_VALUE);
                 span.available = 0;
-                span.pinned = true;
+                span.deletionIsGap = true;
                 reading.spans.add(span);
                 scan.add(List.of(span));
             }
@@ -108,7 +108,7 @@ final class Following {
         reading.cluster
                 .calls()
                 .leaders(List.of())
-                .offsets(OffsetQuery.end(reading.selection.isolation), open.keySet())
+                .listOffsets(OffsetQuery.end(reading.selection.isolation), open.keySet())
                 .forEach((partition, reply) -> {
                     Span span = requireNonNull(open.get(partition));
                     Optional<KafkaException> error = reply.error();
@@ -116,7 +116,7 @@ final class Following {
                         failingSince.remove(partition);
                         span.available = error.isEmpty() ? reply.get() : span.next;
                         if (span.next >= span.available) {
-                            reading.reached(partition);
+                            reading.stopAwaiting(partition);
                         }
                     } else if (Time.system().nanos() - failingSince.computeIfAbsent(partition, any -> asked)
                                     >= patience.toNanos()

@@ -42,7 +42,7 @@ public final class ReadResult<K, V> implements OperationResult {
         this.gaps = List.copyOf(reading.gaps);
         this.notes = List.copyOf(reading.notes);
         this.unlocated = reading.unlocated();
-        this.passedOver = reading.tooNew.entrySet().stream()
+        this.passedOver = reading.firstOffsetPastEndTime.entrySet().stream()
                 .filter(first -> first.getValue() < nextOffsets.getOrDefault(first.getKey(), 0L))
                 .map(first -> "offset " + first.getValue() + " of " + topic + "-" + first.getKey())
                 .toList();

@@ -49,7 +49,7 @@ final class Reading<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reading.class);
 
-    final Cluster cluster;
+    final ClusterAccess cluster;
     final Selection selection;
     final List<Span> spans = new ArrayList<>();
     final List<Gap> gaps = new ArrayList<>();
@@ -59,7 +59,7 @@ final class Reading<K, V> {
     /** The unreachable partitions that {@link Records#follow} waits for, each with the gap that lasts until it is back. */
     final Map<TopicPartition, Gap> awaited = new HashMap<>();
     /** By partition, the first offset that the end time left out. */
-    final SortedMap<Integer, Long> tooNew = new TreeMap<>();
+    final SortedMap<Integer, Long> firstOffsetPastEndTime = new TreeMap<>();
 
     long count;
     long unreadable;
@@ -78,7 +78,7 @@ final class Reading<K, V> {
             @Nullable ConsumerRecord<K, V> decoded,
             @Nullable Gap problem) {}
 
-    Reading(Cluster cluster, RecordQuery<K, V> query) {
+    Reading(ClusterAccess cluster, RecordQuery<K, V> query) {
         this.cluster = cluster;
         this.selection = query.selection();
         this.decoding = query.decoding();
@@ -90,9 +90,9 @@ final class Reading<K, V> {
         following = mode == Scan.Mode.FOLLOW;
         Topic described;
         try {
-            described = cluster.topic(selection.topic).get();
+            described = cluster.describeTopic(selection.topic).get();
         } catch (KafkaException e) {
-            gap(Cluster.gap(
+            addGap(ClusterAccess.gap(
                     selection.topic,
                     AdminErrors.withMissingTopicAcl(e, AclOperation.READ, selection.topic),
                     new MissingTopics(cluster.calls())));
@@ -119,7 +119,7 @@ final class Reading<K, V> {
         // The search only saves reading: where it has no answer, the timestamp of each record decides.
         Map<TopicPartition, Observed<Long>> byTime = time == null
                 ? Map.of()
-                : leaders.firstNotOlder(
+                : leaders.findFirstOffsetsNotOlderThan(
                         left.stream().filter(one -> !endless.contains(one)).toList(), any -> time);
         Map<TopicPartition, Long> starts = readStarts(leaders, left);
         left.retainAll(starts.keySet());
@@ -132,7 +132,7 @@ final class Reading<K, V> {
                     .map(OffsetAndMetadata::offset)
                     .or(() -> selection.firstOffset(partition.partition()));
             if (selection.group != null && first.isEmpty() && span.next < highWatermark) {
-                gap(
+                addGap(
                         new Gap(
                                 subject(partition),
                                 Gap.Kind.FAILED,
@@ -150,7 +150,7 @@ final class Reading<K, V> {
                         + ". More may become readable when enough replicas are in sync.");
             }
             if (following) {
-                span.pinned |= !selection.hasStart(); // it must deliver every record written from now on
+                span.deletionIsGap |= !selection.hasStart(); // it must deliver every record written from now on
                 span.next = selection.hasStart() ? span.next : Math.max(span.next, end);
                 span.end = until;
             } else if (Math.min(highWatermark, until) > Math.max(end, span.next)) {
@@ -166,17 +166,17 @@ final class Reading<K, V> {
         spans.forEach(span -> left.remove(span.partition));
         LeaderCalls leaders = cluster.calls().leaders(List.of());
         left.retainAll(readStarts(leaders, left).keySet());
-        left.forEach(this::reached);
+        left.forEach(this::stopAwaiting);
         int known = spans.size();
         locate(leaders, left);
         List<Span> added = List.copyOf(spans.subList(known, spans.size()));
         for (Span span : selection.hasStart() ? List.<Span>of() : added) {
-            long since = leaders.offsets(OffsetQuery.atTime(any -> startMillis), List.of(span.partition))
+            long since = leaders.listOffsets(OffsetQuery.atTime(any -> startMillis), List.of(span.partition))
                     .only()
                     .observed("")
                     .orElse(-1L);
             span.next = since < 0 ? span.next : Math.min(since, span.next);
-            gap(new Gap(
+            addGap(new Gap(
                     subject(span.partition) + " before offset " + span.next,
                     Gap.Kind.UNREACHABLE,
                     "it was offline when the read started, so timestamps had to tell which records are new"));
@@ -192,13 +192,13 @@ final class Reading<K, V> {
         }
         GroupCalls groups = cluster.calls().groups();
         try {
-            Optional<KafkaException> offline = groups.offlineCoordinator(group);
+            Optional<KafkaException> offline = groups.errorIfCoordinatorOffline(group);
             if (offline.isPresent()) {
                 throw offline.get();
             }
-            return groups.offsets(List.of(group)).only().get();
+            return groups.fetchOffsets(List.of(group)).only().get();
         } catch (KafkaException e) {
-            gap(AdminErrors.gap("committed offsets of group " + group, e));
+            addGap(AdminErrors.gap("committed offsets of group " + group, e));
             partitions.clear();
             stop();
             return Map.of();
@@ -207,7 +207,7 @@ final class Reading<K, V> {
 
     private void startAt(Span span, long offset, long highWatermark) {
         long logStart = span.next;
-        span.pinned = true;
+        span.deletionIsGap = true;
         span.next = offset;
         if (offset > highWatermark) {
             fail(
@@ -217,7 +217,7 @@ final class Reading<K, V> {
                             "offset " + offset + " is beyond the end of the log, which is " + highWatermark,
                             OffsetOutOfRangeException::new));
         } else if (offset < logStart && offset < span.end) {
-            deleted(span, logStart);
+            skipDeletedOffsets(span, logStart);
         }
     }
 
@@ -229,7 +229,7 @@ final class Reading<K, V> {
     private Map<TopicPartition, Long> readEnds(
             LeaderCalls leaders, IsolationLevel isolation, List<TopicPartition> left, Set<TopicPartition> endless) {
         Map<TopicPartition, Long> ends = new HashMap<>();
-        leaders.offsets(
+        leaders.listOffsets(
                         OffsetQuery.end(isolation),
                         left.stream().filter(one -> !endless.contains(one)).toList())
                 .forEach((partition, reply) -> {
@@ -240,7 +240,7 @@ final class Reading<K, V> {
                     }
                 });
         if (!endless.isEmpty()) {
-            try (Probe probe = new Probe(cluster, isolation)) {
+            try (FetchProbe probe = new FetchProbe(cluster, isolation)) {
                 readStarts(leaders, left.stream().filter(endless::contains).toList())
                         .forEach((partition, start) -> putOffsetOrGiveUp(
                                 partition,
@@ -259,7 +259,7 @@ final class Reading<K, V> {
 
     private Map<TopicPartition, Long> readStarts(LeaderCalls leaders, List<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = new HashMap<>();
-        leaders.offsets(OffsetQuery.START, partitions).forEach((partition, reply) -> putOffsetOrGiveUp(partition, reply, starts));
+        leaders.listOffsets(OffsetQuery.START, partitions).forEach((partition, reply) -> putOffsetOrGiveUp(partition, reply, starts));
         return starts;
     }
 
@@ -272,10 +272,10 @@ final class Reading<K, V> {
     }
 
     /** Moves a span forward to the current log start. Adds a gap for the deleted offsets if the read had to deliver them. */
-    void deleted(Span span, long logStart) {
+    void skipDeletedOffsets(Span span, long logStart) {
         long next = Math.min(logStart, span.end);
-        if (span.pinned) {
-            gap(new Gap(
+        if (span.deletionIsGap) {
+            addGap(new Gap(
                     subject(span.partition),
                     Gap.Kind.VANISHED,
                     Reasons.typed(
@@ -296,16 +296,16 @@ final class Reading<K, V> {
     private boolean giveUpOrAwait(TopicPartition partition, Gap gap) {
         boolean waits = following && selection.allowPartial && gap.kind() == Gap.Kind.UNREACHABLE;
         if (!waits) {
-            reached(partition);
+            stopAwaiting(partition);
         }
         if (!waits || awaited.putIfAbsent(partition, gap) == null) {
-            gap(gap);
+            addGap(gap);
         }
         return !waits;
     }
 
     /** Stops waiting for the partition, and removes the gap that was added for the wait. Does nothing if it was not awaited. */
-    void reached(TopicPartition partition) {
+    void stopAwaiting(TopicPartition partition) {
         Optional.ofNullable(awaited.remove(partition)).ifPresent(gaps::remove);
     }
 
@@ -314,7 +314,7 @@ final class Reading<K, V> {
     }
 
     /** Adds a gap unless it is already listed, and stops the read unless the query allows a partial result. */
-    void gap(Gap gap) {
+    void addGap(Gap gap) {
         if (gaps.size() <= MAX_GAPS && gaps.contains(gap)) {
             return; // last() can meet a corrupt batch twice
         }
@@ -347,7 +347,7 @@ final class Reading<K, V> {
         boolean ageUnknown = raw.timestamp() < 0 && (selection.fromTime != null || selection.untilTime != null);
         if (!ageUnknown && !selection.includesTime(raw.timestamp())) {
             if (selection.untilTime != null && raw.timestamp() >= selection.untilTime) {
-                tooNew.merge(raw.partition(), raw.offset(), Math::min);
+                firstOffsetPastEndTime.merge(raw.partition(), raw.offset(), Math::min);
             }
             return null;
         }
@@ -368,7 +368,7 @@ final class Reading<K, V> {
             return null;
         }
         if (ageUnknown && undated.add(raw.partition())) {
-            gap(
+            addGap(
                     new Gap(
                             "records without a timestamp, such as " + subject(raw),
                             Gap.Kind.FAILED,
@@ -383,7 +383,7 @@ final class Reading<K, V> {
         Gap problem = found.problem();
         if (problem != null) {
             unreadable++;
-            gap(problem);
+            addGap(problem);
         } else {
             count++;
         }
@@ -395,11 +395,11 @@ final class Reading<K, V> {
      * by name in a topic that was deleted and created again.
      */
     @CanIgnoreReturnValue
-    boolean isSameTopic(Topic now) {
+    boolean confirmTopicId(Topic now) {
         if (topic == null || topic.id().equals(now.id())) {
             return true;
         }
-        gap(new Gap(
+        addGap(new Gap(
                 Gap.topicSubject(selection.topic),
                 Gap.Kind.VANISHED,
                 "it was deleted and created again during the read"));
@@ -411,10 +411,10 @@ final class Reading<K, V> {
     void confirmTopic() {
         if (gaps.isEmpty()) {
             try {
-                isSameTopic(cluster.topic(selection.topic).get());
+                confirmTopicId(cluster.describeTopic(selection.topic).get());
             } catch (KafkaException e) {
-                if (!Cluster.isMissing(e)) {
-                    gap(AdminErrors.gap("id of topic " + selection.topic + " after the read", e));
+                if (!ClusterAccess.isMissing(e)) {
+                    addGap(AdminErrors.gap("id of topic " + selection.topic + " after the read", e));
                 }
             }
         }

@@ -82,7 +82,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> partitions(Set<Integer> partitions) {
-        partitions.forEach(partition -> atLeast(0, "partition", partition));
+        partitions.forEach(partition -> requireAtLeast(0, "partition", partition));
         return with(next -> next.partitions = new TreeSet<>(partitions));
     }
 
@@ -104,7 +104,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> fromOffset(long offset) {
-        atLeast(0, "offset", offset);
+        requireAtLeast(0, "offset", offset);
         return with(next -> {
             next.fromOffset = new Selection.Offsets(Map.of(), offset);
             next.group = null;
@@ -154,7 +154,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> untilOffset(long offset) {
-        atLeast(0, "offset", offset);
+        requireAtLeast(0, "offset", offset);
         return with(next -> next.untilOffset = new Selection.Offsets(Map.of(), offset));
     }
 
@@ -176,7 +176,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> from(Instant time) {
-        return with(next -> next.fromTime = RecordTime.millis(time));
+        return with(next -> next.fromTime = RecordTime.clampedMillis(time));
     }
 
     /**
@@ -191,7 +191,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> until(Instant time) {
-        return with(next -> next.untilTime = RecordTime.millis(time));
+        return with(next -> next.untilTime = RecordTime.clampedMillis(time));
     }
 
     /**
@@ -211,7 +211,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> limit(long records) {
-        atLeast(0, "limit", records);
+        requireAtLeast(0, "limit", records);
         return with(next -> next.limit = records);
     }
 
@@ -223,7 +223,7 @@ public final class RecordQuery<K, V> {
      * @return the new query
      */
     public RecordQuery<K, V> scanLimit(long bytes) {
-        atLeast(1, "scanLimit", bytes);
+        requireAtLeast(1, "scanLimit", bytes);
         return with(next -> next.scanLimit = bytes);
     }
 
@@ -270,11 +270,11 @@ public final class RecordQuery<K, V> {
 
     private static Selection.Offsets offsetsByPartition(Map<Integer, Long> offsets) {
         Map<Integer, Long> copy = Map.copyOf(offsets);
-        copy.values().forEach(offset -> atLeast(0, "offset", offset));
+        copy.values().forEach(offset -> requireAtLeast(0, "offset", offset));
         return new Selection.Offsets(copy, null);
     }
 
-    static void atLeast(long least, String name, long value) {
+    static void requireAtLeast(long least, String name, long value) {
         if (value < least) {
             throw new IllegalArgumentException(name + " must be at least " + least + ", but is " + value);
         }

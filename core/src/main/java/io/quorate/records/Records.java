@@ -65,9 +65,9 @@ public final class Records {
         RecordSource.register(Records.class, one -> new RecordSource(one.cluster.settings(), one.cluster::requireOpen));
     }
 
-    private final Cluster cluster;
+    private final ClusterAccess cluster;
 
-    private Records(Cluster cluster) {
+    private Records(ClusterAccess cluster) {
         this.cluster = cluster;
     }
 
@@ -83,8 +83,8 @@ public final class Records {
      */
     public static Records using(
             Admin admin, Map<String, ?> clientSettings, Duration callTimeout, BooleanSupplier closed) {
-        return new Records(new Cluster(
-                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+        return new Records(new ClusterAccess(
+                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
                 new ClientSettings(clientSettings),
                 requireNonNull(closed, "closed")));
     }
@@ -101,7 +101,7 @@ public final class Records {
      * @throws OperationFailedException if the result is incomplete
      */
     public <K, V> ReadResult<K, V> first(RecordQuery<K, V> query, int count) {
-        RecordQuery.atLeast(0, "count", count);
+        RecordQuery.requireAtLeast(0, "count", count);
         return requireCompleteUnlessPartial(query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).first());
     }
 
@@ -122,7 +122,7 @@ public final class Records {
      * @throws OperationFailedException if the result is incomplete
      */
     public <K, V> ReadResult<K, V> last(RecordQuery<K, V> query, int count) {
-        RecordQuery.atLeast(0, "count", count);
+        RecordQuery.requireAtLeast(0, "count", count);
         return requireCompleteUnlessPartial(query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).last());
     }
 
@@ -140,7 +140,7 @@ public final class Records {
     public <K, V> ReadResult<K, V> forEach(RecordQuery<K, V> query, Consumer<? super ConsumerRecord<K, V>> action) {
         requireNonNull(action, "action");
         Reading<K, V> reading = startReading(query, Scan.Mode.BOUNDED);
-        streaming(reading, action).toTheEnd();
+        streaming(reading, action).readToEnd();
         return requireCompleteUnlessPartial(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
     }
 
@@ -167,7 +167,7 @@ public final class Records {
         requireNonNull(stop, "stop");
         query.selection().requireEndOfFollow();
         Reading<K, V> reading = startReading(query, Scan.Mode.FOLLOW);
-        new Following(reading).until(stop, streaming(reading, action));
+        new Following(reading).followUntil(stop, streaming(reading, action));
         return requireCompleteUnlessPartial(query, new ReadResult<>(reading, List.of(), reading.nextOffsets()));
     }
 
@@ -268,7 +268,7 @@ public final class Records {
                         cluster,
                         query,
                         raw -> new ProducerRecord<>(topic, null, null, raw.key(), raw.value(), raw.headers()))
-                .to(topic);
+                .copyTo(topic);
     }
 
     /**

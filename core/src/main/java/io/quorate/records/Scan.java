@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Background;
+import io.quorate.internal.BackgroundRead;
 import io.quorate.internal.Consumers;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
@@ -88,17 +88,17 @@ final class Scan implements AutoCloseable {
         return new Scan(reading, consumer(reading.cluster, reading.selection.isolation, mode), defaultScanLimit);
     }
 
-    static Consumer<byte[], byte[]> consumer(Cluster cluster, IsolationLevel isolation, Mode mode) {
+    static Consumer<byte[], byte[]> consumer(ClusterAccess cluster, IsolationLevel isolation, Mode mode) {
         Map<String, Object> settings = cluster.settings()
                 .forConsumer(cluster.calls().callTimeout(), isolation, Duration.ofMillis(mode.fetchWaitMillis));
         settings.putIfAbsent("max.poll.records", mode.recordsPerPoll);
-        return ClientSettings.create(() -> KafkaClients.consumer("records", settings, new ByteArrayDeserializer()));
+        return ClientSettings.createOrThrowIllegalArgument(() -> KafkaClients.createConsumer("records", settings, new ByteArrayDeserializer()));
     }
 
     /** Locates the spans while the consumer connects, which takes a dozen round trips and goes on only while it is polled. */
     void locateAndConnect() {
         Selection selection = reading.selection;
-        try (var locating = new Background<>("offsets of topic " + selection.topic, () -> {
+        try (var locating = new BackgroundRead<>("offsets of topic " + selection.topic, () -> {
             reading.locate(Mode.BOUNDED);
             return reading.spans;
         })) {
@@ -164,7 +164,7 @@ final class Scan implements AutoCloseable {
             }
             if (span.next > before) {
                 stalledNanos = 0;
-                reading.reached(partition);
+                reading.stopAwaiting(partition);
             }
         }
         if (records.isEmpty() && !reading.isStopped()) {
@@ -173,7 +173,7 @@ final class Scan implements AutoCloseable {
         // A span also ends without progress here, if its last records were deleted or are corrupt.
         open.values().stream()
                 .filter(span -> span.next >= span.end && !span.failed)
-                .forEach(span -> reading.reached(span.partition));
+                .forEach(span -> reading.stopAwaiting(span.partition));
         // Unlike a pause, this drops what has been fetched for them.
         if (open.values().removeIf(span -> !span.isOpen())) {
             consumer.assign(List.copyOf(open.keySet()));
@@ -197,7 +197,7 @@ final class Scan implements AutoCloseable {
                 throw interrupted();
             }
             if (bytes >= scanLimit) {
-                reading.gap(new Gap(
+                reading.addGap(new Gap(
                         "the rest of topic " + record.topic(),
                         Gap.Kind.NOT_ASKED,
                         "gave up after " + bytes + " bytes; narrow the query, or raise its scanLimit"));
@@ -205,7 +205,7 @@ final class Scan implements AutoCloseable {
                 return false;
             }
             bytes += Math.max(0, record.serializedKeySize()) + (long) Math.max(0, record.serializedValueSize());
-            span.pinned = true;
+            span.deletionIsGap = true;
             if (sink.accept(span, record)) {
                 span.next = record.offset() + 1;
             }
@@ -233,7 +233,7 @@ final class Scan implements AutoCloseable {
                 handleDamagedLog(affected.get(), e);
             } else if (!AdminErrors.isTransient(e)) {
                 String topic = reading.selection.topic;
-                reading.gap(AdminErrors.gap(
+                reading.addGap(AdminErrors.gap(
                         Gap.topicSubject(topic), AdminErrors.withMissingTopicAcl(e, AclOperation.READ, topic)));
                 reading.stop();
             }
@@ -246,19 +246,19 @@ final class Scan implements AutoCloseable {
      * can be found, its offsets become a gap, and a partial read continues after them. Otherwise the rest of the span fails.
      */
     private void handleDamagedLog(Span span, KafkaException error) {
-        long batch = Probe.damagedBatch(error);
+        long batch = FetchProbe.damagedBatch(error);
         if (batch >= span.end) {
             span.next = span.end;
             return;
         }
         Optional<Long> after = Optional.empty();
         if (batch >= 0) {
-            try (Probe probe = new Probe(reading.cluster, IsolationLevel.READ_UNCOMMITTED)) {
-                after = probe.after(span.partition, batch, Math.max(batch, span.next));
+            try (FetchProbe probe = new FetchProbe(reading.cluster, IsolationLevel.READ_UNCOMMITTED)) {
+                after = probe.findOffsetAfterBatch(span.partition, batch, Math.max(batch, span.next));
             }
         }
         Optional<Partition> replicas = reading.cluster
-                .topic(span.partition.topic())
+                .describeTopic(span.partition.topic())
                 .observed("")
                 .value()
                 .filter(topic -> span.partition.partition() < topic.partitionCount())
@@ -269,7 +269,7 @@ final class Scan implements AutoCloseable {
             reading.fail(span, Gap.Kind.FAILED, DamagedLog.unreadable(replicas, cause));
             return;
         }
-        reading.gap(new Gap(
+        reading.addGap(new Gap(
                 "offsets " + batch + " to " + (after.get() - 1) + " of " + span.partition,
                 Gap.Kind.FAILED,
                 DamagedLog.wrongChecksum(replicas, after.get())));
@@ -295,7 +295,7 @@ final class Scan implements AutoCloseable {
 
     private void handleOutOfRange(OffsetOutOfRangeException error) {
         LeaderCalls leaders = reading.cluster.calls().leaders(List.of());
-        leaders.offsets(OffsetQuery.START, error.partitions()).forEach((partition, reply) -> {
+        leaders.listOffsets(OffsetQuery.START, error.partitions()).forEach((partition, reply) -> {
             Span span = open.get(partition);
             if (span == null || !span.isOpen()) {
                 return;
@@ -303,12 +303,12 @@ final class Scan implements AutoCloseable {
             Optional<KafkaException> failure = reply.error();
             long position = error.offsetOutOfRangePartitions().getOrDefault(partition, span.next);
             if (failure.isPresent()) {
-                Gap gap = Cluster.gap(partition.topic(), failure.get());
+                Gap gap = ClusterAccess.gap(partition.topic(), failure.get());
                 reading.fail(span, gap.kind(), "the offset is no longer in the log; " + gap.cause());
             } else if (error instanceof LogTruncationException || reply.get() <= position) {
                 handleTruncation(span, error, leaders);
             } else {
-                reading.deleted(span, reply.get());
+                reading.skipDeletedOffsets(span, reply.get());
                 consumer.seek(partition, reply.get());
                 stalledNanos = 0;
             }
@@ -327,7 +327,7 @@ final class Scan implements AutoCloseable {
                                     ? cut.divergentOffsets().get(span.partition)
                                     : null)
                     .map(OffsetAndMetadata::offset)
-                    .or(() -> leaders.offsets(OffsetQuery.END, List.of(span.partition))
+                    .or(() -> leaders.listOffsets(OffsetQuery.END, List.of(span.partition))
                             .only()
                             .observed("")
                             .value())
@@ -345,7 +345,7 @@ final class Scan implements AutoCloseable {
                 .filter(span -> span.isOpen() && span.next < span.available)
                 .map(span -> span.partition)
                 .toList();
-        Duration patience = reading.cluster.patience();
+        Duration patience = reading.cluster.stallTimeout();
         if (behind.isEmpty()) {
             stalledNanos = 0;
         } else if (stalledNanos >= patience.toNanos()) {
@@ -353,10 +353,10 @@ final class Scan implements AutoCloseable {
             reading.cluster
                     .calls()
                     .leaders(List.of())
-                    .offsets(OffsetQuery.END, behind)
+                    .listOffsets(OffsetQuery.END, behind)
                     .forEach((partition, reply) -> reading.fail(
                             requireNonNull(open.get(partition)),
-                            reply.error().filter(Cluster::isMissing).isPresent()
+                            reply.error().filter(ClusterAccess::isMissing).isPresent()
                                     ? Gap.Kind.VANISHED
                                     : Gap.Kind.UNREACHABLE,
                             "no progress for " + patience.toMillis() + " ms; "
@@ -373,6 +373,6 @@ final class Scan implements AutoCloseable {
 
     @Override
     public void close() {
-        Consumers.closeReader(consumer);
+        Consumers.closeEvenIfInterrupted(consumer);
     }
 }

@@ -22,8 +22,8 @@ final class SizeRetention {
     /** The smallest segment of Kafka 4. Less is not worth a warning that the limit is unknown. */
     private static final long SMALL_COPY = 1 << 20;
 
-    private final Cluster cluster;
-    private final Targets targets;
+    private final ClusterAccess cluster;
+    private final TargetTopics targets;
     private final String topic;
     private final Map<TopicPartition, Copies> copies = new ConcurrentHashMap<>();
 
@@ -34,7 +34,7 @@ final class SizeRetention {
         }
     }
 
-    SizeRetention(Cluster cluster, Targets targets, String topic) {
+    SizeRetention(ClusterAccess cluster, TargetTopics targets, String topic) {
         this.cluster = cluster;
         this.targets = targets;
         this.topic = topic;
@@ -46,13 +46,13 @@ final class SizeRetention {
     }
 
     /** Reports a certain loss as a failure, and a possible one as a warning. Sends no request for copies that are below the limit. */
-    void judge(Writing.Traffic sent, Consumer<Gap> failure, Consumer<String> warning) {
+    void reportOverflow(Writing.Traffic sent, Consumer<Gap> failure, Consumer<String> warning) {
         if (targets.config(topic, "retention.bytes").isEmpty()
                 && !partitionsWithCopiesAbove(SMALL_COPY).isEmpty()) {
             warning.accept("could not read the retention.bytes of topic " + topic
                     + ", which needs DESCRIBE_CONFIGS. Check that the copies fit before you delete the source.");
         }
-        long limit = WriteSizes.number(config("retention.bytes"));
+        long limit = WriteSizes.numberOrZero(config("retention.bytes"));
         // Nothing is deleted by size if the limit is -1 or the policy does not delete. An unknown limit cannot be
         // judged.
         if ((limit == 0 && !config("retention.bytes").equals("0"))
@@ -72,7 +72,7 @@ final class SizeRetention {
         if (large.stream().allMatch(partition -> sizes.getOrDefault(partition, limit) < limit)) {
             return;
         }
-        long limitPlusSegment = limit + WriteSizes.number(config("segment.bytes"));
+        long limitPlusSegment = limit + WriteSizes.numberOrZero(config("segment.bytes"));
         // Compare a lower bound of the stored bytes with an upper bound of what the partitions can keep of the copies.
         // The producer counts bytes by topic, and also for records that were sent again or rejected.
         long minStoredBytes = storedAsSent ? sent.bytes() - extraSends * WriteSizes.storedAtMost(1, sent.largest()) : 0;
@@ -106,7 +106,7 @@ final class SizeRetention {
         if (!config("remote.storage.enable").equals("true")) {
             cluster.calls()
                     .replicas()
-                    .logDirs(targets.leaders(topic), dirs -> dirs.values().stream()
+                    .describeLogDirs(targets.leaders(topic), dirs -> dirs.values().stream()
                             .flatMap(dir -> dir.replicaInfos().entrySet().stream())
                             .filter(replica -> copies.containsKey(replica.getKey()))
                             .toList())
@@ -136,7 +136,7 @@ final class SizeRetention {
     private Map<TopicPartition, Long> offsets(OffsetQuery query, Collection<TopicPartition> partitions) {
         return cluster.calls()
                 .leaders(List.of())
-                .offsets(query, partitions)
+                .listOffsets(query, partitions)
                 .observed(Reading::subject)
                 .orElse(Map.of());
     }

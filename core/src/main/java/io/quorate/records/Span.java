@@ -17,7 +17,7 @@ final class Span {
     long available;
 
     /** Whether a deletion of the records at {@link #next} is reported as a gap. If not, the span silently moves to the new log start. */
-    boolean pinned;
+    boolean deletionIsGap;
 
     /** Whether the rest was given up, with a gap. */
     boolean failed;

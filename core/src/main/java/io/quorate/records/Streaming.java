@@ -17,7 +17,7 @@ final class Streaming<K, V> implements Scan.Sink {
     }
 
     /** Reads the located spans to their ends, and then checks that the topic was not recreated meanwhile. */
-    void toTheEnd() {
+    void readToEnd() {
         if (!reading.isStopped()) {
             try (Scan scan = Scan.open(reading, Scan.Mode.BOUNDED, Long.MAX_VALUE)) {
                 scan.read(reading.spans, this);
@@ -30,7 +30,7 @@ final class Streaming<K, V> implements Scan.Sink {
     public boolean accept(Span span, ConsumerRecord<byte[], byte[]> raw) {
         if (!started) {
             started = true;
-            reading.spans.forEach(any -> any.pinned = true);
+            reading.spans.forEach(any -> any.deletionIsGap = true);
         }
         Reading.Found<K, V> found = reading.select(raw);
         if (found == null) {

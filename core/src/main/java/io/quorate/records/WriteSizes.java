@@ -30,7 +30,7 @@ final class WriteSizes {
     WriteSizes(Map<String, Object> settings, long heap) {
         this.settings = settings;
         this.heap = heap;
-        this.batch = number(settings.getOrDefault("batch.size", MAX_BATCH));
+        this.batch = numberOrZero(settings.getOrDefault("batch.size", MAX_BATCH));
         addTarget(0, Long.MAX_VALUE);
     }
 
@@ -38,8 +38,8 @@ final class WriteSizes {
     void addTarget(int partitionCount, long batchLimit) {
         partitions += partitionCount;
         // The producer allocates a whole batch for each partition that it writes to.
-        long memory = Math.min(heap / 16, Math.min(64 << 20, number(settings.get("buffer.memory")) / 2));
-        long affordable = Math.min(memory / Math.max(1, partitions), number(settings.get("max.request.size")));
+        long memory = Math.min(heap / 16, Math.min(64 << 20, numberOrZero(settings.get("buffer.memory")) / 2));
+        long affordable = Math.min(memory / Math.max(1, partitions), numberOrZero(settings.get("max.request.size")));
         if (!settings.containsKey("batch.size")) {
             batch = Math.min(batch, Long.highestOneBit(Math.min(batchLimit, Math.max(USUAL_BATCH, affordable))));
         }
@@ -58,8 +58,8 @@ final class WriteSizes {
      * Adapts the window to the time that a full one took to flush, because waiting records expire. It only doubles, since a quota
      * admits a burst and then mutes the connection in proportion to the excess.
      */
-    void flushed(long millis, boolean throttled) {
-        long inTime = window() * number(settings.get("request.timeout.ms")) / 3 / Math.max(1, millis);
+    void adaptWindow(long millis, boolean throttled) {
+        long inTime = window() * numberOrZero(settings.get("request.timeout.ms")) / 3 / Math.max(1, millis);
         window = Math.max(MIN_WINDOW, Math.min(inTime, Math.max(USUAL_WINDOW, throttled ? 0 : 2 * window())));
     }
 
@@ -71,7 +71,7 @@ final class WriteSizes {
     /**
      * Parses a config value. Returns 0, the most cautious value, if it is negative or not a number, such as a config provider's variable.
      */
-    static long number(@Nullable Object value) {
+    static long numberOrZero(@Nullable Object value) {
         String text = String.valueOf(value).strip();
         return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
     }

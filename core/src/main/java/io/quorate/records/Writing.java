@@ -57,7 +57,7 @@ final class Writing implements AutoCloseable {
     /** What was sent to a topic, with retries: the records and their compressed bytes. No record was larger than the largest. */
     record Traffic(long records, long bytes, long largest) {}
 
-    private Writing(AdminCalls calls, Map<String, Object> settings, Targets targets, Optional<String> topic) {
+    private Writing(AdminCalls calls, Map<String, Object> settings, TargetTopics targets, Optional<String> topic) {
         this.calls = calls;
         this.settings = settings;
         // Event Hubs limits a whole request to 1 MB, so it gets the sizes of the smallest heap.
@@ -70,11 +70,11 @@ final class Writing implements AutoCloseable {
     private static Producer<byte[], byte[]> open(Map<String, Object> settings, int batch) {
         Map<String, Object> own = new HashMap<>(settings);
         own.putIfAbsent("batch.size", batch);
-        return ClientSettings.create(() -> KafkaClients.producer("records", own, new ByteArraySerializer()));
+        return ClientSettings.createOrThrowIllegalArgument(() -> KafkaClients.createProducer("records", own, new ByteArraySerializer()));
     }
 
     /** Replaces the producer if a topic that it has not written to needs smaller batches. */
-    void fit(Targets targets, String topic) {
+    void fitBatchSizeTo(TargetTopics targets, String topic) {
         if (topics.add(topic)) {
             int before = sizes.batch();
             targets.addTo(sizes, topic);
@@ -88,7 +88,7 @@ final class Writing implements AutoCloseable {
         }
     }
 
-    static Writing forCopy(Cluster cluster, Targets targets, Optional<String> topic) {
+    static Writing forCopy(ClusterAccess cluster, TargetTopics targets, Optional<String> topic) {
         Duration timeout = cluster.calls().callTimeout();
         Map<String, Object> settings = cluster.settings().forProducer(timeout);
         settings.putIfAbsent("compression.type", cluster.settings().safeCompression());
@@ -110,10 +110,10 @@ final class Writing implements AutoCloseable {
     }
 
     /** Sends all records, or none if one of them is known to be invalid. */
-    static SendResult sendAll(Cluster cluster, List<ProducerRecord<byte[], byte[]>> records) {
-        Targets targets = new Targets(cluster);
+    static SendResult sendAll(ClusterAccess cluster, List<ProducerRecord<byte[], byte[]>> records) {
+        TargetTopics targets = new TargetTopics(cluster);
         List<Optional<Gap>> objections =
-                records.stream().map(targets::objection).toList();
+                records.stream().map(targets::reasonToRefuse).toList();
         Map<Integer, Delivery> deliveries = new ConcurrentHashMap<>();
         // The index of the record because of which the others are not sent.
         AtomicInteger blockingIndex = new AtomicInteger(-1);
@@ -186,7 +186,7 @@ final class Writing implements AutoCloseable {
         if (unflushedBytes >= sizes.window()) {
             long start = Time.system().nanos();
             flush();
-            sizes.flushed(Duration.ofNanos(Time.system().nanos() - start).toMillis(), isThrottled());
+            sizes.adaptWindow(Duration.ofNanos(Time.system().nanos() - start).toMillis(), isThrottled());
         }
     }
 
@@ -251,7 +251,7 @@ final class Writing implements AutoCloseable {
         // The producer retries, so these may follow an attempt that was written.
         boolean unknown = AdminErrors.isTransient(error)
                 || AdminErrors.isUnknownServerError(error)
-                || Cluster.isMissing(new KafkaException(error))
+                || ClusterAccess.isMissing(new KafkaException(error))
                 || error instanceof OutOfOrderSequenceException;
         Gap gap = gap(topic, error instanceof KafkaException known ? known : new KafkaException(error));
         return unknown ? Delivery.unknown(gap) : Delivery.notWritten(gap);

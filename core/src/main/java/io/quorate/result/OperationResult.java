@@ -24,7 +24,7 @@ public interface OperationResult {
      * {@code text} contains {@link #describe()}. Most results add further keys, which {@code docs/json.md} lists.
      */
     default String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe()));
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe()));
     }
 
     /**

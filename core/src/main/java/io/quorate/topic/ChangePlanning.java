@@ -79,13 +79,13 @@ final class ChangePlanning {
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
         ChangePlanning allowed = new ChangePlanning(report, mode, all);
         Approval approval =
-                new Approval().terms(approvalTerms).onceAllowed(allowed.buildChanges().facts(), allowed.approvalTerms);
+                new Approval().addTerms(approvalTerms).addPending(allowed.buildChanges().facts(), allowed.approvalTerms);
         for (TopicStep step : allowed.steps) {
             if (step instanceof TopicStep.AlterConfigs alter) {
                 alter.set().forEach((key, value) -> {
                     Set<String> defaults = risks.effects(step.topic()).inheritedValues(key);
                     if (defaults.size() > 1) {
-                        approval.fromDefaults(key + " of topic " + step.topic(), defaults, value);
+                        approval.addChangeFromMixedDefaults(key + " of topic " + step.topic(), defaults, value);
                     }
                 });
             }
@@ -113,7 +113,7 @@ final class ChangePlanning {
         steps.addAll(reassigned.values());
         dropRepairedRules();
         return new TopicChanges(
-                report.state().clusterId(), PlannedSteps.of(steps, uncompacted, elrRisks, warnings), leftOut);
+                report.state().clusterId(), PlannedSteps.withTopicBasis(steps, uncompacted, elrRisks, warnings), leftOut);
     }
 
     /** Runs before the other steps are chosen, because other changes of the same topics may have to wait for the reassignment. */
@@ -138,7 +138,7 @@ final class ChangePlanning {
         if (recreated.contains(drift.topic())) {
             return Optional.of("the topic was recreated and no longer has the declared id");
         }
-        Optional<String> contradiction = contradictions.about(drift);
+        Optional<String> contradiction = contradictions.contradictionBlocking(drift);
         if (contradiction.isPresent()) {
             return contradiction;
         }
@@ -171,14 +171,14 @@ final class ChangePlanning {
             return Optional.empty();
         }
         return new KafkaLimits(report.state())
-                .range(config.key(), config.declared().trim())
-                .map(Rejections::reason);
+                .rangeProblem(config.key(), config.declared().trim())
+                .map(Rejections::rejectionReason);
     }
 
     private Optional<String> missingModeOrConsent(TopicDrift drift, List<Risk> all) {
         Mode needed = neededMode(drift, all);
         if (mode.compareTo(needed) < 0) {
-            return Optional.of(DriftText.needsMode(needed.word(), mode.word()));
+            return Optional.of(DriftText.modeRequiredReason(needed.word(), mode.word()));
         }
         List<Risk> missing = all.stream()
                 .filter(risk -> risk != Risk.SAFE && !isAccepted(drift.topic(), risk))
@@ -246,7 +246,7 @@ final class ChangePlanning {
             List<Risk> found = judged.getOrDefault(edit.drift(), List.of()).stream()
                     .map(ConfigRisk::risk)
                     .toList();
-            missingModeOrConsent(edit.drift(), DriftRisks.inOrder(found))
+            missingModeOrConsent(edit.drift(), DriftRisks.gravestFirst(found))
                     .ifPresentOrElse(reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)), () -> {
                         made.add(edit);
                         addRiskTerms(found, edit.key(), topic);
@@ -256,7 +256,7 @@ final class ChangePlanning {
         Set<String> removed = new TreeSet<>();
         made.forEach(edit ->
                 edit.value().ifPresentOrElse(value -> set.put(edit.key(), value), () -> removed.add(edit.key())));
-        made.forEach(edit -> ConfigEffects.eligibleLeaders(report.state(), topic, edit.key())
+        made.forEach(edit -> ConfigEffects.eligibleLeadersRisk(report.state(), topic, edit.key())
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk().name())));
         if (!made.isEmpty()) {
             steps.add(new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));

@@ -17,7 +17,7 @@ final class CoPartitioning {
     private CoPartitioning() {}
 
     /** Returns a problem for each co-partitioned topic whose declared partition range does not overlap with this policy's. */
-    static List<String> declared(TopicPolicy policy, List<TopicPolicy> all) {
+    static List<String> declarationProblems(TopicPolicy policy, List<TopicPolicy> all) {
         if (policy.coPartitionedWith().isEmpty() || policy.partitions().isEmpty()) {
             return List.of();
         }

@@ -50,7 +50,7 @@ final class ConfigEffects {
         this.state = state;
     }
 
-    static Optional<ConfigRisk> eligibleLeaders(ClusterState state, String topic, String key) {
+    static Optional<ConfigRisk> eligibleLeadersRisk(ClusterState state, String topic, String key) {
         return ConfigRisk.ofEligibleLeaders(state, new ConfigResource(ConfigResource.Type.TOPIC, topic), Set.of(key));
     }
 
@@ -77,8 +77,8 @@ final class ConfigEffects {
             addPremise(edit.key(), values);
             if (edit.value().isEmpty()) {
                 inherited
-                        .describe(topic, edit.key())
-                        .ifPresent(value -> values.put(InheritedConfigs.defaultOf(edit.key()), value));
+                        .describeValueWithoutOverride(topic, edit.key())
+                        .ifPresent(value -> values.put(InheritedConfigs.recordedDefaultName(edit.key()), value));
             }
             for (Set<String> context : CONTEXTS) {
                 if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, context))) {
@@ -93,13 +93,13 @@ final class ConfigEffects {
         values.put(key, value(key));
         Set<String> defaults = inheritedValues(key);
         if (!defaults.isEmpty()) {
-            values.put(InheritedConfigs.defaultOf(key), String.join(" or ", defaults));
+            values.put(InheritedConfigs.recordedDefaultName(key), String.join(" or ", defaults));
         }
     }
 
     /** The values that the topic inherits from the brokers whose configs were read; none if it has an override. */
     Set<String> inheritedValues(String key) {
-        return isOverride(key) ? Set.of() : inherited.known(key).keySet();
+        return isOverride(key) ? Set.of() : inherited.brokersByDefaultValue(key).keySet();
     }
 
     private boolean isOverride(String key) {
@@ -109,7 +109,7 @@ final class ConfigEffects {
 
     /** Names the brokers whose defaults differ or were not read; empty text, or a clause that begins with a semicolon. */
     String describeDefaults(ConfigEdit edit) {
-        if (inherited.alternatives(topic).size() == 1) {
+        if (inherited.possibleDefaults(topic).size() == 1) {
             return "";
         }
         StringBuilder text = new StringBuilder();
@@ -117,7 +117,7 @@ final class ConfigEffects {
         keys.addAll(new TreeSet<>(premises(List.of(edit)).keySet()));
         boolean inherits = false;
         for (String key : keys) {
-            Map<String, List<Integer>> known = inherited.known(key);
+            Map<String, List<Integer>> known = inherited.brokersByDefaultValue(key);
             boolean applies =
                     !isOverride(key) || (key.equals(edit.key()) && edit.value().isEmpty());
             inherits |= !isOverride(key) && !known.isEmpty();
@@ -128,10 +128,10 @@ final class ConfigEffects {
                         .collect(Collectors.joining(" and ")));
             }
         }
-        if (inherits && edit.value().isPresent() && !inherited.unread(topic).isEmpty()) {
-            text.append("; the defaults of brokers ").append(inherited.unread(topic));
+        if (inherits && edit.value().isPresent() && !inherited.unreadBrokersOf(topic).isEmpty()) {
+            text.append("; the defaults of brokers ").append(inherited.unreadBrokersOf(topic));
             text.append(
-                    inherited.missesPartitionOf(topic)
+                    inherited.hasPartitionOnlyOnUnreadBrokers(topic)
                             ? " could not be read, so the worst case is assumed"
                             : " could not be read, and are assumed to match the other brokers");
         }
@@ -150,15 +150,15 @@ final class ConfigEffects {
     private List<ConfigRisk> risks(ConfigEdit edit, List<ConfigEdit> allEdits, Set<String> unknownKeys) {
         Map<Risk, ConfigRisk> risks = new LinkedHashMap<>();
         boolean changesUsedValue = false;
-        for (Map<String, String> defaults : inherited.alternatives(topic)) {
+        for (Map<String, String> defaults : inherited.possibleDefaults(topic)) {
             // The topic was described by one broker; another may give it other defaults.
             for (Map<String, String> before : List.of(effective(Map.of()), effective(defaults))) {
                 before.keySet().removeIf(key -> unknownKeys.contains(key) && !key.equals(edit.key()));
-                if (defaults.isEmpty() && inherited.missesPartitionOf(topic)) {
+                if (defaults.isEmpty() && inherited.hasPartitionOnlyOnUnreadBrokers(topic)) {
                     // No running replica shows what such a partition retains or accepts today.
                     before.keySet()
                             .removeIf(key -> !isOverride(key)
-                                    && InheritedConfigs.afterRemoval(defaults, key)
+                                    && InheritedConfigs.valueWithoutOverride(defaults, key)
                                             .isEmpty());
                 }
                 Map<String, String> after = new HashMap<>(before);
@@ -175,7 +175,7 @@ final class ConfigEffects {
         if (changesUsedValue && edit.value().isEmpty()) {
             risks.put(Risk.UNKNOWN_OWNER, new ConfigRisk(Risk.UNKNOWN_OWNER, "it may have been set on purpose"));
         }
-        eligibleLeaders(state, topic.name(), edit.key())
+        eligibleLeadersRisk(state, topic.name(), edit.key())
                 .ifPresent(risk -> risks.merge(
                         risk.risk(),
                         risk,
@@ -198,7 +198,7 @@ final class ConfigEffects {
 
     private static void apply(ConfigEdit edit, Map<String, String> defaults, Map<String, String> configs) {
         edit.value()
-                .or(() -> InheritedConfigs.afterRemoval(defaults, edit.key()))
+                .or(() -> InheritedConfigs.valueWithoutOverride(defaults, edit.key()))
                 .ifPresentOrElse(value -> configs.put(edit.key(), value), () -> configs.remove(edit.key()));
     }
 }

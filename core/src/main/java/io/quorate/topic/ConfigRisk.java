@@ -72,7 +72,7 @@ public record ConfigRisk(Risk risk, String reason) {
      * @param after the effective value afterwards; empty if there is none, or it is unknown
      */
     public static List<ConfigRisk> ofBroker(String key, Optional<String> before, Optional<String> after) {
-        return BrokerRules.of(key, before, after);
+        return BrokerConfigRules.of(key, before, after);
     }
 
     /**

@@ -240,7 +240,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             return false;
         }
         String policy = alter.removed().contains(CLEANUP_POLICY)
-                ? alter.before().get(InheritedConfigs.defaultOf(CLEANUP_POLICY))
+                ? alter.before().get(InheritedConfigs.recordedDefaultName(CLEANUP_POLICY))
                 : alter.set().get(CLEANUP_POLICY);
         return policy != null
                 && !ConfigType.same(CLEANUP_POLICY, policy, "compact")

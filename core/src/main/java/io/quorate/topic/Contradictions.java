@@ -17,11 +17,11 @@ final class Contradictions {
 
     Contradictions(List<TopicDrift> drifts) {
         this.byTopic =
-                drifts.stream().filter(BrokenRule.CONTRADICTION::is).collect(Collectors.groupingBy(TopicDrift::topic));
+                drifts.stream().filter(BrokenRule.CONTRADICTION::matches).collect(Collectors.groupingBy(TopicDrift::topic));
     }
 
     /** The contradiction that forbids removing a drift. */
-    Optional<String> about(TopicDrift drift) {
+    Optional<String> contradictionBlocking(TopicDrift drift) {
         return key(drift).flatMap(key -> byTopic.getOrDefault(drift.topic(), List.of()).stream()
                 .filter(one -> BrokenRule.CONTRADICTION.details(one).startsWith(key + ":"))
                 .map(TopicDrift::describe)

@@ -31,8 +31,8 @@ final class DriftRisks {
     DriftRisks(ClusterState state, List<TopicDrift> drifts) {
         this.state = state;
         this.inherited = new InheritedConfigs(state);
-        this.growthWarnings = PlannedSteps.basis(drifts, PlannedSteps.Readers.class)
-                .map(PlannedSteps.Readers::byTopic)
+        this.growthWarnings = PlannedSteps.basisOf(drifts, PlannedSteps.ReaderWarnings.class)
+                .map(PlannedSteps.ReaderWarnings::byTopic)
                 .orElse(Map.of());
         editsByTopic(drifts)
                 .forEach((topic, edits) -> configRisks.putAll(effects(topic).judge(edits, risk -> false)));
@@ -62,7 +62,7 @@ final class DriftRisks {
                 && (hasUnreadableConfigs(drift.topic()) || isCompacted(drift.topic()))) {
             risks.add(Risk.DATA_LOSS);
         }
-        return inOrder(risks);
+        return gravestFirst(risks);
     }
 
     /** What the fix does, as a phrase that follows "it". Not every fix that needs consent to DATA_LOSS deletes records. */
@@ -87,14 +87,14 @@ final class DriftRisks {
 
     private boolean isCompacted(String topic) {
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic);
-        return configs != null && inherited.compacts(configs);
+        return configs != null && inherited.isCompactedOnAnyBroker(configs);
     }
 
     private boolean hasUnreadableConfigs(String topic) {
         return !state.topicConfigs().orElse(Map.of()).containsKey(topic);
     }
 
-    static List<Risk> inOrder(Collection<Risk> risks) {
+    static List<Risk> gravestFirst(Collection<Risk> risks) {
         List<Risk> real = risks.stream()
                 .filter(risk -> risk != Risk.SAFE)
                 .distinct()
@@ -105,12 +105,12 @@ final class DriftRisks {
     }
 
     /** Returns a config drift with the gravest risk that it has in the context of the other drifts. Returns other drifts unchanged. */
-    TopicDrift judged(TopicDrift drift) {
+    TopicDrift withRiskInContext(TopicDrift drift) {
         List<ConfigRisk> found = configRisks.get(drift);
         if (found == null || !(drift instanceof TopicDrift.Config config)) {
             return drift;
         }
-        List<Risk> risks = inOrder(found.stream().map(ConfigRisk::risk).toList());
+        List<Risk> risks = gravestFirst(found.stream().map(ConfigRisk::risk).toList());
         String reason = found.stream().map(ConfigRisk::reason).collect(Collectors.joining("; "))
                 + (risks.size() == 1 ? "" : "; it needs consent to " + names(risks));
         return new TopicDrift.Config(
@@ -120,7 +120,7 @@ final class DriftRisks {
     /** What the drift's own description lacks to explain its risks; empty text, or a clause that begins with a semicolon. */
     String detail(TopicDrift drift) {
         Optional<ConfigRisk> elr = drift instanceof TopicDrift.UndeclaredOverride override
-                ? ConfigEffects.eligibleLeaders(state, drift.topic(), override.key())
+                ? ConfigEffects.eligibleLeadersRisk(state, drift.topic(), override.key())
                 : Optional.empty();
         return ownDetail(drift)
                 + growthWarning(drift).text()
@@ -134,7 +134,7 @@ final class DriftRisks {
     GrowthWarning growthWarning(TopicDrift drift) {
         GrowthWarning groups = growthWarnings.getOrDefault(drift.topic(), GrowthWarning.NONE);
         return drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline()
-                ? new GrowthWarning("; " + DriftText.SKIPPED + groups.text(), groups.streams())
+                ? new GrowthWarning("; " + DriftText.CONSUMERS_SKIP_RECORDS + groups.text(), groups.streams())
                 : GrowthWarning.NONE;
     }
 
@@ -142,7 +142,7 @@ final class DriftRisks {
         if (drift instanceof TopicDrift.TooFewPartitions
                 && drift.risk() == Risk.ORDERING
                 && isCompacted(drift.topic())) {
-            return "; the default cleanup.policy by broker is " + inherited.known(EffectiveConfigs.CLEANUP_POLICY);
+            return "; the default cleanup.policy by broker is " + inherited.brokersByDefaultValue(EffectiveConfigs.CLEANUP_POLICY);
         }
         if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
             return "; its cleanup.policy could not be read, so it may be compacted";
@@ -151,7 +151,7 @@ final class DriftRisks {
             return "";
         }
         return inherited
-                .describe(state.topic(drift.topic()).orElseThrow(), override.key())
+                .describeValueWithoutOverride(state.topic(drift.topic()).orElseThrow(), override.key())
                 .map(value -> "; without it, the brokers' default " + value + " applies")
                 .orElse(
                         of(drift).size() == 1

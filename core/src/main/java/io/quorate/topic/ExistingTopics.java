@@ -8,7 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InternalTopics;
-import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.ReplicationFactorEvidence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -158,11 +158,11 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
 
     /** Why the topic's replica lists may be longer than its replication factor. */
     private static Optional<String> whyReplicationFactorIsUncertain(ClusterState state, Topic topic) {
-        return ReplicaLists.unconfirmed(state, topic).stream()
+        return ReplicationFactorEvidence.unconfirmedPartitions(state, topic).stream()
                 .findFirst()
-                .map(index -> ReplicaLists.doubt(topic, index, state.reassignments()))
+                .map(index -> ReplicationFactorEvidence.describeDoubt(topic, index, state.reassignments()))
                 .or(() -> state.topics().gaps().stream()
-                        .filter(gap -> gap.subject().equals(GapSubjects.replicationFactor(topic.name())))
+                        .filter(gap -> gap.subject().equals(GapSubjects.replicationFactorSubject(topic.name())))
                         .findFirst()
                         .map(gap -> "the backup could not confirm it"));
     }

@@ -109,7 +109,7 @@ final class KafkaLimits {
         new TreeMap<>(written).forEach((key, value) -> keyProblem(key)
                 .or(() -> ConfigType.problem(key, value))
                 .or(() -> allowedValueProblem(key, value.trim()))
-                .or(() -> range(key, value.trim()))
+                .or(() -> rangeProblem(key, value.trim()))
                 .ifPresent(problems::add));
         EffectiveConfigs all = new EffectiveConfigs(overrides);
         exceedsBoundProblem(all, "min.compaction.lag.ms", "max.compaction.lag.ms").ifPresent(problems::add);
@@ -149,7 +149,7 @@ final class KafkaLimits {
                 : Optional.of(key + " must be one of " + words + ", not '" + value + "'");
     }
 
-    Optional<String> range(String key, String value) {
+    Optional<String> rangeProblem(String key, String value) {
         if (ConfigType.of(key) == ConfigType.DECIMAL) {
             double ratio = Double.parseDouble(value);
             return ratio < 0 || ratio > 1

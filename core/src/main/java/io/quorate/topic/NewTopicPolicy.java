@@ -15,7 +15,7 @@ final class NewTopicPolicy {
 
     private NewTopicPolicy() {}
 
-    static TopicPolicy of(TopicPolicy declared, TopicPolicies policies, ClusterState state) {
+    static TopicPolicy complete(TopicPolicy declared, TopicPolicies policies, ClusterState state) {
         String name = declared.subject();
         OptionalInt partitions =
                 declared.partitions().isEmpty() && declared.coPartitionedWith().isEmpty()

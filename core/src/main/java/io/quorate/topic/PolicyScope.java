@@ -15,11 +15,11 @@ record PolicyScope(List<TopicPolicy> patterns, TopicRules rules, Ownership owned
     }
 
     boolean isEmpty() {
-        return patterns.isEmpty() && rules.wantNothing();
+        return patterns.isEmpty() && rules.isEmpty();
     }
 
     boolean hasRulesFor(String topic) {
-        return !rules.wantNothing() && isInside(topic);
+        return !rules.isEmpty() && isInside(topic);
     }
 
     List<TopicPolicy> patternsFor(String topic) {

@@ -84,7 +84,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     private String text(TopicStep step) {
         return step instanceof TopicStep.GrowPartitions
                 ? step.describe()
-                        + PlannedSteps.warnings(steps)
+                        + PlannedSteps.growthWarnings(steps)
                                 .getOrDefault(step.topic(), GrowthWarning.NONE)
                                 .text()
                 : step.describe();
@@ -93,12 +93,12 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     /** {@return the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return PlannedSteps.approval(steps)
-                .write(PlanFacts.json(isExecutable(), facts())
+        return PlannedSteps.approvalOf(steps)
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId)
-                        .put("steps", JsonParts.each(steps, step -> JsonObject.of("topic", step.topic())
+                        .put("steps", JsonParts.array(steps, step -> JsonObject.of("topic", step.topic())
                                 .put("text", text(step))))
-                        .put("leftOut", JsonParts.each(leftOut, left -> JsonObject.of(
+                        .put("leftOut", JsonParts.array(leftOut, left -> JsonObject.of(
                                         "topic", left.drift().topic())
                                 .put("risk", left.drift().risk())
                                 .put("text", left.drift().describe())
@@ -128,7 +128,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
 
     @Override
     public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(PlannedSteps.approval(steps).differences(facts(), approvedJson));
+        PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
     }
 
     @Override
@@ -137,23 +137,23 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         for (TopicStep step : steps) {
             String of = " of topic " + step.topic();
             if (step instanceof TopicStep.Create create) {
-                facts.change("partitions" + of, null, create.partitions())
-                        .change("replication factor" + of, null, create.replicationFactor());
-                create.configs().forEach((key, value) -> facts.change(key + of, null, value));
+                facts.putChange("partitions" + of, null, create.partitions())
+                        .putChange("replication factor" + of, null, create.replicationFactor());
+                create.configs().forEach((key, value) -> facts.putChange(key + of, null, value));
             } else if (step instanceof TopicStep.GrowPartitions grow) {
-                facts.topic(step.topic(), grow.id()).change("partitions" + of, grow.from(), grow.to());
+                facts.putTopicId(step.topic(), grow.id()).putChange("partitions" + of, grow.from(), grow.to());
             } else if (step instanceof TopicStep.ChangeReplicationFactor factor) {
-                facts.topic(step.topic(), factor.id()).change("replication factor" + of, factor.from(), factor.to());
+                facts.putTopicId(step.topic(), factor.id()).putChange("replication factor" + of, factor.from(), factor.to());
             } else if (step instanceof TopicStep.AlterConfigs alter) {
-                facts.topic(step.topic(), alter.id());
+                facts.putTopicId(step.topic(), alter.id());
                 alter.set()
                         .forEach((key, value) ->
-                                facts.change(key + of, alter.before().get(key), value));
+                                facts.putChange(key + of, alter.before().get(key), value));
                 alter.removed()
-                        .forEach(key -> facts.change(
+                        .forEach(key -> facts.putChange(
                                 key + of,
                                 alter.before().get(key),
-                                "default " + alter.before().getOrDefault(InheritedConfigs.defaultOf(key), "unknown")));
+                                "default " + alter.before().getOrDefault(InheritedConfigs.recordedDefaultName(key), "unknown")));
             }
         }
         return facts.toMap();

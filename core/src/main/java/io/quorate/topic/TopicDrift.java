@@ -128,7 +128,7 @@ public sealed interface TopicDrift extends Finding {
         public String remedy() {
             return switch (gap.kind()) {
                 case DENIED ->
-                    FailedLogins.remedyOr(
+                    FailedLogins.remedyForDenial(
                             gap,
                             gap.subject().equals(TopicValidation.REASSIGNMENTS)
                                     ? "grant this principal DESCRIBE on the cluster (ACL),"

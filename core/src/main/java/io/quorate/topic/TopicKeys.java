@@ -28,9 +28,9 @@ final class TopicKeys {
     /** Finds the config that was probably meant, as text for a message. */
     static Optional<String> nearest(String key) {
         return ALL.stream()
-                .filter(known -> !known.equals(key) && NearestName.distance(key, known) <= MAX_EDIT_DISTANCE)
-                .min(Comparator.comparingInt(known -> NearestName.distance(key, known)))
-                .map(known -> KeySuggestion.of(key, known));
+                .filter(known -> !known.equals(key) && NearestName.editDistance(key, known) <= MAX_EDIT_DISTANCE)
+                .min(Comparator.comparingInt(known -> NearestName.editDistance(key, known)))
+                .map(known -> KeySuggestion.withUnitReminder(key, known));
     }
 
     private static String value(Field field) {

@@ -127,7 +127,7 @@ public final class TopicPolicies {
                 .filter(scope ->
                         scope.owned().names().isEmpty() || scope.owned().equals(owned))
                 .map(PolicyScope::rules)
-                .filter(rules -> !rules.wantNothing())
+                .filter(rules -> !rules.isEmpty())
                 .findFirst()
                 .orElse(TopicRules.none());
     }
@@ -136,7 +136,7 @@ public final class TopicPolicies {
     public List<TopicRules> ruleSets() {
         return scopes.stream()
                 .map(PolicyScope::rules)
-                .filter(rules -> !rules.wantNothing())
+                .filter(rules -> !rules.isEmpty())
                 .distinct()
                 .toList();
     }
@@ -345,7 +345,7 @@ public final class TopicPolicies {
      */
     public boolean isHarmful(TopicDrift drift) {
         return drift.severity() == TopicDrift.Severity.VIOLATION
-                && Harm.of(drift, this)
+                && Harm.isHarmful(drift, this)
                 && (!onlyIfUnsafe || Harm.isUnsafe(drift));
     }
 
@@ -482,12 +482,12 @@ public final class TopicPolicies {
                                 + " differ only in '.' and '_', which Kafka rejects; rename one");
                     }
                 });
-                problems.addAll(CoPartitioning.declared(policy, policies));
+                problems.addAll(CoPartitioning.declarationProblems(policy, policies));
                 scopes.stream()
                         .filter(scope -> policy.topic()
                                 .map(scope::hasRulesFor)
                                 .orElse(scope.patterns().stream().anyMatch(own -> own == policy)))
-                        .forEach(scope -> problems.addAll(RuleCheck.declared(scope.rules(), policy)));
+                        .forEach(scope -> problems.addAll(RuleCheck.declarationProblems(scope.rules(), policy)));
             }
             if (!problems.isEmpty()) {
                 throw new IllegalArgumentException("Invalid topic policies (" + Text.count(problems.size(), "problem")

@@ -149,7 +149,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         Map<String, List<TopicDrift>> byTopic =
                 drifts.stream().collect(Collectors.groupingBy(TopicDrift::topic, TreeMap::new, Collectors.toList()));
         int violations = violations().size();
-        String text = DriftText.counts(violations, drifts.size() - violations) + " in "
+        String text = DriftText.describeCounts(violations, drifts.size() - violations) + " in "
                 + Text.count(byTopic.size(), "topic") + " of cluster " + state.clusterId()
                 + (comparedTopics == 0 ? "" : " (" + comparedTopics + " compared)");
         DriftRisks risks = new DriftRisks(state, drifts);
@@ -164,8 +164,8 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
                         ordered,
                         TopicDrift::topic,
                         drift -> drift.severity() == TopicDrift.Severity.REMARK
-                                ? DriftText.remark(risks.describe(drift), drift.remedy())
-                                : DriftText.violation(
+                                ? DriftText.remarkLines(risks.describe(drift), drift.remedy())
+                                : DriftText.violationLines(
                                         drift.describe() + risks.detail(drift), risks.of(drift), drift.remedy())));
     }
 }

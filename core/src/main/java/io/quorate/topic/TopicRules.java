@@ -89,7 +89,7 @@ public final class TopicRules {
     }
 
     /** Returns whether no rule is set. */
-    boolean wantNothing() {
+    boolean isEmpty() {
         return minReplicationFactor == 0
                 && !needConfigs()
                 && namePattern == null

@@ -138,12 +138,12 @@ public sealed interface TopicStep {
 
         /** Names every default if brokers differ, because the change may shorten the retention on only one of them. */
         private String current(String key) {
-            String defaults = before.getOrDefault(InheritedConfigs.defaultOf(key), "");
+            String defaults = before.getOrDefault(InheritedConfigs.recordedDefaultName(key), "");
             return defaults.contains(" or ") ? defaults : String.valueOf(before.get(key));
         }
 
         private String inherits(String key) {
-            String inherited = before.get(InheritedConfigs.defaultOf(key));
+            String inherited = before.get(InheritedConfigs.recordedDefaultName(key));
             return inherited == null ? "" : " (" + before.get(key) + " -> " + inherited + ")";
         }
     }

@@ -90,7 +90,7 @@ final class TopicValidation {
         addRemainingTopicGaps();
         List<TopicDrift> distinct = List.copyOf(new LinkedHashSet<>(drifts));
         DriftRisks risks = new DriftRisks(state, distinct);
-        return new TopicReport(state, distinct.stream().map(risks::judged).toList(), compared);
+        return new TopicReport(state, distinct.stream().map(risks::withRiskInContext).toList(), compared);
     }
 
     private void compareWithPatterns(Topic topic) {
@@ -103,7 +103,7 @@ final class TopicValidation {
             // A Kafka Streams application creates and deletes its internal topics itself, so they are only remarks.
             drifts.add(new TopicDrift.Undeclared(
                     topic.name(),
-                    StreamsApplications.isInternal(topic.name()) ? TopicDrift.Severity.REMARK : policies.undeclared()));
+                    StreamsApplications.isStreamsInternalTopic(topic.name()) ? TopicDrift.Severity.REMARK : policies.undeclared()));
         }
     }
 
@@ -124,7 +124,7 @@ final class TopicValidation {
             drifts.add(new TopicDrift.NotReadable(name, gap));
             return;
         }
-        TopicPolicy toCreate = NewTopicPolicy.of(policy, policies, state);
+        TopicPolicy toCreate = NewTopicPolicy.complete(policy, policies, state);
         drifts.add(new TopicDrift.Missing(toCreate));
         drifts.addAll(CoPartitioning.checkNew(toCreate, policies, state));
         sameInMetrics.forEach(existing -> drifts.add(new TopicDrift.NameCollision(name, existing)));
@@ -163,7 +163,7 @@ final class TopicValidation {
     }
 
     private Risk growthRisk(TopicPolicy policy, Topic topic) {
-        if (StreamsApplications.isInternal(topic.name())) {
+        if (StreamsApplications.isStreamsInternalTopic(topic.name())) {
             return Risk.IMPOSSIBLE;
         }
         boolean compacted = configs(topic)
@@ -217,7 +217,7 @@ final class TopicValidation {
             drifts.add(new TopicDrift.NotReadable(
                     topic.name(),
                     new Gap(
-                            GapSubjects.key(key, topic.name()),
+                            GapSubjects.configKeySubject(key, topic.name()),
                             Gap.Kind.UNSUPPORTED,
                             "the brokers do not recognize this config"
                                     + TopicKeys.nearest(key)
@@ -230,7 +230,7 @@ final class TopicValidation {
         // Pinning an inherited value is also a write, so it can be a risk to the eligible leader replicas (ELR)
         // although the value stays the same.
         Optional<ConfigRisk> elr = differs || (inherited && policy.pinsDefaults())
-                ? ConfigEffects.eligibleLeaders(state, topic.name(), key)
+                ? ConfigEffects.eligibleLeadersRisk(state, topic.name(), key)
                 : Optional.empty();
         if (differs || elr.isPresent()) {
             ConfigRisk risk = elr.orElseGet(() -> ConfigRisk.of(topic, key, value.value(), declared));

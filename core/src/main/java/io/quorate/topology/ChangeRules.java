@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * planned, and refuses the change if there is a reason. Otherwise the steps could split the quorum, or separate a node from its data.
  *
  * <p>This class checks the cluster as a whole and the added nodes. It also collects the problems that {@link RemainingNode} and
- * {@link AccessSettings} find on existing nodes.
+ * {@link AccessChangeCheck} find on existing nodes.
  */
 final class ChangeRules {
     private final Predecessor before;
@@ -28,7 +28,7 @@ final class ChangeRules {
     ChangeRules(Predecessor before, ClusterTopology after) {
         this.before = before;
         this.after = after;
-        this.newVoters = Predecessor.voters(after);
+        this.newVoters = Predecessor.controllerIds(after);
     }
 
     List<String> problems() {
@@ -59,7 +59,7 @@ final class ChangeRules {
         }
         // Retired nodes count too, because their clients move to the added ones.
         before.nodes().values().stream()
-                .flatMap(former -> new AccessSettings(before, former, after).problems.stream())
+                .flatMap(former -> new AccessChangeCheck(before, former, after).problems.stream())
                 .distinct()
                 .forEach(problems::add);
         return problems;
@@ -136,7 +136,7 @@ final class ChangeRules {
         for (Map.Entry<Integer, FormerNode> former : before.nodes().entrySet()) {
             Optional<Endpoint> sharedAddress = Predecessor.endpoints(after, added).values().stream()
                     .filter(own -> former.getValue().endpoints().values().stream()
-                            .anyMatch(other -> TopologyComparison.same(own, other)))
+                            .anyMatch(other -> TopologyComparison.sameEndpoint(own, other)))
                     .findFirst();
             addLoopbackProblem(added, former.getKey(), former.getValue());
             if (sharedAddress.isPresent() && !before.offline().contains(former.getKey())) {

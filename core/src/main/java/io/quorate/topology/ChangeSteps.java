@@ -43,11 +43,11 @@ final class ChangeSteps {
         this.before = before;
         this.after = after;
         this.remaining = remaining;
-        this.newVoters = Predecessor.voters(after);
+        this.newVoters = Predecessor.controllerIds(after);
     }
 
     /** Builds the steps, given the edits of each node that needs a restart. Call it only once, because it appends to the same list. */
-    List<Step> inOrder(Map<Integer, NodeEdits> edits) {
+    List<Step> buildSteps(Map<Integer, NodeEdits> edits) {
         SortedSet<Integer> added = select(after.nodes().keySet(), id -> !remaining.containsKey(id));
         SortedSet<Integer> retired = select(before.nodes().keySet(), id -> !remaining.containsKey(id));
         // ChangeRules allows no other change of the quorum's kind than from static to dynamic.
@@ -175,7 +175,7 @@ final class ChangeSteps {
         });
         SortedSet<Integer> nodesWithUnknownFile = select(
                 edits.keySet(),
-                id -> !Objects.requireNonNull(before.nodes().get(id)).hasProperties());
+                id -> !Objects.requireNonNull(before.nodes().get(id)).hasKnownProperties());
         addStepIfAnyNodes(
                 Action.RESTART,
                 edits.keySet(),

@@ -103,7 +103,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Set " + key + " to one less than the replication factor." + Remedies.OVERRIDES;
+            return "Set " + key + " to one less than the replication factor." + Remedies.CHANGE_OVERRIDES_TOO;
         }
     }
 
@@ -127,7 +127,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         @Override
         public String remedy() {
             return "First give existing topics three replicas, or writes can stop. Then set " + key
-                    + "=2, with replication factor 3." + Remedies.OVERRIDES;
+                    + "=2, with replication factor 3." + Remedies.CHANGE_OVERRIDES_TOO;
         }
     }
 
@@ -172,7 +172,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         @Override
         public String remedy() {
             return "Disable unclean leader election; trigger one manually only if downtime is worse than data loss."
-                    + Remedies.OVERRIDES;
+                    + Remedies.CHANGE_OVERRIDES_TOO;
         }
     }
 

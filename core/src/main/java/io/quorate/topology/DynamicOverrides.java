@@ -30,21 +30,21 @@ import java.util.Set;
  * repeats the time in the file; Quorate sets pins to avoid a bug in Kafka ({@link RetentionReset}).
  *
  * @param former the broker before the change, with its dynamic configs and the topic defaults of its old file
- * @param declared all settings of the broker's new file
+ * @param newFile all settings of the broker's new file
  */
-record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> declared) {
+record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFile) {
     private static final String MIN_ISR = "min.insync.replicas";
 
     /**
      * The retention time and the segment roll time. A restart plan accepts new values for them under any dynamic value, and can change
      * their pins.
      */
-    private static final Set<String> PINNABLE_KEYS = Set.of(RetentionReset.RETENTION, "log.roll.ms");
+    private static final Set<String> PINNABLE_KEYS = Set.of(RetentionReset.RETENTION_KEY, "log.roll.ms");
 
     /** Returns the topic defaults that have a dynamic value, and that the new file adds or changes compared with the old file. */
-    List<String> outdatedInFile() {
-        return former.dynamic().keySet().stream()
-                .filter(key -> InheritedConfigs.topicKey(key).isPresent() && isChangedByNewFile(key))
+    List<String> outdatedTopicDefaults() {
+        return former.dynamicConfigs().keySet().stream()
+                .filter(key -> InheritedConfigs.topicKeyOf(key).isPresent() && isChangedByNewFile(key))
                 .toList();
     }
 
@@ -57,14 +57,14 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
      *   <li>The two values differ. A restart plan refuses a value that a dynamic one overrides, which would block the rest of the change.
      * </ul>
      */
-    boolean keeps(String key) {
+    boolean mustStayUnchanged(String key) {
         String strongestKey = InheritedConfigs.synonyms(key).get(0);
-        ConfigValue dynamic = former.dynamic().get(strongestKey);
-        String declaredValue = declared.get(strongestKey);
+        ConfigValue dynamic = former.dynamicConfigs().get(strongestKey);
+        String declaredValue = newFile.get(strongestKey);
         return dynamic != null
                 && declaredValue != null
                 && !PINNABLE_KEYS.contains(strongestKey)
-                && (isClusterMinIsr(strongestKey, dynamic) || !BrokerSettings.same(declaredValue, dynamic.value()));
+                && (isClusterMinIsr(strongestKey, dynamic) || !BrokerSettings.isSameValue(declaredValue, dynamic.value()));
     }
 
     /**
@@ -72,15 +72,15 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
      * the time in the old file (seven days if that has none), the new file must state the time with another value or synonym, and no line
      * that stays in the file may override it. The restart plan makes the final decision.
      */
-    boolean isChangedPin(String dynamicKey) {
-        ConfigValue dynamic = former.dynamic().get(dynamicKey);
-        String timeInOldFile = effectiveSynonym(former.logDefaults(), dynamicKey)
-                .map(key -> valueInTopicUnit(former.logDefaults(), key))
+    boolean isPinThatRestartMayChange(String dynamicKey) {
+        ConfigValue dynamic = former.dynamicConfigs().get(dynamicKey);
+        String timeInOldFile = effectiveSynonym(former.staticLogDefaults(), dynamicKey)
+                .map(key -> valueInTopicUnit(former.staticLogDefaults(), key))
                 .orElse(String.valueOf(RetentionReset.SEVEN_DAYS));
         return PINNABLE_KEYS.contains(dynamicKey)
                 && dynamic != null
-                && BrokerSettings.same(timeInOldFile, dynamic.value())
-                && effectiveSynonym(declared, dynamicKey).filter(this::isChangedByNewFile).isPresent()
+                && BrokerSettings.isSameValue(timeInOldFile, dynamic.value())
+                && effectiveSynonym(newFile, dynamicKey).filter(this::isChangedByNewFile).isPresent()
                 && !staysInFileUndeclared(dynamicKey);
     }
 
@@ -90,10 +90,10 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
      * @param raisedMinIsr the cluster-wide min ISR that the change's durability step sets, or 0 if there is no such step
      */
     List<String> warnings(int raisedMinIsr) {
-        return former.dynamic().entrySet().stream()
+        return former.dynamicConfigs().entrySet().stream()
                 .filter(entry -> !isRaisedByDurabilityStep(entry.getKey(), entry.getValue(), raisedMinIsr))
                 .flatMap(
-                        entry -> effectiveSynonym(declared, entry.getKey())
+                        entry -> effectiveSynonym(newFile, entry.getKey())
                                 .flatMap(declaredKey -> overrideWarning(declaredKey, entry.getKey(), entry.getValue()))
                                 .stream())
                 .toList();
@@ -105,7 +105,7 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
      */
     private boolean isRaisedByDurabilityStep(String dynamicKey, ConfigValue dynamic, int raisedMinIsr) {
         return isClusterMinIsr(dynamicKey, dynamic)
-                && String.valueOf(raisedMinIsr).equals(declared.get(dynamicKey))
+                && String.valueOf(raisedMinIsr).equals(newFile.get(dynamicKey))
                 && dynamic.value().matches("\\d{1,9}")
                 && Integer.parseInt(dynamic.value()) < raisedMinIsr;
     }
@@ -117,15 +117,15 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
      * @param dynamicKey the key that has the dynamic value, such as {@code log.retention.ms}
      */
     private Optional<String> overrideWarning(String declaredKey, String dynamicKey, ConfigValue dynamic) {
-        String declaredValue = valueInTopicUnit(declared, declaredKey);
-        String dynamicValue = InheritedConfigs.converted(dynamicKey, dynamic.value());
-        if (BrokerSettings.same(declaredValue, dynamicValue) || TopologyComparison.same(declaredValue, dynamicValue)) {
+        String declaredValue = valueInTopicUnit(newFile, declaredKey);
+        String dynamicValue = InheritedConfigs.toTopicUnit(dynamicKey, dynamic.value());
+        if (BrokerSettings.isSameValue(declaredValue, dynamicValue) || TopologyComparison.sameValue(declaredValue, dynamicValue)) {
             return Optional.empty();
         }
         boolean isPerBroker = dynamic.source() == Source.DYNAMIC_BROKER;
-        return Optional.of("The declared " + declaredKey + "=" + declared.get(declaredKey) + " has no effect while "
+        return Optional.of("The declared " + declaredKey + "=" + newFile.get(declaredKey) + " has no effect while "
                 + (isPerBroker ? "broker " + nodeId : "the cluster") + " has the dynamic value " + dynamicKey + "=" + dynamicValue + ". "
-                + (isChangedPin(dynamicKey)
+                + (isPinThatRestartMayChange(dynamicKey)
                         ? "The plan of restartFor(change) says whether its run changes this pin. If not, or if you restart in another way, call"
                         : "To apply the declared value, call")
                 + " quorate.configs().apply(quorate.configs().plan(ConfigUpdate.of(Configs."
@@ -141,14 +141,14 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
      * goes on overriding a weaker synonym that is declared.
      */
     private boolean staysInFileUndeclared(String dynamicKey) {
-        return former.logDefaults().containsKey(dynamicKey) && !declared.containsKey(dynamicKey);
+        return former.staticLogDefaults().containsKey(dynamicKey) && !newFile.containsKey(dynamicKey);
     }
 
     /** Returns whether the new file sets a topic default that the old file lacks or has with another value. Synonyms are not considered. */
     private boolean isChangedByNewFile(String key) {
-        String oldValue = former.logDefaults().get(key);
-        String newValue = declared.get(key);
-        return newValue != null && (oldValue == null || !TopologyComparison.same(newValue, oldValue));
+        String oldValue = former.staticLogDefaults().get(key);
+        String newValue = newFile.get(key);
+        return newValue != null && (oldValue == null || !TopologyComparison.sameValue(newValue, oldValue));
     }
 
     private static boolean isClusterMinIsr(String dynamicKey, ConfigValue dynamic) {
@@ -162,6 +162,6 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> decla
     }
 
     private static String valueInTopicUnit(Map<String, String> file, String key) {
-        return InheritedConfigs.converted(key, file.getOrDefault(key, ""));
+        return InheritedConfigs.toTopicUnit(key, file.getOrDefault(key, ""));
     }
 }

@@ -69,7 +69,7 @@ public final class FailureTolerance {
         // In the worst case, each lost broker or controller is a combined node, and so counts in both roles.
         int combined = (int)
                 topology.controllers().stream().filter(TopologyNode::isBroker).count();
-        Worst rack = worstRackLoss(losses.racks());
+        RackLoss rack = worstRackLoss(losses.racks());
         int lostReplicas =
                 Math.min(replicas, rack.replicas + losses.brokers() + Math.min(losses.controllers(), combined));
         int lostControllers =
@@ -111,7 +111,7 @@ public final class FailureTolerance {
         int lostControllers = (int) topology.controllers().stream()
                 .filter(node -> lost.contains(node.nodeId()))
                 .count();
-        return outcome(spread.worst(perRack), lostControllers, !perRack.isEmpty());
+        return outcome(spread.maxReplicasOnLostBrokers(perRack), lostControllers, !perRack.isEmpty());
     }
 
     private Outcome outcome(int lostReplicas, int lostControllers, boolean brokersLost) {
@@ -123,13 +123,13 @@ public final class FailureTolerance {
         return new Outcome(writes ? Outcome.Writes.ACCEPTED : Outcome.Writes.REFUSED, data, quorum);
     }
 
-    private record Worst(int replicas, int controllers, int brokers) {}
+    private record RackLoss(int replicas, int controllers, int brokers) {}
 
     /**
      * Returns the most replicas of one partition, controllers and brokers that are lost with the given number of racks. Each maximum is
      * found separately, so they may come from different racks.
      */
-    private Worst worstRackLoss(int count) {
+    private RackLoss worstRackLoss(int count) {
         List<String> racks = List.copyOf(topology.racks());
         Map<String, Integer> brokers = new TreeMap<>();
         List<Integer> voters = new ArrayList<>();
@@ -147,7 +147,7 @@ public final class FailureTolerance {
                 .limit(count)
                 .mapToInt(Integer::intValue)
                 .sum();
-        return new Worst(spread.worstRacks(count, brokers), lostVoters, lostBrokers);
+        return new RackLoss(spread.maxReplicasInLostRacks(count, brokers), lostVoters, lostBrokers);
     }
 
     private static int countInRack(List<TopologyNode> nodes, String rack) {
@@ -240,22 +240,22 @@ public final class FailureTolerance {
             Losses degraded = losses.withOneBrokerDown();
             text.append(tableRow(
                     losses.describe(),
-                    writes(losses),
+                    describeWrites(losses),
                     outcome.data().describe(),
-                    quorum(losses),
-                    "writes " + writes(degraded) + "; " + describeDataSafety(after(degraded).data()) + "; quorum "
-                            + quorum(degraded)));
+                    describeQuorum(losses),
+                    "writes " + describeWrites(degraded) + "; " + describeDataSafety(after(degraded).data()) + "; quorum "
+                            + describeQuorum(degraded)));
         });
         unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.reason() + ".\n"));
         return text + dataSafetyCondition().map(words -> "\n" + words + "\n").orElse("");
     }
 
-    String writes(Losses losses) {
+    String describeWrites(Losses losses) {
         String accepted = unknownRacks(losses).isPresent() ? "accepted if the quorum survives" : "accepted";
         return after(losses).writes() == Outcome.Writes.ACCEPTED ? accepted : "refused";
     }
 
-    String quorum(Losses losses) {
+    String describeQuorum(Losses losses) {
         String kept = unknownRacks(losses).isPresent() ? "unknown" : "kept";
         return after(losses).quorumKept() ? kept : "lost";
     }

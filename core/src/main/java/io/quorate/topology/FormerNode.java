@@ -21,12 +21,12 @@ import java.util.Set;
  * @param pod the name of its pod on Kubernetes, if known
  * @param properties the known settings of its properties file; empty if none can be read, as for a dedicated controller or a broker that is
  *     down
- * @param unknownKeys the keys that are set, but whose value in the file is unknown, because the broker hides it or reports a dynamic value
+ * @param keysWithUnknownValue the keys that are set, but whose value in the file is unknown, because the broker hides it or reports a dynamic value
  *     instead
  * @param topicDefaults the values that topics inherit from it, by topic-level key such as {@code retention.ms}; Kafka's defaults may be
  *     missing
- * @param dynamic the dynamic configs in effect, of this broker or of the whole cluster, except secrets
- * @param logDefaults the topic defaults in the file of a running broker, by broker-level key such as {@code log.retention.hours}, including
+ * @param dynamicConfigs the dynamic configs in effect, of this broker or of the whole cluster, except secrets
+ * @param staticLogDefaults the topic defaults in the file of a running broker, by broker-level key such as {@code log.retention.hours}, including
  *     those that a dynamic config overrides
  */
 record FormerNode(
@@ -35,34 +35,34 @@ record FormerNode(
         Map<String, Endpoint> endpoints,
         Optional<String> pod,
         Map<String, String> properties,
-        Set<String> unknownKeys,
+        Set<String> keysWithUnknownValue,
         Map<String, ConfigValue> topicDefaults,
-        Map<String, ConfigValue> dynamic,
-        Map<String, String> logDefaults) {
+        Map<String, ConfigValue> dynamicConfigs,
+        Map<String, String> staticLogDefaults) {
 
     boolean isBroker() {
         return roles.contains(NodeRole.BROKER);
     }
 
-    boolean hasProperties() {
+    boolean hasKnownProperties() {
         return !properties.isEmpty();
     }
 
     /** Returns the properties together with the dynamic configs that override them. */
     Map<String, String> effectiveSettings() {
         Map<String, String> settings = new HashMap<>(properties);
-        dynamic.forEach((key, value) -> settings.put(key, value.value()));
+        dynamicConfigs.forEach((key, value) -> settings.put(key, value.value()));
         return settings;
     }
 
     /** Returns the names of the config providers that the node would load after these edits to its file. */
-    List<String> providers(NodeEdits edits) {
+    List<String> configProvidersAfter(NodeEdits edits) {
         Map<String, String> file = new HashMap<>(properties);
         file.putAll(edits.set());
-        Set<String> keys = new HashSet<>(unknownKeys);
+        Set<String> keys = new HashSet<>(keysWithUnknownValue);
         keys.addAll(file.keySet());
         keys.removeAll(edits.unset());
         file.keySet().retainAll(keys);
-        return BrokerKeys.loadedProviders(keys, Optional.ofNullable(file.get(BrokerKeys.PROVIDERS)));
+        return BrokerKeys.loadedProviders(keys, Optional.ofNullable(file.get(BrokerKeys.CONFIG_PROVIDERS)));
     }
 }

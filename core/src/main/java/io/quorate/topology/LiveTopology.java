@@ -75,7 +75,7 @@ final class LiveTopology {
         nodes.values().stream()
                 .map(TopologyNode.Builder::build)
                 .forEach(node -> builder.node(node.withOrigin(observed.origin(node))));
-        builder.isRead = true;
+        builder.isReadFromCluster = true;
         builder.observed = observed;
         observed.release().ifPresent(releaseLine -> builder.release = releaseLine);
         return builder.listener(client)

@@ -120,7 +120,7 @@ final class ObservedPredecessor {
                 pod,
                 properties,
                 keysWithUnknownValue,
-                InheritedConfigs.withSources(nodeConfigs),
+                InheritedConfigs.topicDefaultsWithSources(nodeConfigs),
                 dynamic,
                 logDefaults);
     }

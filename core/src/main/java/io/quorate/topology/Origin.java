@@ -2,7 +2,7 @@
 package io.quorate.topology;
 
 /**
- * What the running cluster has shown about a node. {@link Predecessor#origin} assigns it, and {@link RunningNodes} uses it to decide which
+ * What the running cluster has shown about a node. {@link Predecessor#origin} assigns it, and {@link GeneratedFileGuard} uses it to decide which
  * generated files can start that node.
  */
 enum Origin {

@@ -54,12 +54,12 @@ final class Pods {
     }
 
     /** Returns whether a pod's name, with any ordinal, is one that the node could have got, either in a new cluster or as an added node. */
-    static boolean fits(String pod, String cluster, TopologyNode node) {
+    static boolean isPossiblePodName(String pod, String cluster, TopologyNode node) {
         return pod.matches(Pattern.quote(statefulSet(cluster, node)) + "(-id" + node.nodeId() + ")?-\\d+");
     }
 
     /** Implements {@link ClusterTopology#inPods}. It refuses to give an existing node another namespace or host. */
-    static ClusterTopology withHosts(ClusterTopology topology, String namespace) {
+    static ClusterTopology withPodHosts(ClusterTopology topology, String namespace) {
         Map<Integer, String> names = names(topology);
         ClusterTopologyBuilder builder = topology.toBuilder();
         builder.nodes.replaceAll(node -> {
@@ -71,7 +71,7 @@ final class Pods {
                                 + ", and its volumes cannot move. Set namespace(\"" + currentNamespace + "\").");
             }
             String host = host(topology.name(), new Address(names.getOrDefault(node.nodeId(), ""), namespace));
-            RunningNodes.requirePod(topology, node, host);
+            GeneratedFileGuard.requireUnchangedHost(topology, node, host);
             return node.toBuilder().host(host).build();
         });
         return builder.build();

@@ -69,7 +69,7 @@ record Predecessor(
                 Optional.of(topology.release()),
                 topology.quorum(),
                 nodes,
-                voters(topology),
+                controllerIds(topology),
                 Set.of(),
                 new Replicas(defaultReplicas, internalReplicas, Math.min(topology.brokers().size(), Math.max(defaultReplicas, internalReplicas))));
     }
@@ -78,7 +78,7 @@ record Predecessor(
     static Map<String, ConfigValue> topicDefaults(Map<String, String> file) {
         Map<String, ConfigValue> values = new TreeMap<>();
         file.forEach((key, value) -> values.put(key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
-        return InheritedConfigs.withSources(new ConfigSet(values));
+        return InheritedConfigs.topicDefaultsWithSources(new ConfigSet(values));
     }
 
     /** Decides whether a node of the given id exists in a running cluster, and if so, whether it may run from generated files. */
@@ -87,28 +87,28 @@ record Predecessor(
         if (former == null) {
             return Origin.DECLARED;
         } else if (declared.isPresent()) {
-            return RunningNodes.origin(declared.get(), declared.get().node(node.nodeId()));
+            return GeneratedFileGuard.effectiveOrigin(declared.get(), declared.get().node(node.nodeId()));
         }
         // Every generated file has these three keys. A file that cannot be read may have them too.
-        boolean mayBeGenerated = !former.hasProperties()
+        boolean mayBeGenerated = !former.hasKnownProperties()
                 || Stream.of(
                                 "default.replication.factor",
                                 "unclean.leader.election.enable",
                                 "auto.create.topics.enable")
                         .allMatch(key -> former.properties().containsKey(key)
-                                || former.unknownKeys().contains(key));
+                                || former.keysWithUnknownValue().contains(key));
         // A node that an earlier change found to have its own files stays so: that change's restart may have added the
         // keys.
         return mayBeGenerated && node.origin != Origin.OWN_FILES ? Origin.RUNNING : Origin.OWN_FILES;
     }
 
     /** Returns whether the settings of any controller are known. In an observed cluster, that takes a combined node. */
-    boolean hasControllerProperties() {
+    boolean hasKnownControllerProperties() {
         return nodes.values().stream()
-                .anyMatch(node -> node.hasProperties() && node.roles().contains(NodeRole.CONTROLLER));
+                .anyMatch(node -> node.hasKnownProperties() && node.roles().contains(NodeRole.CONTROLLER));
     }
 
-    static Set<Integer> voters(ClusterTopology topology) {
+    static Set<Integer> controllerIds(ClusterTopology topology) {
         return topology.controllers().stream().map(TopologyNode::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -26,7 +26,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return Remedies.ofControllers("declare three or five controllers");
+            return Remedies.forControllerChange("declare three or five controllers");
         }
     }
 
@@ -49,7 +49,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return Remedies.ofControllers("declare an odd number of controllers");
+            return Remedies.forControllerChange("declare an odd number of controllers");
         }
     }
 
@@ -78,7 +78,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return Remedies.ofControllers("use dedicated controllers if the load is significant");
+            return Remedies.forControllerChange("use dedicated controllers if the load is significant");
         }
     }
 
@@ -106,7 +106,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return Remedies.ofControllers("add a third rack, at least for the controllers");
+            return Remedies.forControllerChange("add a third rack, at least for the controllers");
         }
     }
 
@@ -130,7 +130,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return Remedies.ofControllers("spread the controllers over three racks");
+            return Remedies.forControllerChange("spread the controllers over three racks");
         }
     }
 }

@@ -56,7 +56,7 @@ final class RackSpread {
     }
 
     /** Returns the most replicas that one partition can have on the lost brokers, whose number is given for each {@link #rackOf rack}. */
-    int worst(Map<String, Integer> lostBrokersPerRack) {
+    int maxReplicasOnLostBrokers(Map<String, Integer> lostBrokersPerRack) {
         int lostGuaranteedReplicas = 0;
         int racksThatMayLoseLeftover = 0;
         for (Map.Entry<String, Integer> entry : lostBrokersPerRack.entrySet()) {
@@ -71,7 +71,7 @@ final class RackSpread {
     }
 
     /** Returns the most replicas that one partition can have in any {@code lostRackCount} racks. */
-    int worstRacks(int lostRackCount, Map<String, Integer> brokersPerRack) {
+    int maxReplicasInLostRacks(int lostRackCount, Map<String, Integer> brokersPerRack) {
         if (!allBrokersHaveRacks) {
             return Math.min(
                     replicas,
@@ -82,12 +82,12 @@ final class RackSpread {
                             .sum());
         }
         List<String> worstRacks = brokersPerRack.keySet().stream()
-                .sorted(Comparator.comparing((String rack) -> worst(Map.of(rack, brokersPerRack.getOrDefault(rack, 0))))
+                .sorted(Comparator.comparing((String rack) -> maxReplicasOnLostBrokers(Map.of(rack, brokersPerRack.getOrDefault(rack, 0))))
                         .reversed())
                 .limit(lostRackCount)
                 .toList();
         Map<String, Integer> lostBrokersPerRack = new TreeMap<>();
         worstRacks.forEach(rack -> lostBrokersPerRack.put(rack, brokersPerRack.getOrDefault(rack, 0)));
-        return worst(lostBrokersPerRack);
+        return maxReplicasOnLostBrokers(lostBrokersPerRack);
     }
 }

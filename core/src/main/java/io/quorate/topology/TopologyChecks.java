@@ -28,7 +28,7 @@ final class TopologyChecks {
         this.topology = topology;
     }
 
-    static List<TopologyFinding> of(ClusterTopology topology) {
+    static List<TopologyFinding> findRisks(ClusterTopology topology) {
         TopologyChecks checks = new TopologyChecks(topology);
         if (topology.quorum() != QuorumKind.ZOOKEEPER) {
             checks.checkControllers();
@@ -39,7 +39,7 @@ final class TopologyChecks {
         checks.checkExternalListeners();
         OpenControllerListeners.find(topology.settingsOfNodes())
                 .forEach(listener -> checks.findings.add(new OpenControllerListener(listener)));
-        checks.findings.addAll(GeneratedDefaults.hiddenDeclarations(topology));
+        checks.findings.addAll(GeneratedDefaults.findOverriddenDeclarations(topology));
         checks.reportPropertiesWithVerdict(
                 BrokerKeys.Verdict.PLUGIN,
                 "only a plugin can read what Kafka " + topology.release() + " does not define: ");
@@ -98,7 +98,7 @@ final class TopologyChecks {
             int minIsr = topology.durability().minInSyncReplicas();
             int replicasLostWithRack = RackSpread.of(
                             topology, Math.min(replicas, topology.brokers().size()))
-                    .worst(fullestRack());
+                    .maxReplicasOnLostBrokers(fullestRack());
             // Losing the rack with the most brokers leaves fewer replicas than the min ISR. Brokers without a rack, and
             // a min ISR that is not below the replication factor, have findings of their own.
             if (brokersWithoutRack.isEmpty() && replicas - replicasLostWithRack < minIsr && minIsr < replicas) {
@@ -168,7 +168,7 @@ final class TopologyChecks {
         List<String> keys = topology.properties().keySet().stream()
                 .filter(key -> BrokerKeys.judge(key, release.major(), release.minor()) == verdict)
                 .map(key -> key
-                        + BrokerKeys.nearest(key)
+                        + BrokerKeys.suggestNearestKey(key)
                                 .map(near -> " (did you mean " + near + "?)")
                                 .orElse(""))
                 .toList();

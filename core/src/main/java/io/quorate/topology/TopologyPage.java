@@ -45,7 +45,7 @@ final class TopologyPage {
         this.topology = topology;
     }
 
-    String write() {
+    String render() {
         List<TopologyFinding> findings = topology.check();
         String title = "Topology of " + topology.name();
         return HtmlPage.render(
@@ -63,7 +63,7 @@ final class TopologyPage {
     }
 
     private ContainerTag<?> rackDiagram() {
-        Map<String, List<TopologyNode>> racks = TopologyText.byRack(topology);
+        Map<String, List<TopologyNode>> racks = TopologyText.nodesByRack(topology);
         int maxNodesPerRack = racks.values().stream().mapToInt(List::size).max().orElse(0);
         int height = RACK_HEADER_HEIGHT + maxNodesPerRack * NODE_HEIGHT + SPACING;
         ContainerTag<?> svg = Svg.picture(racks.size() * (RACK_WIDTH + SPACING), height, "Nodes by rack, with their roles");
@@ -102,11 +102,11 @@ final class TopologyPage {
                 .rows()
                 .forEach((losses, outcome) -> rows.with(tr(
                         td(losses.describe()),
-                        cell(outcome.writes() == Outcome.Writes.ACCEPTED, tolerance.writes(losses)),
+                        cell(outcome.writes() == Outcome.Writes.ACCEPTED, tolerance.describeWrites(losses)),
                         cell(
                                 outcome.data() != DataSafety.ON_LOST_NODES,
                                 outcome.data().describe()),
-                        cell(outcome.quorumKept(), tolerance.quorum(losses)))));
+                        cell(outcome.quorumKept(), tolerance.describeQuorum(losses)))));
         return rows;
     }
 

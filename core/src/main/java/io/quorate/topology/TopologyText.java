@@ -23,7 +23,7 @@ final class TopologyText {
     }
 
     /** Groups the nodes by rack, in alphabetical order. Nodes without a rack come last. */
-    static Map<String, List<TopologyNode>> byRack(ClusterTopology topology) {
+    static Map<String, List<TopologyNode>> nodesByRack(ClusterTopology topology) {
         Map<String, List<TopologyNode>> racks = new TreeMap<>();
         List<TopologyNode> nodesWithoutRack = new ArrayList<>();
         topology.nodes().values().forEach(node -> node.rack()
@@ -61,14 +61,14 @@ final class TopologyText {
      */
     private static String describeRelease(ClusterTopology topology) {
         Release release = topology.release();
-        if (topology.isRead && release.equals(new ClusterTopologyBuilder(topology.clusterId()).release)) {
+        if (topology.isReadFromCluster && release.equals(new ClusterTopologyBuilder(topology.clusterId()).release)) {
             return "";
         }
-        return "Kafka " + (topology.isRead ? release.major() + "." + release.minor() : release) + ", ";
+        return "Kafka " + (topology.isReadFromCluster ? release.major() + "." + release.minor() : release) + ", ";
     }
 
-    String write() {
-        Map<String, List<TopologyNode>> racks = byRack(topology);
+    String render() {
+        Map<String, List<TopologyNode>> racks = nodesByRack(topology);
         List<List<String>> columns = racks.entrySet().stream()
                 .map(rack -> {
                     List<String> cells = new ArrayList<>();

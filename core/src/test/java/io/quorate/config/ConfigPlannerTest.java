@@ -142,7 +142,7 @@ class ConfigPlannerTest {
     void aSecretIsNeverQuotedAndCannotBeRestored() {
         String key = "listener.name.outside.ssl.key.password";
         ConfigUpdate update = BROKER.set(key, "hunter2");
-        SeenConfigs seen =
+        ObservedConfigs seen =
                 scene.withBroker(1, entry(key, null, DYNAMIC_BROKER_CONFIG)).seen(update.resource());
 
         ConfigPlan rejected =

@@ -55,6 +55,6 @@ class RestartNotesTest {
                 .features(Observed.present(features))
                 .build();
 
-        assertThat(MinIsrReplay.note(state).isPresent()).isEqualTo(warns);
+        assertThat(MinIsrReplay.warningIfAffected(state).isPresent()).isEqualTo(warns);
     }
 }

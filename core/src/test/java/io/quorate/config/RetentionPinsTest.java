@@ -25,9 +25,9 @@ class RetentionPinsTest {
 
     /** The keys that show the release come from the table that was read from Kafka's jars. */
     private static ConfigEntry[] release(int major, int minor, ConfigEntry... own) {
-        Stream<ConfigEntry> defined = BrokerRelease.KEYS.stream()
+        Stream<ConfigEntry> defined = BrokerRelease.IDENTIFYING_KEYS.stream()
                 .filter(key -> BrokerKeys.isKnown(key, major, minor))
-                .map(key -> key.equals(BrokerRelease.PROTOCOL)
+                .map(key -> key.equals(BrokerRelease.PROTOCOL_VERSION_KEY)
                         ? inFile(key, "2.1")
                         : Scene.entry(key, null, ConfigSource.DEFAULT_CONFIG));
         return Stream.concat(defined, Stream.of(own)).toArray(ConfigEntry[]::new);
@@ -43,7 +43,7 @@ class RetentionPinsTest {
 
     private Map<String, Map<String, String>> pins(ConfigUpdate update) {
         ConfigPlan plan = scene.plan(update);
-        Map<String, Map<String, String>> pins = plan.basis().pins().values();
+        Map<String, Map<String, String>> pins = plan.basis().pins().byResource();
         assertThat(plan.refusals()).isEmpty();
         assertThat(plan.describe().contains("KAFKA-17584")).isEqualTo(!pins.isEmpty());
         return pins;

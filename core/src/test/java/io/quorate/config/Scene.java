@@ -88,7 +88,7 @@ final class Scene {
         return this;
     }
 
-    SeenConfigs seen(ConfigResource resource) {
+    ObservedConfigs seen(ConfigResource resource) {
         ClusterState state = ClusterState.builder(clusterId, Instant.EPOCH)
                 .topics(Observed.present(Map.copyOf(topics)))
                 .topicConfigs(Observed.present(Map.copyOf(topicConfigs)))
@@ -99,7 +99,7 @@ final class Scene {
                 ? Objects.requireNonNull(brokers.get(Integer.valueOf(resource.name())))
                         .config()
                 : described;
-        return new SeenConfigs(resource, config, state, new TreeMap<>(brokers), List.of());
+        return new ObservedConfigs(resource, config, state, new TreeMap<>(brokers), List.of());
     }
 
     ConfigPlan plan(ConfigUpdate update) {

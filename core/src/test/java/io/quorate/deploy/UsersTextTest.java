@@ -127,7 +127,7 @@ class UsersTextTest {
                 new PodSettings("n", "apache/kafka", "1Gi", Optional.empty(), 1, 1, OptionalInt.empty()),
                 StatefulSet.of(topology).get(0));
         Object set =
-                yaml(YamlText.write(List.of(pods.statefulSet()))).iterator().next();
+                yaml(YamlEmitter.write(List.of(pods.statefulSet()))).iterator().next();
         String script = (String) at(set, "spec", "template", "spec", "initContainers", 0, "command", 2);
 
         // Kubernetes reduces $$ to $, and leaves a reference to an unknown variable as it is.

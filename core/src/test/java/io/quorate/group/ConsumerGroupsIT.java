@@ -407,7 +407,7 @@ class ConsumerGroupsIT {
                 .alterConsumerGroupOffsets("orphan", Map.of(kept, new OffsetAndMetadata(4)))
                 .all());
 
-        LogEnds ends = LogEnds.ask(new AdminCalls(live.admin(), Live.CALL).leaders(List.of()), Set.of(kept, gone));
+        LogRanges ends = LogRanges.ask(new AdminCalls(live.admin(), Live.CALL).leaders(List.of()), Set.of(kept, gone));
 
         assertThat(ends.lag(kept, 4)).isEqualTo(new PartitionLag.Lag(0));
         assertThat(ends.lag(gone, 4)).isInstanceOfSatisfying(PartitionLag.EndUnknown.class, unknown -> assertThat(

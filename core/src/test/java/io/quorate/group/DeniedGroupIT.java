@@ -8,7 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
@@ -215,7 +215,7 @@ class DeniedGroupIT {
     }
 
     private static boolean mayFindHiddenTopics(Admin admin) {
-        return new Visibility(new AdminCalls(admin, Live.LONG_ENOUGH)).mayFindHiddenTopics();
+        return new ListingVisibility(new AdminCalls(admin, Live.LONG_ENOUGH)).mayFindHiddenTopics();
     }
 
     private static void auditor(ResourceType type, String name, AclPermissionType permission) {

@@ -110,7 +110,7 @@ class GroupTypesIT {
                 .hasSize(4)
                 .allSatisfy(listed -> assertThat(Optional.ofNullable(
                                 byId.identify(List.of(listed.groupId())).get(listed.groupId())))
-                        .hasValue(EveryGroup.translator(id -> {}).apply(listed)));
+                        .hasValue(GroupsOfEveryType.translator(id -> {}).apply(listed)));
         assertThat(byId.identify(List.of(topic + "-missing"))).isEmpty();
         for (String type : List.of("-classic", "-consumer")) {
             ResetPlan again = changes.plan(ResetRequest.builder(topic + type, new ResetTarget.Current())

@@ -4,7 +4,7 @@ package io.quorate.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +13,7 @@ class ReleasedResetTest {
     void aTicketThatWasFiledWhileItsGroupRanIsExecutable() throws IOException {
         String ticket = ReleasedFile.of("bb4c173/ticket-reset.json").text();
 
-        ResetPlan plan = StoredJson.restore(ticket, StoredReset.KIND, StoredReset::read);
+        ResetPlan plan = StoredPlanJson.readApplicablePlan(ticket, StoredReset.KIND, StoredReset::read);
 
         plan.requireSameAs(ticket);
         assertThat(plan.isExecutable()).isTrue();

@@ -8,7 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.result.Finding;
 import java.time.Duration;
@@ -32,13 +32,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ResetDecisionTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final SeenForReset.Range TEN_TO_HUNDRED = new SeenForReset.Range(10, 100);
-    private static final SeenForReset.Standing EMPTY =
-            new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0);
+    private static final ResetObservation.Range TEN_TO_HUNDRED = new ResetObservation.Range(10, 100);
+    private static final ResetObservation.Standing EMPTY =
+            new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0);
 
     @Test
     void plansAndRefusalsAreThoseOfTheGoldenFile() {
-        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
         ResetPlan allowed = decide(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
         ResetPlan refused = decide(request(new ResetTarget.Offset(500)), seen(running, 40L, 60L));
 
@@ -51,8 +51,8 @@ class ResetDecisionTest {
 
     @Test
     void partitionsWithoutACommitThatNobodyNamedAreToldAndDoNotStopTheReset() {
-        SeenForReset seen = seen(EMPTY, 40L, 60L);
-        SeenForReset grown = new SeenForReset(
+        ResetObservation seen = seen(EMPTY, 40L, 60L);
+        ResetObservation grown = new ResetObservation(
                 seen.group(),
                 seen.commits(),
                 seen.logs(),
@@ -71,9 +71,9 @@ class ResetDecisionTest {
 
     @Test
     void writingCommitsAgainSaysWhereItDoesNotKeepThem() {
-        var members = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "consumer");
-        var commitsOnly = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "");
-        var newer = new SeenForReset.Standing(GroupType.CONSUMER, GroupPhase.EMPTY, 0, "consumer");
+        var members = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "consumer");
+        var commitsOnly = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "");
+        var newer = new ResetObservation.Standing(GroupType.CONSUMER, GroupPhase.EMPTY, 0, "consumer");
         ResetRequest current = request(new ResetTarget.Current());
 
         assertThat(decide(current, seen(members, 40L, 60L)).notes())
@@ -144,7 +144,7 @@ class ResetDecisionTest {
         ResetTarget earliest = new ResetTarget.Earliest();
         assertThat(kinds(decide(
                         request(earliest),
-                        seen(new SeenForReset.Standing(GroupType.CONSUMER, GroupPhase.STABLE, 2), 40L, 60L))))
+                        seen(new ResetObservation.Standing(GroupType.CONSUMER, GroupPhase.STABLE, 2), 40L, 60L))))
                 .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
     }
 
@@ -152,9 +152,9 @@ class ResetDecisionTest {
     void shareAndStreamsGroupsAreResetAndTheStateOfStreamsIsToldOf() {
         ResetRequest earliest = request(new ResetTarget.Earliest());
         ResetPlan share =
-                decide(earliest, seen(new SeenForReset.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0), 40L, 60L));
+                decide(earliest, seen(new ResetObservation.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0), 40L, 60L));
         ResetPlan streams =
-                decide(earliest, seen(new SeenForReset.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0), 40L, 60L));
+                decide(earliest, seen(new ResetObservation.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0), 40L, 60L));
 
         assertThat(share.problems()).isEmpty();
         assertThat(share.notes()).isEmpty();
@@ -164,7 +164,7 @@ class ResetDecisionTest {
 
     @Test
     void aGroupThatIsNotThereIsMadeOnlyIfAskedFor() {
-        SeenForReset seen = new SeenForReset(
+        ResetObservation seen = new ResetObservation(
                 Observed.present(Optional.empty()),
                 Observed.present(Map.of()),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
@@ -181,7 +181,7 @@ class ResetDecisionTest {
 
     @Test
     void aPartitionWithoutACommitCannotBeShifted() {
-        SeenForReset seen = seen(EMPTY, null, 60L);
+        ResetObservation seen = seen(EMPTY, null, 60L);
 
         assertThat(kinds(decide(request(new ResetTarget.Shift(1)), seen))).containsExactly(ResetProblem.Kind.NO_COMMIT);
         assertThat(kinds(decide(request(new ResetTarget.Current()), seen)))
@@ -192,18 +192,18 @@ class ResetDecisionTest {
 
     @Test
     void whatCouldNotBeReadIsRefusedAllAtOnce() {
-        SeenForReset blind = new SeenForReset(
+        ResetObservation blind = new ResetObservation(
                 Observed.unavailable(Clusters.gap("group")),
                 Observed.unavailable(Clusters.gap("commits")),
                 Map.of(),
                 Map.of());
-        SeenForReset noLog = new SeenForReset(
+        ResetObservation noLog = new ResetObservation(
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 40L)),
                 Map.of(ORDERS, Observed.unavailable(Clusters.gap("log"))),
                 Map.of());
-        SeenForReset nothing =
-                new SeenForReset(Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Map.of());
+        ResetObservation nothing =
+                new ResetObservation(Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Map.of());
 
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), blind)))
                 .containsExactly(ResetProblem.Kind.UNREADABLE, ResetProblem.Kind.UNREADABLE);
@@ -217,16 +217,16 @@ class ResetDecisionTest {
     void aPlanIsOldOnceACommitOrTheLogHasMoved() {
         ResetPlan plan = decide(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
 
-        assertThat(ResetDecision.since(plan, seen(EMPTY, 40L, 60L))).isEmpty();
-        assertThat(ResetDecision.since(plan, seen(EMPTY, 41L, 60L)))
+        assertThat(ResetDecision.problemsSincePlanning(plan, seen(EMPTY, 40L, 60L))).isEmpty();
+        assertThat(ResetDecision.problemsSincePlanning(plan, seen(EMPTY, 41L, 60L)))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.describe()).contains("MOVED_SINCE", "40", "41"));
-        SeenForReset shorter = new SeenForReset(
+        ResetObservation shorter = new ResetObservation(
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 40L)),
-                Map.of(ORDERS, Observed.present(new SeenForReset.Range(11, 100))),
+                Map.of(ORDERS, Observed.present(new ResetObservation.Range(11, 100))),
                 Map.of());
-        assertThat(ResetDecision.since(plan, shorter))
+        assertThat(ResetDecision.problemsSincePlanning(plan, shorter))
                 .extracting(ResetProblem::kind)
                 .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
     }
@@ -245,7 +245,7 @@ class ResetDecisionTest {
     @Test
     void aQuietPartitionGoesToItsEndUnlessTheTimeIsInTheFuture() {
         TopicPartition quiet = new TopicPartition("orders", 1);
-        SeenForReset seen = new SeenForReset(
+        ResetObservation seen = new ResetObservation(
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 100L, quiet, 99L)),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED), quiet, Observed.present(TEN_TO_HUNDRED)),
@@ -273,7 +273,7 @@ class ResetDecisionTest {
     @Test
     void aCommitThatIsNotAmongTheGivenOffsetsIsNotSaidToBeMissing() {
         TopicPartition other = new TopicPartition("orders", 1);
-        SeenForReset seen = new SeenForReset(
+        ResetObservation seen = new ResetObservation(
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 40L, other, 40L)),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
@@ -292,8 +292,8 @@ class ResetDecisionTest {
         assertThat(plan.describe()).contains("60 -> 10", "rereads 50", "acknowledged");
         assertThat(decide(request(new ResetTarget.Latest()), acknowledged(50)).describe())
                 .contains("skips 40");
-        assertThat(ResetDecision.since(plan, acknowledged(50))).isEmpty();
-        assertThat(ResetDecision.since(plan, acknowledged(51)))
+        assertThat(ResetDecision.problemsSincePlanning(plan, acknowledged(50))).isEmpty();
+        assertThat(ResetDecision.problemsSincePlanning(plan, acknowledged(51)))
                 .extracting(ResetProblem::kind)
                 .containsExactly(ResetProblem.Kind.MOVED_SINCE);
     }
@@ -301,14 +301,14 @@ class ResetDecisionTest {
     @ParameterizedTest
     @ValueSource(longs = {3, 500})
     void aCommitOutsideTheLogIsExportedAndImportedAsItIs(long commit) {
-        SeenForReset seen = seen(EMPTY, commit, -1L);
+        ResetObservation seen = seen(EMPTY, commit, -1L);
         ResetTarget imported = new ResetTarget.Offsets(Map.of(ORDERS, commit));
 
         for (ResetTarget target : List.of(new ResetTarget.Current(), imported)) {
             ResetPlan plan = decide(request(target), seen);
             assertThat(OffsetsCsv.of(plan)).isEqualTo("orders,0," + commit + "\n");
             assertThat(plan.describe()).contains("stays outside the log in orders-0", "skips 0, rereads 0");
-            assertThat(ResetDecision.since(plan, seen)).isEmpty();
+            assertThat(ResetDecision.problemsSincePlanning(plan, seen)).isEmpty();
         }
         assertThat(kinds(decide(request(imported), seen(EMPTY, 40L, -1L))))
                 .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
@@ -319,21 +319,21 @@ class ResetDecisionTest {
     @Test
     void aGroupWithoutCommitsIsNoObstacleToAPlanForAllGroupsUnlessCommitsMayBeHidden() {
         ResetRequest current = request(new ResetTarget.Current());
-        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
-        var left = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "consumer");
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
+        var left = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "consumer");
         Observed<Map<TopicPartition, Long>> none = Observed.present(Map.of());
         Observed<Map<TopicPartition, Long>> hidden = Observed.of(Map.of(), List.of(Clusters.gap("topics")));
 
-        for (Optional<SeenForReset.Standing> group :
-                List.of(Optional.of(running), Optional.of(left), Optional.<SeenForReset.Standing>empty())) {
+        for (Optional<ResetObservation.Standing> group :
+                List.of(Optional.of(running), Optional.of(left), Optional.<ResetObservation.Standing>empty())) {
             assertThat(ResetRun.hasNoCommits(
-                            decide(current, new SeenForReset(Observed.present(group), none, Map.of(), Map.of()))))
+                            decide(current, new ResetObservation(Observed.present(group), none, Map.of(), Map.of()))))
                     .isTrue();
             assertThat(ResetRun.hasNoCommits(
-                            decide(current, new SeenForReset(Observed.present(group), hidden, Map.of(), Map.of()))))
+                            decide(current, new ResetObservation(Observed.present(group), hidden, Map.of(), Map.of()))))
                     .isFalse();
         }
-        SeenForReset unread = new SeenForReset(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Map.of());
+        ResetObservation unread = new ResetObservation(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Map.of());
         assertThat(ResetRun.hasNoCommits(decide(current, unread))).isFalse();
         assertThat(ResetRun.hasNoCommits(decide(current, seen(running, 40L, -1L))))
                 .isFalse();
@@ -349,20 +349,20 @@ class ResetDecisionTest {
         "40, 70, from 40 to 70"
     })
     void aTicketOfARunningGroupStartsFromWhereItHasStopped(long target, long stoppedAt, String outcome) {
-        SeenForReset stopped = seen(EMPTY, stoppedAt, 60L);
+        ResetObservation stopped = seen(EMPTY, stoppedAt, 60L);
 
         ResetPlan plan = StoredReset.afterStop(filedWhileRunning(target), stopped);
 
-        List<ResetProblem> problems = ResetDecision.since(plan, stopped);
+        List<ResetProblem> problems = ResetDecision.problemsSincePlanning(plan, stopped);
         assertThat(problems.isEmpty()).isEqualTo(!outcome.startsWith("from"));
         assertThat(plan.describe() + problems).contains(outcome);
     }
 
     @Test
     void aTicketOfARunningGroupNeedsItsStopAndNoOtherProblem() {
-        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
 
-        assertThat(ResetDecision.since(filedWhileRunning(20), seen(running, 40L, 60L)))
+        assertThat(ResetDecision.problemsSincePlanning(filedWhileRunning(20), seen(running, 40L, 60L)))
                 .extracting(ResetProblem::kind)
                 .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
         assertThat(filedWhileRunning(20).toJson()).contains("\"awaitsStop\": true");
@@ -371,16 +371,16 @@ class ResetDecisionTest {
 
     @Test
     void aTicketFollowsRetentionOnlyIfItsTargetIsTheStartOfTheLog() {
-        SeenForReset before = seen(EMPTY, 40L, 60L);
-        Map<TopicPartition, Observed<SeenForReset.Range>> logs = new HashMap<>(before.logs());
-        logs.replaceAll((partition, log) -> Observed.present(new SeenForReset.Range(30, 100)));
-        SeenForReset later = new SeenForReset(before.group(), before.commits(), logs, Map.of());
+        ResetObservation before = seen(EMPTY, 40L, 60L);
+        Map<TopicPartition, Observed<ResetObservation.Range>> logs = new HashMap<>(before.logs());
+        logs.replaceAll((partition, log) -> Observed.present(new ResetObservation.Range(30, 100)));
+        ResetObservation later = new ResetObservation(before.group(), before.commits(), logs, Map.of());
 
         ResetPlan earliest = StoredReset.afterRetention(filedWhileRunning(new ResetTarget.Earliest()), later);
 
         assertThat(earliest.changes()).extracting(OffsetChange::to).containsExactly(30L);
-        assertThat(ResetDecision.since(earliest, later)).isEmpty();
-        assertThat(ResetDecision.since(StoredReset.afterRetention(filedWhileRunning(20), later), later))
+        assertThat(ResetDecision.problemsSincePlanning(earliest, later)).isEmpty();
+        assertThat(ResetDecision.problemsSincePlanning(StoredReset.afterRetention(filedWhileRunning(20), later), later))
                 .extracting(ResetProblem::kind)
                 .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
     }
@@ -389,12 +389,12 @@ class ResetDecisionTest {
     void aTicketNamesAPartitionThatWasAddedSince() {
         ResetPlan filed = filedWhileRunning(20);
         TopicPartition old = filed.changes().get(0).partition();
-        SeenForReset before = seen(EMPTY, 40L, 60L);
+        ResetObservation before = seen(EMPTY, 40L, 60L);
         var commits = Observed.present(
                 Map.of(old, 40L, new TopicPartition(old.topic(), 7), 5L, new TopicPartition("other", 0), 1L));
 
         ResetPlan plan =
-                StoredReset.afterStop(filed, new SeenForReset(before.group(), commits, before.logs(), Map.of()));
+                StoredReset.afterStop(filed, new ResetObservation(before.group(), commits, before.logs(), Map.of()));
 
         assertThat(new ResetResult(plan, plan.changes(), List.of()).describe())
                 .contains("-7 stays at 5")
@@ -406,12 +406,12 @@ class ResetDecisionTest {
     }
 
     private static ResetPlan filedWhileRunning(ResetTarget target) {
-        var running = new SeenForReset.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
         ResetRequest request = ResetRequest.builder("billing", target)
                 .build()
                 .withOrigin(Optional.of(new PlanOrigin("cluster", Map.of())));
-        return StoredJson.restore(
-                ResetDecision.of(request, seen(running, 40L, 60L), Instant.EPOCH)
+        return StoredPlanJson.readApplicablePlan(
+                ResetDecision.plan(request, seen(running, 40L, 60L), Instant.EPOCH)
                         .toJson(),
                 StoredReset.KIND,
                 StoredReset::read);
@@ -419,7 +419,7 @@ class ResetDecisionTest {
 
     @Test
     void anExportThatMayMissHiddenCommitsIsRefused() {
-        SeenForReset seen = new SeenForReset(
+        ResetObservation seen = new ResetObservation(
                 Observed.present(Optional.of(EMPTY)),
                 Observed.of(Map.of(ORDERS, 40L), List.of(Clusters.gap("topics"))),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
@@ -431,24 +431,24 @@ class ResetDecisionTest {
                 .isEqualTo("orders,0,20\n");
     }
 
-    private static SeenForReset acknowledged(long done) {
-        return new SeenForReset(
-                Observed.present(Optional.of(new SeenForReset.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0))),
+    private static ResetObservation acknowledged(long done) {
+        return new ResetObservation(
+                Observed.present(Optional.of(new ResetObservation.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0))),
                 Observed.present(Map.of(ORDERS, 10L)),
-                Map.of(ORDERS, Observed.present(new SeenForReset.Range(10, 100, done))),
+                Map.of(ORDERS, Observed.present(new ResetObservation.Range(10, 100, done))),
                 Map.of());
     }
 
-    private static ResetPlan decide(ResetRequest request, SeenForReset seen) {
-        return ResetDecision.of(request, seen, Instant.parse("2026-11-20T12:00:00Z"));
+    private static ResetPlan decide(ResetRequest request, ResetObservation seen) {
+        return ResetDecision.plan(request, seen, Instant.parse("2026-11-20T12:00:00Z"));
     }
 
     private static ResetRequest request(ResetTarget target) {
         return ResetRequest.builder("billing", target).build();
     }
 
-    private static SeenForReset seen(SeenForReset.Standing standing, @Nullable Long commit, long atTime) {
-        return new SeenForReset(
+    private static ResetObservation seen(ResetObservation.Standing standing, @Nullable Long commit, long atTime) {
+        return new ResetObservation(
                 Observed.present(Optional.of(standing)),
                 Observed.present(commit == null ? Map.of() : Map.of(ORDERS, commit)),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),

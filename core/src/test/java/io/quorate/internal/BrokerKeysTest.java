@@ -31,21 +31,21 @@ class BrokerKeysTest {
 
     @Test
     void theNearestKeyIsSuggestedIfItIsNear() {
-        assertThat(BrokerKeys.nearest("num.partition")).contains("num.partitions");
-        assertThat(BrokerKeys.nearest("LOG_DIRS")).contains("log.dirs");
-        assertThat(BrokerKeys.nearest("something.quite.different")).isEmpty();
+        assertThat(BrokerKeys.suggestNearestKey("num.partition")).contains("num.partitions");
+        assertThat(BrokerKeys.suggestNearestKey("LOG_DIRS")).contains("log.dirs");
+        assertThat(BrokerKeys.suggestNearestKey("something.quite.different")).isEmpty();
     }
 
     @Test
     void valuesMustBeOfTheirType() {
-        assertThat(BrokerKeys.complaint("num.partitions", "three")).contains("an integer");
-        assertThat(BrokerKeys.complaint("num.partitions", " 3 ")).isEmpty();
-        assertThat(BrokerKeys.complaint("auto.create.topics.enable", "yes")).contains("true or false");
-        assertThat(BrokerKeys.complaint("auto.create.topics.enable", "FALSE")).isEmpty();
-        assertThat(BrokerKeys.complaint("num.partitions", "${secrets:/x:y}")).isEmpty();
-        assertThat(BrokerKeys.complaint("num.partitions", "2147483648")).isPresent();
-        assertThat(BrokerKeys.complaint("num.partitions", "-2147483648")).isEmpty();
-        assertThat(BrokerKeys.complaint("log.dirs", "/a")).isEmpty();
-        assertThat(BrokerKeys.complaint("plugin.key", "x")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "three")).contains("an integer");
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", " 3 ")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("auto.create.topics.enable", "yes")).contains("true or false");
+        assertThat(BrokerKeys.expectedIfInvalid("auto.create.topics.enable", "FALSE")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "${secrets:/x:y}")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "2147483648")).isPresent();
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "-2147483648")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("log.dirs", "/a")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("plugin.key", "x")).isEmpty();
     }
 }

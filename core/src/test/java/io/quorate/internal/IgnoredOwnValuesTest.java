@@ -20,7 +20,7 @@ class IgnoredOwnValuesTest {
         "ssl.keystore.location, ${env:STORE}, /etc/store, false"
     })
     void anOwnValueIsIgnoredIfTheBrokerUsesAnother(String key, String configured, String inUse, boolean ignored) {
-        assertThat(IgnoredDefaults.includingOwn(
+        assertThat(IgnoredDefaults.ignoredDefaultAndOwnKeys(
                         new ConfigSet(Map.of()), own(key, inUse), BrokerSettings.of(own(key, configured))))
                 .isEqualTo(ignored ? List.of(key) : List.of());
     }

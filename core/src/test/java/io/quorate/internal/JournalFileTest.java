@@ -80,8 +80,8 @@ class JournalFileTest {
 
     @Test
     void namesOfIdsLeadNowhereElse() {
-        assertThat(JournalFile.name("../b*/c")).isEqualTo("%2E%2E%2Fb%2A%2Fc");
-        assertThatIllegalArgumentException().isThrownBy(() -> JournalFile.name(""));
+        assertThat(JournalFile.fileNameFor("../b*/c")).isEqualTo("%2E%2E%2Fb%2A%2Fc");
+        assertThatIllegalArgumentException().isThrownBy(() -> JournalFile.fileNameFor(""));
     }
 
     private JournalFile open() throws IOException {

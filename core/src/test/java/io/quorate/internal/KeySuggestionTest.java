@@ -22,7 +22,7 @@ class KeySuggestionTest {
         "batchSizeKb, batch.size, that key's unit"
     })
     void anotherUnitIsNamed(String written, String meant, String unit) {
-        assertThat(KeySuggestion.of(written, meant)).isEqualTo(meant + " (with the value converted to " + unit + ")");
+        assertThat(KeySuggestion.withUnitReminder(written, meant)).isEqualTo(meant + " (with the value converted to " + unit + ")");
     }
 
     @ParameterizedTest
@@ -34,13 +34,13 @@ class KeySuggestionTest {
         "acks., acks"
     })
     void aMisspellingKeepsItsValue(String written, String meant) {
-        assertThat(KeySuggestion.of(written, meant)).isEqualTo(meant);
+        assertThat(KeySuggestion.withUnitReminder(written, meant)).isEqualTo(meant);
     }
 
     @Test
     void aKeyWithAnotherUnitIsStillAMistake() {
         assertThat(BrokerKeys.judge("log.retention.days", 4, 3)).isEqualTo(BrokerKeys.Verdict.MISTAKE);
-        assertThat(BrokerKeys.nearest("log.retention.days"))
+        assertThat(BrokerKeys.suggestNearestKey("log.retention.days"))
                 .contains("log.retention.ms (with the value converted to milliseconds)");
         assertThat(ClientAudit.of(ClientRole.PRODUCER)
                         .audit(Map.of("request.timeout.s", "30"))

@@ -20,13 +20,13 @@ class NearestNameTest {
         "ca, abc, 3"
     })
     void distanceCountsEdits(String one, String other, int edits) {
-        assertThat(NearestName.distance(one, other)).isEqualTo(edits);
-        assertThat(NearestName.distance(other, one)).isEqualTo(edits);
+        assertThat(NearestName.editDistance(one, other)).isEqualTo(edits);
+        assertThat(NearestName.editDistance(other, one)).isEqualTo(edits);
     }
 
     @Test
     void swappedLettersAreFoundInAShortName() {
-        assertThat(NearestName.of("lgos", List.of("logs", "jobs"))).contains("logs");
-        assertThat(NearestName.of("audit", List.of("logs", "jobs"))).isEmpty();
+        assertThat(NearestName.find("lgos", List.of("logs", "jobs"))).contains("logs");
+        assertThat(NearestName.find("audit", List.of("logs", "jobs"))).isEmpty();
     }
 }

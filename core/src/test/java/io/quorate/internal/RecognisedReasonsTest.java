@@ -22,8 +22,8 @@ class RecognisedReasonsTest {
 
     @Test
     void onlyALackingModeIsAboutTheMode() {
-        assertThat(DriftText.isAboutMode(DriftText.needsMode("reconcile", "create-missing")))
+        assertThat(DriftText.isModeRequiredReason(DriftText.modeRequiredReason("reconcile", "create-missing")))
                 .isTrue();
-        assertThat(DriftText.isAboutMode("mode reconcile needs a consent")).isFalse();
+        assertThat(DriftText.isModeRequiredReason("mode reconcile needs a consent")).isFalse();
     }
 }

@@ -10,23 +10,23 @@ import org.junit.jupiter.api.Test;
 class RecordTimeTest {
     @Test
     void timesThatKafkaTakesForOtherQuestionsAreTheEarliest() {
-        assertThat(RecordTime.millis(Instant.ofEpochMilli(-1))).isZero();
-        assertThat(RecordTime.millis(Instant.ofEpochMilli(-3))).isZero();
-        assertThat(RecordTime.millis(Instant.MIN)).isZero();
-        assertThat(RecordTime.millis(Instant.ofEpochMilli(1))).isEqualTo(1);
+        assertThat(RecordTime.clampedMillis(Instant.ofEpochMilli(-1))).isZero();
+        assertThat(RecordTime.clampedMillis(Instant.ofEpochMilli(-3))).isZero();
+        assertThat(RecordTime.clampedMillis(Instant.MIN)).isZero();
+        assertThat(RecordTime.clampedMillis(Instant.ofEpochMilli(1))).isEqualTo(1);
     }
 
     @Test
     void timesThatKafkaCannotHoldAreTheLatest() {
-        assertThat(RecordTime.millis(Instant.MAX)).isEqualTo(Long.MAX_VALUE);
+        assertThat(RecordTime.clampedMillis(Instant.MAX)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void longerAgoThanThereAreTimesIsTheEarliest() {
-        assertThat(RecordTime.before(Instant.EPOCH, Duration.ofSeconds(Long.MAX_VALUE)))
+        assertThat(RecordTime.clampedMinus(Instant.EPOCH, Duration.ofSeconds(Long.MAX_VALUE)))
                 .isEqualTo(Instant.MIN);
-        assertThat(RecordTime.before(Instant.EPOCH, Duration.ofSeconds(-Long.MAX_VALUE)))
+        assertThat(RecordTime.clampedMinus(Instant.EPOCH, Duration.ofSeconds(-Long.MAX_VALUE)))
                 .isEqualTo(Instant.MAX);
-        assertThat(RecordTime.before(Instant.EPOCH, Duration.ofSeconds(-5))).isEqualTo(Instant.ofEpochSecond(5));
+        assertThat(RecordTime.clampedMinus(Instant.EPOCH, Duration.ofSeconds(-5))).isEqualTo(Instant.ofEpochSecond(5));
     }
 }

@@ -14,17 +14,17 @@ class StreamsApplicationsTest {
 
     @Test
     void anApplicationDependsOnItsInputAndItsInternalTopics() {
-        assertThat(streams.ofGrowth("clicks", List.of("shop", "shop-eu")))
+        assertThat(streams.warningsForAddedPartitions("clicks", List.of("shop", "shop-eu")))
                 .singleElement()
                 .asString()
                 .contains("application shop-eu (internal topic shop-eu-counts-changelog)");
-        assertThat(streams.ofDeletion("shop-eu-counts-changelog", List.of())).hasSize(1);
+        assertThat(streams.warningsForDeletion("shop-eu-counts-changelog", List.of())).hasSize(1);
     }
 
     @Test
     void groupsWithoutInternalTopicsOfTheirOwnAreNotNamed() {
-        assertThat(streams.ofGrowth("clicks", List.of("shop", "shop-eu-counts", "audit", "filter")))
+        assertThat(streams.warningsForAddedPartitions("clicks", List.of("shop", "shop-eu-counts", "audit", "filter")))
                 .isEmpty();
-        assertThat(streams.ofDeletion("gone-a-changelog", List.of())).isEmpty();
+        assertThat(streams.warningsForDeletion("gone-a-changelog", List.of())).isEmpty();
     }
 }

@@ -37,7 +37,7 @@ class TextFileTest {
             Path file = Files.write(directory.resolve("file"), bytes);
             assertThat(TextFile.read(file)).isEqualTo(TEXT);
             assertThat(TextFile.readProperties(file)).isEqualTo(TEXT);
-            try (InputStream in = TextFile.open(file)) {
+            try (InputStream in = TextFile.openAsUtf8(file)) {
                 assertThat(in.readAllBytes()).isEqualTo(TEXT.getBytes(UTF_8));
             }
         }
@@ -59,7 +59,7 @@ class TextFileTest {
         for (String text : List.of("", "a", "ab", "é")) {
             Path file = Files.writeString(directory.resolve("file"), text);
             assertThat(TextFile.read(file)).isEqualTo(text);
-            try (InputStream in = TextFile.open(file)) {
+            try (InputStream in = TextFile.openAsUtf8(file)) {
                 assertThat(in.readAllBytes()).isEqualTo(text.getBytes(UTF_8));
             }
         }
@@ -67,11 +67,11 @@ class TextFileTest {
 
     @Test
     void marksThatJavaDoesNotKnowAreTold() throws IOException {
-        assertThat(TextFile.isMarked(Files.writeString(directory.resolve("plain"), TEXT)))
+        assertThat(TextFile.hasByteOrderMarkOrIsUtf16(Files.writeString(directory.resolve("plain"), TEXT)))
                 .isFalse();
-        assertThat(TextFile.isMarked(Files.writeString(directory.resolve("marked"), "\uFEFF" + TEXT)))
+        assertThat(TextFile.hasByteOrderMarkOrIsUtf16(Files.writeString(directory.resolve("marked"), "\uFEFF" + TEXT)))
                 .isTrue();
-        assertThat(TextFile.isMarked(Files.writeString(directory.resolve("wide"), TEXT, UTF_16LE)))
+        assertThat(TextFile.hasByteOrderMarkOrIsUtf16(Files.writeString(directory.resolve("wide"), TEXT, UTF_16LE)))
                 .isTrue();
     }
 }

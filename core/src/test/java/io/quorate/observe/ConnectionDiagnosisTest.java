@@ -59,7 +59,7 @@ class ConnectionDiagnosisTest {
 
         assertThatThrownBy(settings::login).isInstanceOfSatisfying(ConnectionFailure.class, failure -> {
             assertThat(failure.problem).isEqualTo(ConnectionProblem.SASL_REQUIRED);
-            assertThat(failure.seen + failure.remedy)
+            assertThat(failure.symptom + failure.remedy)
                     .contains("ignore librdkafka's sasl.username", "sasl.jaas.config=" + ManyListeners.PLAIN)
                     .doesNotContain("s3cret");
         });

@@ -8,7 +8,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.cluster.TopicVisibility.Status;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
@@ -44,7 +44,7 @@ class TopicVisibilityIT {
                 Admin owner = Admin.create(cluster.principal("owner"));
                 Admin denied = Admin.create(cluster.principal("denied"));
                 Admin other = Admin.create(cluster.principal("other"))) {
-            assertThat(new Visibility(new AdminCalls(other, Live.LONG_ENOUGH)).mayFindHiddenTopics())
+            assertThat(new ListingVisibility(new AdminCalls(other, Live.LONG_ENOUGH)).mayFindHiddenTopics())
                     .as("any team's ALLOW ACL would hide a topic")
                     .isTrue();
             cluster.admin()

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.internal.PropertiesText;
+import io.quorate.internal.PropertiesEntryFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class ConsoleTools {
         Path file = Files.write(
                 directory.resolve("client.properties"),
                 kafka.cluster().clientConfig().entrySet().stream()
-                        .map(entry -> PropertiesText.entry(
+                        .map(entry -> PropertiesEntryFormat.entry(
                                 entry.getKey(),
                                 entry.getValue() instanceof Password secret
                                         ? secret.value()

@@ -44,13 +44,13 @@ class WriteSizesTest {
     void aQuotaShrinksTheWindowAtOnce() {
         WriteSizes sizes = sizes(Map.of(), 1024, 6);
         assertThat(settled(sizes, 100)).isGreaterThan(MB);
-        sizes.flushed(100, true);
+        sizes.adaptWindow(100, true);
         assertThat(sizes.window()).isEqualTo(MB);
     }
 
     private static long settled(WriteSizes sizes, long millis) {
         for (int flush = 0; flush < 10; flush++) {
-            sizes.flushed(millis, false);
+            sizes.adaptWindow(millis, false);
         }
         return sizes.window();
     }

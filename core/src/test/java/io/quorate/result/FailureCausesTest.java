@@ -8,7 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.ClusterReadException;
 import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Reasons;
 import java.util.List;
@@ -79,9 +79,9 @@ class FailureCausesTest {
     void aMissingConsentDecidesOnlyIfItIsTheSoleObstacle() {
         String consent = Reasons.typed("no consent", ConsentRequiredException::new);
 
-        assertThat(Obstacles.decisive(List.of(consent))).containsExactly(consent);
-        assertThat(Obstacles.decisive(List.of(consent, "open transaction"))).containsExactly("open transaction");
-        assertThat(Obstacles.decisiveOfTyped(Stream.of("waits for it", consent)))
+        assertThat(RefusalCause.decisiveReasons(List.of(consent))).containsExactly(consent);
+        assertThat(RefusalCause.decisiveReasons(List.of(consent, "open transaction"))).containsExactly("open transaction");
+        assertThat(RefusalCause.decisiveTypedReasons(Stream.of("waits for it", consent)))
                 .containsExactly(consent);
     }
 

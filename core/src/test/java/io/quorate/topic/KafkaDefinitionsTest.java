@@ -64,7 +64,7 @@ class KafkaDefinitionsTest {
                                     case "LIST" -> ConfigType.SET;
                                     default -> ConfigType.TEXT;
                                 });
-                assertThat(ConfigRisk.between(InheritedConfigs.UNSEEN, key, Map.of(), Map.of()))
+                assertThat(ConfigRisk.between(InheritedConfigs.UNOBSERVED_TOPIC, key, Map.of(), Map.of()))
                         .as(key)
                         .noneMatch(risk -> risk.reason().equals(ConfigRules.UNKNOWN));
             }
@@ -113,7 +113,7 @@ class KafkaDefinitionsTest {
                 String value = String.valueOf(2 + weakest);
                 broker.put(name, new ConfigValue(value, ConfigValue.Source.DEFAULT));
 
-                assertThat(InheritedConfigs.of(new ConfigSet(broker)))
+                assertThat(InheritedConfigs.topicDefaults(new ConfigSet(broker)))
                         .isEqualTo(Map.of(entry.getKey(), converter.apply(value)));
                 assertThat(ConfigRisk.ofBroker(name, Optional.empty(), Optional.of(value)))
                         .as(name)

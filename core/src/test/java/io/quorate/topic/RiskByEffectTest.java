@@ -14,7 +14,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.Approval;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.Rejections;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.policy.PolicyChanges;
 import java.io.IOException;
 import java.util.List;
@@ -39,7 +39,7 @@ class RiskByEffectTest {
                         .topic("a", 1, Map.of())
                         .topic("b", 1, Map.of())
                         .state());
-        var readers = new PlannedSteps.Readers(Map.of(
+        var readers = new PlannedSteps.ReaderWarnings(Map.of(
                 "a", new PlannedSteps.GrowthWarning("; it is read; x stops; y stops", List.of("x stops", "y stops")),
                 "b", new PlannedSteps.GrowthWarning("; it is read by group Kafka Streams application z", List.of())));
 
@@ -243,7 +243,7 @@ class RiskByEffectTest {
     void aStepThatBrokersWouldRejectFailsTheCheck() {
         TopicReport report = TopicValidationTest.report(
                 new Seen().state(), TopicPolicy.named("a").partitions(1));
-        TopicChanges.LeftOut left = new TopicChanges.LeftOut(report.drifts().get(0), Rejections.reason("no"));
+        TopicChanges.LeftOut left = new TopicChanges.LeftOut(report.drifts().get(0), Rejections.rejectionReason("no"));
 
         PlanReport plan = new TopicChanges("here", List.of(), List.of(left)).explain(report);
 
@@ -297,11 +297,11 @@ class RiskByEffectTest {
     void aReleasedTicketHoldsForTheOtherBrokersDefault() throws IOException {
         String ticket = ReleasedFile.of("0d1f6cfe/ticket-topics.json").text();
         String subject = "retention.ms of topic ledger";
-        SortedMap<String, String> facts = new TreeMap<>(StoredJson.facts(ticket));
+        SortedMap<String, String> facts = new TreeMap<>(StoredPlanJson.facts(ticket));
         facts.put(subject, "3240000000 -> 86400000");
 
         assertThat(new Approval()
-                        .fromDefaults(subject, List.of("2592000000", "3240000000"), "86400000")
+                        .addChangeFromMixedDefaults(subject, List.of("2592000000", "3240000000"), "86400000")
                         .differences(facts, ticket))
                 .isEmpty();
     }
@@ -322,7 +322,7 @@ class RiskByEffectTest {
 
         TopicChanges whole = plan(tenDays(mixed), Risk.DATA_LOSS);
         TopicChanges rejected =
-                new TopicChanges(whole.clusterId(), PlannedSteps.partOf(whole.steps(), List.of()), List.of());
+                new TopicChanges(whole.clusterId(), PlannedSteps.partOfTopicPlan(whole.steps(), List.of()), List.of());
         assertThatThrownBy(() -> rejected.requireSameAs(whole.toJson()))
                 .hasMessageContaining("retention.ms of topic a: approved -1 -> 864000000, now not in the plan");
 

@@ -101,7 +101,7 @@ class RiskTableTest {
         TopicReport report = report(row.change());
         DriftRisks risks = new DriftRisks(report.state(), report.drifts());
 
-        assertThat(DriftRisks.inOrder(report.violations().stream()
+        assertThat(DriftRisks.gravestFirst(report.violations().stream()
                         .flatMap(drift -> risks.of(drift).stream())
                         .toList()))
                 .isEqualTo(row.risks());

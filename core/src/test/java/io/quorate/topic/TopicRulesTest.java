@@ -238,14 +238,14 @@ class TopicRulesTest {
             TopicDrift drift = rule.drift("a", "3, found 1");
             TopicDrift conflicting = BrokenRule.withConflicts(drift, List.of("a pattern declares 1"));
 
-            assertThat(BrokenRule.values()).filteredOn(kind -> kind.is(drift)).containsExactly(rule);
+            assertThat(BrokenRule.values()).filteredOn(kind -> kind.matches(drift)).containsExactly(rule);
             assertThat(BrokenRule.values())
-                    .filteredOn(kind -> kind.is(conflicting))
+                    .filteredOn(kind -> kind.matches(conflicting))
                     .containsExactly(rule);
             assertThat(List.of(drift, conflicting))
                     .filteredOn(BrokenRule::hasConflicts)
                     .containsExactly(conflicting);
-            assertThat(rule.is(new TopicDrift.RuleBroken("a", "the rules require racks", "spread them")))
+            assertThat(rule.matches(new TopicDrift.RuleBroken("a", "the rules require racks", "spread them")))
                     .isFalse();
         }
     }

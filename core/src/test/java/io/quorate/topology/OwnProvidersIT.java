@@ -21,7 +21,7 @@ class OwnProvidersIT {
                         .version(release)
                         .nodes(1)
                         .property("config.providers", "own")
-                        .property("config.providers.own.class", SecurityProperties.PROVIDER)
+                        .property("config.providers.own.class", SecurityProperties.DIRECTORY_PROVIDER_CLASS)
                         .start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             ClusterState state = quorate.observe();
@@ -29,7 +29,7 @@ class OwnProvidersIT {
             assertThat(ObservedPredecessor.read(state, state.quorum().orElseThrow(), QuorumKind.DYNAMIC)
                             .nodes()
                             .values())
-                    .flatMap(node -> node.providers(NodeEdits.NONE))
+                    .flatMap(node -> node.configProvidersAfter(NodeEdits.NONE))
                     .containsExactly("own");
         }
     }

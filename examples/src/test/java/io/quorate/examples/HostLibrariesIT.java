@@ -102,7 +102,7 @@ class HostLibrariesIT {
         private Uses() {}
 
         public static void main(String[] args) throws Exception {
-            attempt(() -> JsonTree.parsers().build());
+            attempt(() -> JsonTree.parserFactoryBuilder().build());
             attempt(() -> System.out.print(JsonWriter.lines(DOCUMENT)));
             attempt(() -> monitor(Duration.ofMillis(200), 1));
         }

@@ -30,7 +30,7 @@ final class AssignmentCheck {
                 .anyMatch(dir -> !dir.equals(TargetReplicas.ANY_LOG_DIR));
         ClusterState state = read(
                 quorate,
-                targets.stream().map(AssignmentCheck::name).toList(),
+                targets.stream().map(AssignmentCheck::partitionOf).toList(),
                 hasLogDirs
                         ? Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS)
                         : Set.of(Section.TOPICS, Section.REASSIGNMENTS));
@@ -40,10 +40,10 @@ final class AssignmentCheck {
     static List<Gap> differences(ClusterState state, List<TargetReplicas> targets) {
         List<Gap> gaps = new ArrayList<>(state.reassignments().gaps());
         for (TargetReplicas target : targets) {
-            TopicPartition name = name(target);
+            TopicPartition name = partitionOf(target);
             Optional<Partition> found = Partitions.find(state, name);
             if (found.isEmpty()) {
-                gaps.add(Partitions.absent(state, name));
+                gaps.add(Partitions.explainAbsence(state, name));
             } else if (found.get().isReassigning()) {
                 gaps.add(failure(name, "a reassignment to " + found.get().targetReplicas() + " is in progress"));
             } else if (!found.get().replicas().equals(target.replicas())) {
@@ -77,7 +77,7 @@ final class AssignmentCheck {
                 .observe();
     }
 
-    static TopicPartition name(TargetReplicas target) {
+    static TopicPartition partitionOf(TargetReplicas target) {
         return new TopicPartition(target.topic(), target.partition());
     }
 

@@ -66,7 +66,7 @@ final class Cancellation {
         this.quorate = quorate;
     }
 
-    CancellationResult ofListed(Collection<OngoingReassignment> listed) {
+    CancellationResult cancelListed(Collection<OngoingReassignment> listed) {
         listed.forEach(move -> {
             targets.put(move.partition(), move.target());
             observedMoves.put(move.partition(), move);
@@ -74,8 +74,8 @@ final class Cancellation {
         return run();
     }
 
-    CancellationResult ofTargets(List<TargetReplicas> wanted) {
-        wanted.forEach(target -> targets.put(AssignmentCheck.name(target), target.replicas()));
+    CancellationResult cancelTargets(List<TargetReplicas> wanted) {
+        wanted.forEach(target -> targets.put(AssignmentCheck.partitionOf(target), target.replicas()));
         return run();
     }
 
@@ -114,7 +114,7 @@ final class Cancellation {
             if (!state.reassignments().isComplete()) {
                 retryOrFail(name, state.reassignments().gaps().get(0));
             } else if (found.isEmpty()) {
-                retryOrFail(name, Partitions.absent(state, name));
+                retryOrFail(name, Partitions.explainAbsence(state, name));
             } else if (move.isEmpty()) {
                 resolveEnded(name, found.get().replicas());
             } else {
@@ -155,7 +155,7 @@ final class Cancellation {
         }
         String topic = move.partition().topic();
         Partition partition = Partitions.find(state, move.partition()).orElseThrow();
-        if (InFlightCancellation.mayGoBack(
+        if (InFlightCancellation.mayBeCancelled(
                 state, state.topic(topic).orElseThrow().id(), move)) {
             return Optional.empty();
         }
@@ -221,8 +221,8 @@ final class Cancellation {
         observedMoves.values().stream()
                 .filter(move -> cancelled.contains(move.partition()))
                 .forEach(move -> {
-                    involved.add(ConfigCalls.topic(move.partition().topic()));
-                    move.replicas().forEach(broker -> involved.add(ConfigCalls.broker(broker)));
+                    involved.add(ConfigCalls.topicResource(move.partition().topic()));
+                    move.replicas().forEach(broker -> involved.add(ConfigCalls.brokerResource(broker)));
                 });
         try {
             ThrottleReport all = ThrottleJanitor.of(quorate).observe();

@@ -59,7 +59,7 @@ public record CancellationResult(
     /** {@return the result as JSON, with {@code cancelled}, {@code notInProgress}, {@code failures} and {@code throttles}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("cancelled", JsonParts.partitions(cancelled))
                 .put("notInProgress", JsonParts.partitions(notInProgress))
                 .put("failures", JsonParts.gaps(failures))
@@ -67,7 +67,7 @@ public record CancellationResult(
                         "throttles",
                         JsonParts.observed(
                                 Observed.of(throttles.left(), throttles.gaps()),
-                                left -> JsonParts.each(left, throttle -> JsonObject.of(
+                                left -> JsonParts.array(left, throttle -> JsonObject.of(
                                                 "type",
                                                 throttle.resource().type().name())
                                         .put("name", throttle.resource().name())

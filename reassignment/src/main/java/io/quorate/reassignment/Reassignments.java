@@ -335,7 +335,7 @@ public final class Reassignments {
     public Observed<List<OngoingReassignment>> list() {
         return new AdminCalls(quorate.admin(), quorate.callTimeout())
                 .replicas()
-                .allOngoing()
+                .requestAllReassignments()
                 .get();
     }
 
@@ -360,7 +360,7 @@ public final class Reassignments {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public CancellationResult cancel(Collection<OngoingReassignment> reassignments) {
-        return new Cancellation(quorate).ofListed(reassignments);
+        return new Cancellation(quorate).cancelListed(reassignments);
     }
 
     /**
@@ -374,7 +374,7 @@ public final class Reassignments {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public CancellationResult cancel(PartitionAssignment assignment) {
-        return new Cancellation(quorate).ofTargets(assignment.targets());
+        return new Cancellation(quorate).cancelTargets(assignment.targets());
     }
 
     /**

@@ -120,7 +120,7 @@ class ZooKeeperOutageIT {
                                         .get())),
                         () -> AdminCalls.writeAndRecheck(
                                 () -> deleter.delete("old", old),
-                                () -> Recheck.appliedIf(!deleter.names().get().contains("old"))),
+                                () -> Recheck.appliedIf(!deleter.listNames().get().contains("old"))),
                         () -> {
                             await(() -> held(cluster, 1) >= 6); // each write has timed out, and has a probe
                             pause.undo();
@@ -282,14 +282,14 @@ class ZooKeeperOutageIT {
                 "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret");
         return List.of(
                 ZooKeeperOutageIT::read,
-                calls -> calls.access().quotas().get(),
-                calls -> calls.access().scramUsers().get(),
-                calls -> calls.access().alterScram(user),
+                calls -> calls.access().describeQuotas().get(),
+                calls -> calls.access().describeScramUsers().get(),
+                calls -> calls.access().alterScramCredential(user),
                 calls -> AdminErrors.throwFirst(calls.access().alterQuotas(quota, WriteMode.APPLY)),
                 calls -> AdminErrors.throwFirst(calls.access().createAcls(acls)),
                 calls -> AdminErrors.throwFirst(calls.access().deleteAcls(acls)),
-                calls -> set(calls, ConfigCalls.topic("orders"), "retention.ms"),
-                calls -> set(calls, ConfigCalls.broker(1), "leader.replication.throttled.rate"),
+                calls -> set(calls, ConfigCalls.topicResource("orders"), "retention.ms"),
+                calls -> set(calls, ConfigCalls.brokerResource(1), "leader.replication.throttled.rate"),
                 calls -> AdminErrors.throwFirst(
                         calls.topics().create(List.of(new NewTopic("new", 1, (short) 1)), WriteMode.APPLY)),
                 calls -> AdminErrors.throwFirst(
@@ -298,13 +298,13 @@ class ZooKeeperOutageIT {
     }
 
     private static void read(AdminCalls calls) {
-        calls.configs().describe(ConfigCalls.topic("orders")).get();
+        calls.configs().describe(ConfigCalls.topicResource("orders")).get();
     }
 
     private static void set(AdminCalls calls, ConfigResource resource, String key) {
         AdminErrors.throwFirst(calls.configs()
                 .alter(
-                        Map.of(resource, ConfigCalls.operations(Map.of(key, Optional.of("99999999")))),
+                        Map.of(resource, ConfigCalls.toAlterOperations(Map.of(key, Optional.of("99999999")))),
                         WriteMode.APPLY));
     }
 

@@ -78,7 +78,7 @@ final class Connections implements AutoCloseable {
             awaitHost(source.settings(), hostWait);
             result = call(source.settings(), check);
         } catch (ClusterObservationException e) {
-            String cause = DiagnosedGap.without(e.gap()).cause(); // the refusal has the whole diagnosis
+            String cause = DiagnosedGap.withoutDiagnosis(e.gap()).cause(); // the refusal has the whole diagnosis
             throw new UnreachableException(
                     e.gap().kind() == Gap.Kind.UNREACHABLE && !AdminErrors.isDefinite(e) ? timedOut(cause) : cause, e);
         } catch (KafkaException e) {
@@ -149,7 +149,7 @@ final class Connections implements AutoCloseable {
                 key -> ConfigDumps.without(
                         AdminClientConfig.class,
                         beans,
-                        () -> KafkaClients.admin("startup", Diagnoses.attachTo(adminConfigs(configs)))));
+                        () -> KafkaClients.createAdmin("startup", Diagnoses.attachTo(adminConfigs(configs)))));
     }
 
     /**

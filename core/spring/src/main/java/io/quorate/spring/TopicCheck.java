@@ -226,7 +226,7 @@ final class TopicCheck {
         List<TopicConsent> consents = new ArrayList<>();
         settings.consents().forEach((key, risks) -> {
             List<String> meant = declared.stream()
-                    .filter(topic -> NearestName.uniform(topic).equals(key))
+                    .filter(topic -> NearestName.normalize(topic).equals(key))
                     .toList();
             risks.forEach(risk -> consents.add(new TopicConsent(meant.size() == 1 ? meant.get(0) : key, risk)));
         });

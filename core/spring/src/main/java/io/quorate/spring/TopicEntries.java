@@ -115,7 +115,7 @@ final class TopicEntries {
         }
         written.add(key);
         if (variables.isEmpty()) {
-            aboveVariables.add(key + "/" + NearestName.uniform(property.group(3)));
+            aboveVariables.add(key + "/" + NearestName.normalize(property.group(3)));
         }
     }
 
@@ -157,7 +157,7 @@ final class TopicEntries {
      */
     private List<String> matchingKeys(String uniform, Set<String> beanTopics) {
         Predicate<Object> same =
-                name -> NearestName.uniform(String.valueOf(name)).equals(uniform);
+                name -> NearestName.normalize(String.valueOf(name)).equals(uniform);
         List<String> keys = entries.keySet().stream().filter(written::contains).toList();
         return Stream.of(
                         keys.stream().filter(same).toList(),

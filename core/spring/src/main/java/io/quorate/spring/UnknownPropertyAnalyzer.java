@@ -60,8 +60,8 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                 String before = right + ".";
                 String after = index + 1 < name.getNumberOfElements() ? "." + name.subName(index + 1) : "";
                 return members.keySet().stream()
-                        .filter(member -> NearestName.distance(plain(member), element) <= 1 + element.length() / 4)
-                        .min(Comparator.comparingInt(member -> NearestName.distance(plain(member), element)))
+                        .filter(member -> NearestName.editDistance(plain(member), element) <= 1 + element.length() / 4)
+                        .min(Comparator.comparingInt(member -> NearestName.editDistance(plain(member), element)))
                         .map(member -> "Did you mean " + before + member + after + "?")
                         .orElse("Valid properties under " + right + ": " + String.join(", ", members.keySet()) + ".");
             }

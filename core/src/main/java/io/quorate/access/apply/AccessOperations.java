@@ -80,7 +80,7 @@ public final class AccessOperations {
      */
     public static AccessOperations using(Admin admin, Duration callTimeout, Time time) {
         return new AccessOperations(
-                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
                 time,
                 Caller.unknown(),
                 Set.of());
@@ -120,7 +120,7 @@ public final class AccessOperations {
         if (filter.isUnknown()) {
             throw new IllegalArgumentException("The filter has an UNKNOWN part: " + filter);
         }
-        return RequiredReads.orThrow("ACLs", () -> calls.access().acls(filter).get().stream()
+        return RequiredReads.orThrow("ACLs", () -> calls.access().describeAcls(filter).get().stream()
                 .sorted(Comparator.comparing(AclText::of))
                 .toList());
     }

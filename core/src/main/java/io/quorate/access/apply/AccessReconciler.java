@@ -94,7 +94,7 @@ public final class AccessReconciler {
 
     private AccessReconciler(Admin admin, Duration callTimeout, Time time, Caller caller) {
         this.admin = Objects.requireNonNull(admin, "admin");
-        this.callTimeout = Durations.positive("callTimeout", callTimeout);
+        this.callTimeout = Durations.requirePositive("callTimeout", callTimeout);
         this.time = Objects.requireNonNull(time, "time");
         this.caller = Objects.requireNonNull(caller, "caller");
     }
@@ -146,7 +146,7 @@ public final class AccessReconciler {
         return new AccessState(
                 cluster.clusterId(),
                 access,
-                FirstAcls.mayBeOpen(cluster) ? WithoutAcls.PERHAPS_ALLOWED : WithoutAcls.DENIED);
+                FirstAcls.mayBeOpenWithoutAcls(cluster) ? WithoutAcls.PERHAPS_ALLOWED : WithoutAcls.DENIED);
     }
 
     /**

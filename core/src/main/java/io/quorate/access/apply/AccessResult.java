@@ -7,7 +7,7 @@ import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.JsonParts;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -76,13 +76,13 @@ public record AccessResult(
                                 AccessStepResult::describe));
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()
-                .filter(left -> !left.reason().equals(left.drift().remedy()) && !DriftText.isAboutMode(left.reason()))
+                .filter(left -> !left.reason().equals(left.drift().remedy()) && !DriftText.isModeRequiredReason(left.reason()))
                 .map(left -> "\nNot changed for " + left.drift().subject() + ": "
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());
         Stream<Stream<String>> reasons = Stream.of(
                 results.stream().map(AccessStepResult::detail),
-                Obstacles.decisiveOfTyped(changes.leftOut().stream().map(AccessChanges.LeftOut::reason)),
+                RefusalCause.decisiveTypedReasons(changes.leftOut().stream().map(AccessChanges.LeftOut::reason)),
                 after.violations().stream().map(AccessDrift::describe));
         return Reasons.from(done + held + "\n" + after.describe(), reasons.flatMap(some -> some));
     }
@@ -90,7 +90,7 @@ public record AccessResult(
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put(
                         "report",
                         JsonWriter.embedded(

@@ -74,7 +74,7 @@ final class AccessRun {
         if (states.isApplied(step)) {
             return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, ""));
         }
-        return states.otherValue(step)
+        return states.valueIfChangedSincePlanning(step)
                 .map(value -> stale(
                         step,
                         Reasons.typed(

@@ -43,7 +43,7 @@ final class AccessWrites {
             StepStates states = new StepStates(SeenAccess.observe(calls.admin(), calls.callTimeout()));
             return step -> states.gap(step).isPresent()
                     ? Recheck.UNKNOWN
-                    : Recheck.of(states.isApplied(step), states.otherValue(step).isEmpty());
+                    : Recheck.fromAppliedOrUnchanged(states.isApplied(step), states.valueIfChangedSincePlanning(step).isEmpty());
         });
         List<AccessStepResult> results = new ArrayList<>();
         for (AccessStep step : steps) {
@@ -66,8 +66,8 @@ final class AccessWrites {
                 .forEach((step, error) -> notes.put(
                         step,
                         AdminErrors.isRejection(error)
-                                ? new Decision(Status.FAILED, Rejections.reason(AdminErrors.reason(error)))
-                                : new Decision(Status.PLANNED, Rejections.unvalidated(AdminErrors.reason(error)))));
+                                ? new Decision(Status.FAILED, Rejections.rejectionReason(AdminErrors.reason(error)))
+                                : new Decision(Status.PLANNED, Rejections.unvalidatedNote(AdminErrors.reason(error)))));
         return notes;
     }
 
@@ -83,12 +83,12 @@ final class AccessWrites {
         List<CreateAcl> created = only(CreateAcl.class, steps);
         List<RemoveAcl> removed = only(RemoveAcl.class, steps);
         Map<AccessStep, KafkaException> failures = new HashMap<>();
-        failures.putAll(AdminCalls.byKey(
+        failures.putAll(AdminCalls.failuresByStep(
                 created,
                 CreateAcl::acl,
                 calls.access().createAcls(created.stream().map(CreateAcl::acl).toList())));
         failures.putAll(alter(only(ChangeLimit.class, steps), WriteMode.APPLY));
-        failures.putAll(AdminCalls.byKey(
+        failures.putAll(AdminCalls.failuresByStep(
                 removed,
                 RemoveAcl::acl,
                 calls.access().deleteAcls(removed.stream().map(RemoveAcl::acl).toList())));
@@ -106,7 +106,7 @@ final class AccessWrites {
         var changes = steps.stream()
                 .collect(Collectors.groupingBy(
                         entity, Collectors.mapping(AccessWrites::operation, Collectors.toList())));
-        return AdminCalls.byKey(steps, entity, calls.access().alterQuotas(changes, mode));
+        return AdminCalls.failuresByStep(steps, entity, calls.access().alterQuotas(changes, mode));
     }
 
     @SuppressWarnings("NullAway") // null removes the limit

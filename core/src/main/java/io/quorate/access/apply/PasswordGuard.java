@@ -28,7 +28,7 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
             return Optional.of("brokers log in with it, and could not reconnect to each other until their"
                     + " sasl.jaas.config has the new one; consent to AVAILABILITY");
         }
-        return mayBeOfBrokers(holders, brokersMayUse);
+        return objectionIfBrokersMayUseIt(holders, brokersMayUse);
     }
 
     /** Why a password must not be deleted, whatever the consent. */
@@ -47,7 +47,7 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         // A caller without a password logs in some other way, or is misspelt.
         return users.contains(name.get())
                 ? Optional.empty()
-                : NearestName.of(name.get(), List.of(user))
+                : NearestName.find(name.get(), List.of(user))
                         .map(meant -> "the caller " + name.get() + " is not a SCRAM user, and may be a misspelling of "
                                 + meant);
     }
@@ -56,7 +56,7 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
      * Objects if brokers may use the mechanism and their users are not known. The named broker users count as known only if each has a
      * password of the mechanism, because a misspelled name would protect nobody.
      */
-    Optional<String> mayBeOfBrokers(Set<String> holders, BooleanSupplier brokersMayUse) {
+    Optional<String> objectionIfBrokersMayUseIt(Set<String> holders, BooleanSupplier brokersMayUse) {
         if ((!brokerUsers.isEmpty() && holders.containsAll(brokerUsers)) || !brokersMayUse.getAsBoolean()) {
             return Optional.empty();
         }

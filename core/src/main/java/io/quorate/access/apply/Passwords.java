@@ -55,7 +55,7 @@ final class Passwords {
 
     SortedMap<String, List<ScramCredentialInfo>> users() {
         SortedMap<String, List<ScramCredentialInfo>> users = new TreeMap<>();
-        calls.access().scramUsers().get().forEach((name, user) -> users.put(name, List.copyOf(user.credentialInfos())));
+        calls.access().describeScramUsers().get().forEach((name, user) -> users.put(name, List.copyOf(user.credentialInfos())));
         return users;
     }
 
@@ -101,7 +101,7 @@ final class Passwords {
                 new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, iterations), password);
         try {
             // No read shows which password is stored, and repeating the write is harmless.
-            AdminCalls.writeAndRecheck(() -> calls.access().alterScram(upsertion), () -> Recheck.NOT_APPLIED);
+            AdminCalls.writeAndRecheck(() -> calls.access().alterScramCredential(upsertion), () -> Recheck.NOT_APPLIED);
         } catch (KafkaException e) {
             return WriteOutcome.failed("set " + subject, e);
         }
@@ -129,19 +129,19 @@ final class Passwords {
                     what,
                     Reasons.typed(
                             "it does not exist"
-                                    + NearestName.of(user, holders)
+                                    + NearestName.find(user, holders)
                                             .map(meant -> "; did you mean " + meant + "?")
                                             .orElse(""),
                             ResourceNotFoundException::new));
         }
         Optional<String> objection = guard.againstDeleting(user, users.keySet())
-                .or(() -> consent ? Optional.empty() : guard.mayBeOfBrokers(holders, () -> brokersMayUse(mechanism)));
+                .or(() -> consent ? Optional.empty() : guard.objectionIfBrokersMayUseIt(holders, () -> brokersMayUse(mechanism)));
         if (objection.isPresent()) {
             return WriteOutcome.refused(what, objection.get());
         }
         try {
             AdminCalls.writeAndRecheck(
-                    () -> calls.access().alterScram(new UserScramCredentialDeletion(user, mechanism)),
+                    () -> calls.access().alterScramCredential(new UserScramCredentialDeletion(user, mechanism)),
                     () -> Recheck.appliedIf(!iterationsByUser(users(), mechanism).containsKey(user)));
         } catch (KafkaException e) {
             return WriteOutcome.failed(what, e);
@@ -194,8 +194,8 @@ final class Passwords {
                     .map(Node::id)
                     .toList();
             calls.configs()
-                    .describe(brokers, ConfigCalls::broker, (nodeId, config) -> config)
-                    .collect(String::valueOf, (nodeId, config) -> Stream.of(
+                    .describe(brokers, ConfigCalls::brokerResource, (nodeId, config) -> config)
+                    .forEachValueCollectingGaps(String::valueOf, (nodeId, config) -> Stream.of(
                                     "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
                             .flatMap(key -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).stream())
                             .forEach(used::add));

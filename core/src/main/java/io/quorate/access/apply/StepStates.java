@@ -41,7 +41,7 @@ final class StepStates {
     }
 
     /** The value of a limit, if it is not the one that the step was planned from. */
-    Optional<String> otherValue(AccessStep step) {
+    Optional<String> valueIfChangedSincePlanning(AccessStep step) {
         return step instanceof ChangeLimit change && !limit(change).equals(change.from())
                 ? Optional.of(limit(change).map(String::valueOf).orElse("not set"))
                 : Optional.empty();

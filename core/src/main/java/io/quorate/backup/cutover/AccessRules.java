@@ -26,7 +26,7 @@ final class AccessRules {
     }
 
     CutoverItem aclsEqual() {
-        Findings findings = new Findings(CutoverRule.ACLS_EQUAL);
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.ACLS_EQUAL);
         Optional<Set<AclBinding>> source = aclsOrReportGaps("source", cutover.source(), findings);
         Optional<Set<AclBinding>> target = aclsOrReportGaps("target", cutover.target(), findings);
         int compared = 0;
@@ -35,17 +35,17 @@ final class AccessRules {
             Set<String> there = texts(target.get());
             compared = expected.size();
             missing(expected, there)
-                    .forEach(acl -> findings.wrong(acl, "only at the source", "Create it at the target"));
+                    .forEach(acl -> findings.addViolation(acl, "only at the source", "Create it at the target"));
             missing(there, expected)
-                    .forEach(acl -> findings.wrong(
+                    .forEach(acl -> findings.addViolation(
                             acl, "only at the target", "Delete it, or exclude its principal with principalsLeftOut"));
         }
-        return findings.item(Text.count(compared, "ACL"), cutover.settings().accepted());
+        return findings.toItem(Text.count(compared, "ACL"), cutover.settings().accepted());
     }
 
-    private static Optional<Set<AclBinding>> aclsOrReportGaps(String side, SeenCluster cluster, Findings findings) {
+    private static Optional<Set<AclBinding>> aclsOrReportGaps(String side, SeenCluster cluster, CutoverRuleFindings findings) {
         if (!cluster.acls().isComplete()) {
-            findings.unread("ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);
+            findings.addUnverified("ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);
         }
         return cluster.acls().value();
     }
@@ -87,9 +87,9 @@ final class AccessRules {
     }
 
     CutoverItem quotasEqual() {
-        Findings findings = new Findings(CutoverRule.QUOTAS_EQUAL);
-        var source = findings.read("quotas of the source", cutover.source().quotas());
-        var target = findings.read("quotas of the target", cutover.target().quotas());
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.QUOTAS_EQUAL);
+        var source = findings.valueOrReportGaps("quotas of the source", cutover.source().quotas());
+        var target = findings.valueOrReportGaps("quotas of the target", cutover.target().quotas());
         int compared = 0;
         if (source.isPresent() && target.isPresent()) {
             Map<String, String> expected = texts(source.get());
@@ -101,14 +101,14 @@ final class AccessRules {
                 String here = expected.getOrDefault(entity, "none");
                 String other = there.getOrDefault(entity, "none");
                 if (!here.equals(other)) {
-                    findings.wrong(
+                    findings.addViolation(
                             "quota of " + entity,
                             here + " at the source and " + other + " at the target",
                             "Alter the quota at the target");
                 }
             }
         }
-        return findings.item(
+        return findings.toItem(
                 "quotas of " + Text.count(compared, "entity", "entities"),
                 cutover.settings().accepted());
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class CommitRule {
     private final Cutover cutover;
-    private final Findings findings = new Findings(CutoverRule.COMMITS_NOT_AHEAD);
+    private final CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.COMMITS_NOT_AHEAD);
     private Duration longestRepeat = Duration.ZERO;
 
     CommitRule(Cutover cutover) {
@@ -26,7 +26,7 @@ final class CommitRule {
     }
 
     CutoverItem judge() {
-        cutover.readGroups(findings);
+        cutover.reportUnreadGroups(findings);
         int compared = 0;
         // An application loads the changelogs that the target has, whether or not this check selects them.
         var streams = new StreamsApplications(
@@ -44,11 +44,11 @@ final class CommitRule {
                     cutover.mirrored(one.getKey())
                             .ifPresentOrElse(
                                     log -> new Commit(subject, log, one.getValue(), targetOffset.get(), changelogs).judge(),
-                                    () -> findings.unread(subject, "its log could not be read in both clusters"));
+                                    () -> findings.addUnverified(subject, "its log could not be read in both clusters"));
                 }
             }
         }
-        return findings.item(
+        return findings.toItem(
                 Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longestRepeat)
                         + " of records will be reprocessed",
                 cutover.settings().accepted());
@@ -104,7 +104,7 @@ final class CommitRule {
                 return;
             }
             List<RecordStamp> skipped =
-                    log.target.isCompleteFrom(targetOffset) ? log.missing(unconsumed, log.target.from(targetOffset)) : List.of();
+                    log.target.isCompleteFrom(targetOffset) ? log.missingOriginals(unconsumed, log.target.from(targetOffset)) : List.of();
             long lagAtSource =
                     log.source.log().end() - Math.max(sourceOffset, log.source.log().start());
             long lagAtTarget = Math.max(0, log.target.log().end() - targetOffset);
@@ -130,7 +130,7 @@ final class CommitRule {
             List<Gap> gaps = cluster.records().isComplete()
                     ? List.of(new Gap("record at offset " + commit, Gap.Kind.NOT_ASKED, "it was not read"))
                     : cluster.records().gaps().subList(0, 1);
-            findings.unread(subject, Gaps.describe(gaps), "Give the observer of each cluster a consumer");
+            findings.addUnverified(subject, Gaps.describe(gaps), "Give the observer of each cluster a consumer");
             return false;
         }
 
@@ -177,12 +177,12 @@ final class CommitRule {
                     + " at the target, but " + skipped.get(0).describe() + " at the source is unread" + counts;
             String consume = "Let the group read these records at the source";
             if (targetOffset <= log.target.log().start() && skipped.stream().allMatch(log::isExpired)) {
-                findings.undecided(
+                findings.addUndecided(
                         log.topic, subject, seen + "; that record has expired", consume + ", or use acceptUnknown");
             } else if (log.target.isCompleteFrom(0) && !skipped.stream().allMatch(log::isCopied)) {
-                findings.wrong(subject, seen, consume + ", or mirror them: the copy lacks some");
+                findings.addViolation(subject, seen, consume + ", or mirror them: the copy lacks some");
             } else {
-                findings.wrong(
+                findings.addViolation(
                         subject,
                         seen,
                         resetRemedy().orElse(
@@ -216,7 +216,7 @@ final class CommitRule {
                         .abs();
                 Duration budget = cutover.settings().repeatBudget();
                 if (repeated.compareTo(budget) > 0) {
-                    findings.wrong(
+                    findings.addViolation(
                             subject,
                             "would reprocess " + Text.duration(repeated) + " of records, from "
                                     + from.get().timestamp() + "; the budget is " + Text.duration(budget),
@@ -232,7 +232,7 @@ final class CommitRule {
          * only its owner knows whether the application's updates are idempotent.
          */
         private void reportRepeatsIntoState() {
-            findings.undecided(
+            findings.addUndecided(
                     log.topic,
                     subject,
                     "resumes at offset " + targetOffset
@@ -245,7 +245,7 @@ final class CommitRule {
 
         private void reportUndecided(String why) {
             boolean undated = Stream.concat(nextAtSource.stream(), nextAtTarget.stream()).anyMatch(record -> !record.hasTimestamp());
-            findings.undecided(
+            findings.addUndecided(
                     log.topic,
                     subject,
                     why

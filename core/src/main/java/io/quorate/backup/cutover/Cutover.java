@@ -49,7 +49,7 @@ final class Cutover {
         Map<TopicPartition, LogSample> copied = LogSample.of(target);
         LogSample.of(source).forEach((partition, original) -> {
             @Nullable LogSample copy = copied.get(copyOf(partition));
-            if (copy != null && moves(partition)) {
+            if (copy != null && isMigrated(partition)) {
                 mirrored.put(partition, new MirroredLog(this, partition, original, copy));
             }
         });
@@ -91,7 +91,7 @@ final class Cutover {
         return commits;
     }
 
-    boolean moves(TopicPartition partition) {
+    boolean isMigrated(TopicPartition partition) {
         return settings.topics().test(partition.topic())
                 && source.state()
                         .topic(partition.topic())
@@ -133,7 +133,7 @@ final class Cutover {
     private Map<TopicPartition, Long> commits(ConsumerGroup group) {
         Map<TopicPartition, Long> found = new TreeMap<>(ByPartition.ORDER);
         group.partitions().orElse(Map.of()).forEach((partition, seen) -> {
-            if (moves(partition)) {
+            if (isMigrated(partition)) {
                 seen.commit().ifPresent(commit -> found.put(partition, commit.offset()));
             }
         });
@@ -182,16 +182,16 @@ final class Cutover {
     }
 
     /** Adds findings if the source's topics could not be read completely, or if none is selected. Returns whether any topic is selected. */
-    boolean hasTopics(Findings findings) {
-        findings.read("topics of the source", source.state().topics());
+    boolean checkSourceTopics(CutoverRuleFindings findings) {
+        findings.valueOrReportGaps("topics of the source", source.state().topics());
         if (mayHideTopicsThatMove()) {
             source.state()
                     .topicVisibility()
                     .gap()
-                    .ifPresent(gap -> findings.unread("topics of the source", gap.cause()));
+                    .ifPresent(gap -> findings.addUnverified("topics of the source", gap.cause()));
         }
         if (source.state().topics().value().isPresent() && topics().isEmpty()) {
-            findings.unread(
+            findings.addUnverified(
                     "topics of the source",
                     "no topic is selected",
                     "Check the topic filter, and that the principal may describe the topics");
@@ -200,16 +200,16 @@ final class Cutover {
     }
 
     /** Adds a finding for each cluster whose groups, and each selected group whose committed offsets, could not be read completely. */
-    void readGroups(Findings findings) {
-        readGroups("source", source, findings);
-        readGroups("target", target, findings);
+    void reportUnreadGroups(CutoverRuleFindings findings) {
+        reportUnreadGroups("source", source, findings);
+        reportUnreadGroups("target", target, findings);
     }
 
-    private void readGroups(String side, SeenCluster cluster, Findings findings) {
-        findings.read("groups of the " + side, cluster.groups())
+    private void reportUnreadGroups(String side, SeenCluster cluster, CutoverRuleFindings findings) {
+        findings.valueOrReportGaps("groups of the " + side, cluster.groups())
                 .ifPresent(all -> new TreeMap<>(all).forEach((id, group) -> {
                     if (settings.groups().test(id)) {
-                        findings.read("commits of group " + id + " at the " + side, group.partitions());
+                        findings.valueOrReportGaps("commits of group " + id + " at the " + side, group.partitions());
                     }
                 }));
     }

@@ -88,9 +88,9 @@ public final class CutoverCheck {
         }
         Cutover cutover = new Cutover(source, target, settings);
         LogRules logs = new LogRules(cutover);
-        TopicItems topics = new TopicItems(cutover);
+        TopicCutoverRules topics = new TopicCutoverRules(cutover);
         AccessRules access = new AccessRules(cutover);
-        GroupRules groups = new GroupRules(cutover);
+        GroupCutoverRules groups = new GroupCutoverRules(cutover);
         Instant first = source.state().observedAt();
         Instant second = target.state().observedAt();
         return new CutoverReport(
@@ -186,7 +186,7 @@ public final class CutoverCheck {
          */
         public Builder requiredHistory(Predicate<String> which, Duration age) {
             Objects.requireNonNull(which, "which");
-            Optional<Duration> required = Optional.of(Durations.positive("requiredHistory", age));
+            Optional<Duration> required = Optional.of(Durations.requirePositive("requiredHistory", age));
             Function<String, Optional<Duration>> others = history;
             this.history = name -> which.test(name) ? required : others.apply(name);
             return this;
@@ -211,7 +211,7 @@ public final class CutoverCheck {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder stableFor(Duration least) {
-            this.stableFor = Durations.positive("stableFor", least);
+            this.stableFor = Durations.requirePositive("stableFor", least);
             return this;
         }
 
@@ -225,7 +225,7 @@ public final class CutoverCheck {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder repeatBudget(Duration most) {
-            this.repeatBudget = Durations.positive("repeatBudget", most);
+            this.repeatBudget = Durations.requirePositive("repeatBudget", most);
             return this;
         }
 
@@ -237,7 +237,7 @@ public final class CutoverCheck {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder rollbackAge(Duration most) {
-            this.rollbackAge = Durations.positive("rollbackAge", most);
+            this.rollbackAge = Durations.requirePositive("rollbackAge", most);
             return this;
         }
 

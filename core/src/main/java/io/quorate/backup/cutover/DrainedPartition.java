@@ -21,9 +21,9 @@ final class DrainedPartition {
     private final MirroredLog log;
     private final SeenLog source;
     private final SeenLog target;
-    private final Findings findings;
+    private final CutoverRuleFindings findings;
 
-    DrainedPartition(Cutover cutover, TopicPartition partition, MirroredLog log, Findings findings) {
+    DrainedPartition(Cutover cutover, TopicPartition partition, MirroredLog log, CutoverRuleFindings findings) {
         this.cutover = cutover;
         this.partition = partition;
         this.log = log;
@@ -52,7 +52,7 @@ final class DrainedPartition {
                 && target.start() == 0
                 && target.end() < log.source.length()
                 && cutover.settings().history().apply(partition.topic()).isEmpty()) {
-            findings.wrong(
+            findings.addViolation(
                     partition.toString(),
                     Text.count(target.end(), "record") + " at the target, " + log.source.length() + " at the source",
                     "If the topic has transactions, list it in transactionalTopics. Otherwise records were lost. "
@@ -85,7 +85,7 @@ final class DrainedPartition {
      */
     private boolean checkLastRecords() {
         if (source.last().value().isEmpty() || target.last().value().isEmpty()) {
-            findings.unread(
+            findings.addUnverified(
                     "last record of " + partition,
                     Gaps.describe((source.last().value().isEmpty() ? source : target)
                             .last()
@@ -97,7 +97,7 @@ final class DrainedPartition {
             return false;
         }
         if (target.end() == 0) {
-            findings.wrong(
+            findings.addViolation(
                     partition.toString(),
                     "the target partition is empty, but the source ends at offset " + source.end(),
                     "Let MirrorMaker catch up");
@@ -111,7 +111,7 @@ final class DrainedPartition {
             return true;
         }
         if (target.lastRecord().filter(copy -> log.same(last, copy)).isEmpty()) {
-            findings.wrong(
+            findings.addViolation(
                     partition.toString(),
                     "its last record at the source is " + last.describe() + ", at the target "
                             + target.lastRecord().map(RecordStamp::describe).orElse("there is none"),
@@ -135,7 +135,7 @@ final class DrainedPartition {
      * records that precede the copy's first record, by offset at the source or by timestamp.
      */
     private List<RecordStamp> suspectedLosses() {
-        List<RecordStamp> unseen = log.missing(
+        List<RecordStamp> unseen = log.missingOriginals(
                 log.source.all().stream()
                         .filter(record -> !log.isExpired(record))
                         .toList(),
@@ -183,7 +183,7 @@ final class DrainedPartition {
                     + (log.source.skipsOffsets()
                             ? "Check that the consumers have MirrorMaker's isolation.level. "
                             : "");
-            findings.wrong(partition.toString(), seen, first + MIRROR_AGAIN);
+            findings.addViolation(partition.toString(), seen, first + MIRROR_AGAIN);
         }
     }
 
@@ -198,7 +198,7 @@ final class DrainedPartition {
     }
 
     private void reportUndecided(String why, String remedy) {
-        findings.undecided(partition.topic(), partition.toString(), why, remedy);
+        findings.addUndecided(partition.topic(), partition.toString(), why, remedy);
     }
 
     /** Whether the copy reaches back to the oldest record that it needs. One proof suffices, because a mirror copies in order. */

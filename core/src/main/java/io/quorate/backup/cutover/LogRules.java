@@ -15,47 +15,47 @@ final class LogRules {
     }
 
     CutoverItem producersStopped() {
-        Findings findings = new Findings(CutoverRule.PRODUCERS_STOPPED);
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.PRODUCERS_STOPPED);
         SeenLogs logs = cutover.source().logs();
         var asked = cutover.settings().stableFor();
         if (logs.between().compareTo(asked) < 0) {
-            findings.unread(
+            findings.addUnverified(
                     "end offsets of the source",
                     "sampled only " + Text.duration(logs.between()) + " apart, which is too short",
                     "Sample them at least " + Text.duration(asked) + " apart");
         }
-        if (cutover.hasTopics(findings)) {
-            findings.read("logs of the source", logs.partitions());
+        if (cutover.checkSourceTopics(findings)) {
+            findings.valueOrReportGaps("logs of the source", logs.partitions());
         }
         for (TopicPartition partition : cutover.partitions()) {
             Optional<SeenLog> log = cutover.sourceLog(partition);
             if (log.isEmpty()) {
-                findings.unread(partition.toString(), "its log could not be read at the source");
+                findings.addUnverified(partition.toString(), "its log could not be read at the source");
             } else if (log.get().firstEnd() != log.get().end()) {
-                findings.wrong(
+                findings.addViolation(
                         partition.toString(),
                         "its end offset moved from " + log.get().firstEnd() + " to "
                                 + log.get().end() + " within " + Text.duration(logs.between()),
                         "Stop its producers, or revoke their WRITE ACL");
             }
         }
-        return findings.item(
+        return findings.toItem(
                 "the end offsets of " + Text.count(cutover.partitions().size(), "partition") + " were stable for "
                         + Text.duration(logs.between()),
                 cutover.settings().accepted());
     }
 
     CutoverItem drained() {
-        Findings findings = new Findings(CutoverRule.DRAINED);
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.DRAINED);
         int counted = 0;
-        if (cutover.hasTopics(findings)) {
-            findings.read("logs of the source", cutover.source().logs().partitions());
-            findings.read("logs of the target", cutover.target().logs().partitions());
+        if (cutover.checkSourceTopics(findings)) {
+            findings.valueOrReportGaps("logs of the source", cutover.source().logs().partitions());
+            findings.valueOrReportGaps("logs of the target", cutover.target().logs().partitions());
         }
         for (TopicPartition partition : cutover.partitions()) {
             Optional<MirroredLog> log = cutover.mirrored(partition);
             if (log.isEmpty()) {
-                findings.unread(
+                findings.addUnverified(
                         partition.toString(),
                         "its log could not be read at the "
                                 + (cutover.sourceLog(partition).isEmpty() ? "source" : "target"));
@@ -71,7 +71,7 @@ final class LogRules {
                         .map(age -> Text.duration(age) + " of " + topic.name())
                         .stream())
                 .toList();
-        return findings.item(
+        return findings.toItem(
                 "last records match in " + Text.count(cutover.partitions().size(), "partition")
                         + ", and no copy was cut too short; record counts were also compared in " + counted
                         + (shortened.isEmpty() ? "" : "; required history: " + Text.list(shortened)),

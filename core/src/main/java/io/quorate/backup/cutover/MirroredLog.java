@@ -134,7 +134,7 @@ final class MirroredLog {
      * Returns the wanted originals that have no match among the candidates, except those that compaction may have removed. Each candidate
      * matches only one original.
      */
-    List<RecordStamp> missing(List<RecordStamp> wanted, List<RecordStamp> candidates) {
+    List<RecordStamp> missingOriginals(List<RecordStamp> wanted, List<RecordStamp> candidates) {
         Map<Identity, Integer> left = new HashMap<>();
         candidates.forEach(copy -> left.merge(identity(copy), 1, Integer::sum));
         List<RecordStamp> missing = new ArrayList<>();

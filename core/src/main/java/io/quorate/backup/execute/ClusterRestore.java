@@ -253,7 +253,7 @@ public final class ClusterRestore {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 

@@ -6,7 +6,7 @@ import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.JsonParts;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -82,9 +82,9 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("plan", JsonWriter.embedded(plan.toJson()))
-                .put("steps", JsonParts.each(steps, step -> JsonParts.result(step.isSuccess(), step.describe())
+                .put("steps", JsonParts.array(steps, step -> JsonParts.beginResult(step.isSuccess(), step.describe())
                         .put("subject", step.step().subject())))
                 .put("outdated", outdated));
     }
@@ -102,7 +102,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         return Stream.of(
                         outdated.stream().map(reason -> Reasons.typed(reason, OutdatedPlanException::new)),
                         steps.stream().map(StepResult::describe),
-                        Obstacles.decisiveOfTyped(
+                        RefusalCause.decisiveTypedReasons(
                                 plan.steps(RestoreStep.Outcome.REFUSED).stream().map(RestoreStep::detail)))
                 .flatMap(some -> some);
     }

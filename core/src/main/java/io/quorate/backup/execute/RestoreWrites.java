@@ -56,7 +56,7 @@ final class RestoreWrites {
     }
 
     private Map<CreateTopic, KafkaException> createTopics(List<CreateTopic> steps, WriteMode mode) {
-        return AdminCalls.byKey(
+        return AdminCalls.failuresByStep(
                 steps,
                 CreateTopic::topic,
                 calls.topics()
@@ -76,7 +76,7 @@ final class RestoreWrites {
     private Map<AddPartitions, KafkaException> addPartitions(List<AddPartitions> steps, WriteMode mode) {
         Map<String, NewPartitions> wanted = new HashMap<>();
         steps.forEach(step -> wanted.put(step.topic(), NewPartitions.increaseTo(step.to())));
-        return AdminCalls.byKey(steps, AddPartitions::topic, calls.topics().addPartitions(wanted, mode));
+        return AdminCalls.failuresByStep(steps, AddPartitions::topic, calls.topics().addPartitions(wanted, mode));
     }
 
     private Map<SetConfigs, KafkaException> alterConfigs(List<SetConfigs> steps, WriteMode mode) {
@@ -88,7 +88,7 @@ final class RestoreWrites {
                     .toList();
             wanted.put(resource(step), sets);
         }
-        return AdminCalls.byKey(steps, RestoreWrites::resource, calls.configs().alter(wanted, mode));
+        return AdminCalls.failuresByStep(steps, RestoreWrites::resource, calls.configs().alter(wanted, mode));
     }
 
     private static ConfigResource resource(SetConfigs step) {
@@ -102,7 +102,7 @@ final class RestoreWrites {
                 step.quota().limits().entrySet().stream()
                         .map(limit -> new ClientQuotaAlteration.Op(limit.getKey(), limit.getValue()))
                         .toList()));
-        return AdminCalls.byKey(steps, RestoreWrites::entity, calls.access().alterQuotas(wanted, mode));
+        return AdminCalls.failuresByStep(steps, RestoreWrites::entity, calls.access().alterQuotas(wanted, mode));
     }
 
     private static ClientQuotaEntity entity(SetQuota step) {
@@ -111,7 +111,7 @@ final class RestoreWrites {
 
     private Map<CreateAcl, KafkaException> createAcls(List<CreateAcl> steps) {
         List<AclBinding> wanted = steps.stream().map(CreateAcl::acl).toList();
-        return AdminCalls.byKey(steps, CreateAcl::acl, calls.access().createAcls(wanted));
+        return AdminCalls.failuresByStep(steps, CreateAcl::acl, calls.access().createAcls(wanted));
     }
 
     /** Kafka accepts or rejects each partition separately, so a step succeeds only if all its partitions do. */
@@ -135,6 +135,6 @@ final class RestoreWrites {
             }
         }
         failures.putAll(calls.groups().commit(commits));
-        return AdminCalls.byKey(steps, CommitOffsets::group, failures);
+        return AdminCalls.failuresByStep(steps, CommitOffsets::group, failures);
     }
 }

@@ -11,7 +11,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroups;
-import io.quorate.internal.Background;
+import io.quorate.internal.BackgroundRead;
 import io.quorate.internal.Durations;
 import io.quorate.internal.Tiering;
 import io.quorate.internal.admin.AdminCalls;
@@ -98,20 +98,20 @@ public final class ClusterExport {
      */
     public ClusterBackup observe() {
         // Admin has one request in flight to each broker. These use the connections that the observer leaves idle.
-        Supplier<AccessBackup> access = SeenAccess.ask(calls);
+        Supplier<AccessBackup> access = SeenAccess.startReading(calls);
         DynamicConfigs configs = new DynamicConfigs(calls);
 
-        try (var listing = new Background<>(
+        try (var listing = new BackgroundRead<>(
                 "groups",
                 ConsumerGroups.builder(calls.admin()).callTimeout(callTimeout).build()::list)) {
-            ClusterState state = EndedReassignments.resolve(observer().build().observe(), calls, time);
+            ClusterState state = StaleReplicaLists.resolve(observer().build().observe(), calls, time);
             ClusterBackup backup = backup(
                     state,
                     access,
                     configs,
                     () -> ListedCommits.read(calls, state, listing.get()),
                     groups -> withRecordTimes(state, groups));
-            return DeletedTopics.resolve(backup, () -> calls.topics().names().observed("topics"));
+            return DeletedTopics.resolve(backup, () -> calls.topics().listNames().observed("topics"));
         }
     }
 
@@ -125,8 +125,8 @@ public final class ClusterExport {
         var windows = new RecordWindows(calls, mayHaveMarkers ? records : null, time);
         return recordTimes.isZero()
                 ? groups
-                : new CommittedRecords(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
-                        .in(
+                : new CommitEnricher(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
+                        .addRangesAndTimes(
                                 groups,
                                 ids -> observeGroupsIntoBackup(state, ids::contains).groups().orElse(Map.of()));
     }
@@ -140,7 +140,7 @@ public final class ClusterExport {
     record Seen(ClusterState state, ClusterBackup backup) {}
 
     /** Observes the target of a restore for {@link RestoreObserver}. */
-    Seen read(Set<String> effectiveTopicConfigs, Set<String> wantedTopics) {
+    Seen observeRestoreTarget(Set<String> effectiveTopicConfigs, Set<String> wantedTopics) {
         ClusterObserver.Builder observer = observer().topicConfigKeys(effectiveTopicConfigs);
         ClusterState state = observer.build().observe();
         if (state.topicVisibility().gap().isEmpty()) {
@@ -176,7 +176,7 @@ public final class ClusterExport {
     }
 
     private ClusterBackup backup(ClusterState state) {
-        return backup(state, SeenAccess.ask(calls), new DynamicConfigs(calls), Optional::empty, groups -> groups);
+        return backup(state, SeenAccess.startReading(calls), new DynamicConfigs(calls), Optional::empty, groups -> groups);
     }
 
     private ClusterBackup backup(
@@ -228,7 +228,7 @@ public final class ClusterExport {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 

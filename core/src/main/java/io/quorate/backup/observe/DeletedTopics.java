@@ -61,6 +61,6 @@ final class DeletedTopics {
      */
     private static boolean mayBeCausedByDeletion(Gap gap, Predicate<String> topics) {
         return (gap.kind() == Gap.Kind.VANISHED || gap.kind() == Gap.Kind.UNREACHABLE)
-                && GapSubjects.topicOf(gap).filter(topics).isPresent();
+                && GapSubjects.affectedTopic(gap).filter(topics).isPresent();
     }
 }

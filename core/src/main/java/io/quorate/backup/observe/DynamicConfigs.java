@@ -6,7 +6,7 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.admin.AdminCalls;
 import java.util.Collection;
 import java.util.List;
@@ -57,7 +57,7 @@ final class DynamicConfigs {
                 .map(nodeId -> new Gap(
                         ConfigScope.BROKER.subject(String.valueOf(nodeId)),
                         Gap.Kind.UNREACHABLE,
-                        "the broker is fenced, and only it can report them. " + LostBroker.REMOVE))
+                        "the broker is fenced, and only it can report them. " + LostNodeRemedies.REMOVE_BROKER))
                 .toList();
         return read(ConfigScope.BROKER, names, offline);
     }
@@ -88,13 +88,13 @@ final class DynamicConfigs {
         String subject = "names of " + scope.subject("*");
         if (ClientFeature.CONFIG_RESOURCES.isAvailable()) {
             ConfigResource.Type type = scope.resource("").type();
-            return calls.configs().names(type).<Set<String>>map(TreeSet::new).later(subject);
+            return calls.configs().listResourceNames(type).<Set<String>>map(TreeSet::new).observedLater(subject);
         }
         return scope == ConfigScope.CLIENT_METRICS
                 ? calls.configs()
-                        .metricsSubscriptions()
+                        .listMetricsSubscriptions()
                         .<Set<String>>map(TreeSet::new)
-                        .later(subject)
+                        .observedLater(subject)
                 : () -> Observed.unavailable(ClientFeature.CONFIG_RESOURCES.gap(subject));
     }
 
@@ -104,7 +104,7 @@ final class DynamicConfigs {
         var replies = calls.configs().describe(names, scope::resource, (name, config) -> ownConfigs(scope, name, config));
         return () -> {
             Map<String, ConfigBackup> configs = new TreeMap<>();
-            List<Gap> unread = replies.collect(scope::subject, configs::put);
+            List<Gap> unread = replies.forEachValueCollectingGaps(scope::subject, configs::put);
             if (configs.isEmpty() && !unread.isEmpty()) {
                 return Observed.unavailable(unread.get(0));
             }

@@ -56,8 +56,8 @@ final class ListedCommits {
                 .groups()
                 .batchedIfSupported(
                         listed.values().stream().map(ListedGroup::type).toList())
-                .offsets(listed.keySet())
-                .collect(
+                .fetchOffsets(listed.keySet())
+                .forEachValueCollectingGaps(
                         id -> id,
                         (id, offsets) -> groups.put(id, group(Objects.requireNonNull(listed.get(id)), offsets)));
         boolean ofKnownTopics = groups.values().stream()

@@ -65,7 +65,7 @@ final class LogOffsets {
             Map<TopicPartition, PartitionTime> layer = new HashMap<>();
             open.forEach(question -> layer.putIfAbsent(question.partition(), question));
             layer.values().forEach(open::remove);
-            var query = OffsetQuery.atTime(partition -> RecordTime.millis(
+            var query = OffsetQuery.atTime(partition -> RecordTime.clampedMillis(
                     Objects.requireNonNull(layer.get(partition)).time()));
             ask(query, layer.keySet())
                     .forEach((partition, answer) -> found.put(Objects.requireNonNull(layer.get(partition)), answer));
@@ -76,9 +76,9 @@ final class LogOffsets {
     /** Sends one query for all the partitions, and waits for the results. */
     Map<TopicPartition, Observed<Found>> ask(OffsetQuery question, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Observed<Found>> answers = new HashMap<>();
-        leaders.offsets(question, partitions, found -> new Found(found.offset(), found.timestamp()))
+        leaders.listOffsets(question, partitions, found -> new Found(found.offset(), found.timestamp()))
                 .forEach((partition, reply) ->
-                        answers.put(partition, reply.observed(() -> question.subject() + partition)));
+                        answers.put(partition, reply.observed(() -> question.subjectPrefix() + partition)));
         return answers;
     }
 }

@@ -41,10 +41,10 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
      * Returns the replacement timestamps, and with a gap the saved timestamps that could not be confirmed. A position without an entry
      * keeps its timestamp.
      */
-    Map<Position, Observed<Optional<Instant>>> check(
+    Map<Position, Observed<Optional<Instant>>> replaceMarkerTimes(
             Map<Position, Instant> saved, Map<TopicPartition, LogRange> logs, Instant deadline) {
-        Set<String> readable = windows.readable(saved.keySet().stream().map(Position::partition));
-        var producers = leaders.producers(logs.keySet().stream()
+        Set<String> readable = windows.readableTopics(saved.keySet().stream().map(Position::partition));
+        var producers = leaders.describeProducers(logs.keySet().stream()
                         .filter(one -> readable.contains(one.topic()))
                         .toList())
                 .observed(TopicPartition::toString)
@@ -71,7 +71,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                 : "the backup ran out of time; back up closer to the cluster, or with ClusterExport.builder(admin).checkWith(quorate.records()) and a longer recordTimes";
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
         for (Position at : unchecked) {
-            String subject = GapSubjects.markerCheck(at.partition(), at.offset());
+            String subject = GapSubjects.markerCheckSubject(at.partition(), at.offset());
             Optional<Instant> found = nearest.getOrDefault(at, Optional.empty());
             Optional<Instant> kept = Optional.ofNullable(saved.get(at));
             if (found.isPresent()) {

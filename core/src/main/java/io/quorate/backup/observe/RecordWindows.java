@@ -41,11 +41,11 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
      * Returns the topics on which the principal may have READ; none if there is no record reader. Asks for the authorized operations,
      * because brokers log a denied fetch but not this request. A topic whose request got no response counts as readable.
      */
-    Set<String> readable(Stream<TopicPartition> partitions) {
+    Set<String> readableTopics(Stream<TopicPartition> partitions) {
         Set<String> topics = new HashSet<>();
         if (records != null) {
             calls.topics()
-                    .authorizedOperations(
+                    .readAuthorizedOperations(
                             partitions.map(TopicPartition::topic).distinct().toList())
                     .forEach((topic, reply) -> {
                         var allowed = reply.observed(topic);
@@ -77,9 +77,9 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
         consumer(source.settings()).ifPresent(consumer -> {
             try {
                 var scan = new WindowScan<>(consumer, stable, action);
-                long patience = ClientSettings.patience(calls.callTimeout()).toNanos();
+                long patience = ClientSettings.stallTimeout(calls.callTimeout()).toNanos();
                 long advanced = Time.system().nanos();
-                while (scan.isReading()
+                while (scan.dropFinishedAndHasMore()
                         && time.now().isBefore(deadline)
                         && Time.system().nanos() - advanced < patience) {
                     source.requireOpen().run();
@@ -90,14 +90,14 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
             } catch (InterruptException e) {
                 throw new OperationInterruptedException("records at committed offsets");
             } finally {
-                Consumers.closeReader(consumer);
+                Consumers.closeEvenIfInterrupted(consumer);
             }
         });
     }
 
     private Map<TopicPartition, Long> offsets(OffsetQuery query, Set<TopicPartition> partitions) {
         return calls.leaders(List.of())
-                .offsets(query, partitions)
+                .listOffsets(query, partitions)
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
     }
@@ -106,7 +106,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
         var own = settings.forConsumer(calls.callTimeout(), IsolationLevel.READ_COMMITTED, Duration.ofMillis(20));
         own.putIfAbsent("max.partition.fetch.bytes", 256 << 10); // windows are short, and more of them fit a response
         try {
-            return Optional.of(KafkaClients.consumer("records", own, new ByteArrayDeserializer()));
+            return Optional.of(KafkaClients.createConsumer("records", own, new ByteArrayDeserializer()));
         } catch (KafkaException e) { // settings that only a consumer refuses
             return Optional.empty();
         }

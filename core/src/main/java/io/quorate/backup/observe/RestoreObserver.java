@@ -91,7 +91,7 @@ public final class RestoreObserver {
         keys.addAll(ConfigRisk.contextKeys());
         keys.add("message.timestamp.type");
         ClusterExport.Seen seen =
-                export.read(keys, backup.topics().orElse(Map.of()).keySet());
+                export.observeRestoreTarget(keys, backup.topics().orElse(Map.of()).keySet());
         Map<TopicPartition, List<OffsetBackup>> offsets = options.sections().contains(RestoreSection.OFFSETS)
                 ? offsets(backup, seen.state().topics().orElse(Map.of()))
                 : Map.of();
@@ -103,7 +103,7 @@ public final class RestoreObserver {
                 && !backup.access().acls().orElse(List.of()).isEmpty();
         return new RestoreTarget(
                 restoresAcls || options.sections().contains(RestoreSection.CONFIGS)
-                        ? calls.configs().withBrokerValues(seen.state(), key -> true)
+                        ? calls.configs().readBrokerValuesInto(seen.state(), key -> true)
                         : seen.state(),
                 seen.backup(),
                 ranges,

@@ -28,14 +28,14 @@ public final class SeenAccess {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public static AccessBackup observe(Admin admin, Duration callTimeout) {
-        return ask(new AdminCalls(admin, callTimeout)).get();
+        return startReading(new AdminCalls(admin, callTimeout)).get();
     }
 
     /** Sends all three requests at once, and returns a supplier that waits for the responses. */
-    static Supplier<AccessBackup> ask(AdminCalls calls) {
-        var acls = calls.access().acls(AclBindingFilter.ANY).map(List::copyOf).later("ACLs");
-        var quotas = calls.access().quotas().map(SeenAccess::quotas).later("quotas");
-        var users = calls.access().scramUsers().map(SeenAccess::users).later("SCRAM users");
+    static Supplier<AccessBackup> startReading(AdminCalls calls) {
+        var acls = calls.access().describeAcls(AclBindingFilter.ANY).map(List::copyOf).observedLater("ACLs");
+        var quotas = calls.access().describeQuotas().map(SeenAccess::quotas).observedLater("quotas");
+        var users = calls.access().describeScramUsers().map(SeenAccess::users).observedLater("SCRAM users");
         return () -> new AccessBackup(acls.get(), quotas.get(), users.get());
     }
 

@@ -59,7 +59,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
             if (log == null || first.offset() <= log.start() || hasBrokerTimes(topic)) {
                 return;
             }
-            if (first.timestamp() != RecordTime.millis(at.time())) {
+            if (first.timestamp() != RecordTime.clampedMillis(at.time())) {
                 unmatched.put(at, new Window(at.partition(), first.offset() - 1, first.offset() + REACH));
             } else if (!isCompacted(topic)
                     && saved.getOrDefault(at, List.of()).stream().anyMatch(one -> countsIndicateSkip(first.offset(), log, one))) {
@@ -86,11 +86,11 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
     private Set<PartitionTime> findUnexplainedMismatches(
             Map<PartitionTime, Window> unmatched, Map<PartitionTime, Observed<Long>> answers) {
         Set<PartitionTime> left = new HashSet<>(unmatched.keySet());
-        Set<String> readable = windows.readable(left.stream().map(PartitionTime::partition));
+        Set<String> readable = windows.readableTopics(left.stream().map(PartitionTime::partition));
         unmatched.keySet().removeIf(at -> !readable.contains(at.partition().topic()));
         windows.read(unmatched, windows.time().now().plus(PATIENCE), (at, times) -> {
             Observed<Long> answer = Objects.requireNonNull(answers.get(at));
-            if (times.containsValue(RecordTime.millis(at.time()))) {
+            if (times.containsValue(RecordTime.clampedMillis(at.time()))) {
                 left.remove(at);
             } else if (isCompacted(at.partition().topic())
                     && !times.isEmpty()

@@ -50,7 +50,7 @@ final class WindowScan<K> {
     }
 
     /** Unassigns the partitions that have no window left, and returns whether any partition remains. */
-    boolean isReading() {
+    boolean dropFinishedAndHasMore() {
         if (open.values().removeIf(log -> log.windows.isEmpty())) {
             consumer.assign(Set.copyOf(open.keySet()));
         }

@@ -42,7 +42,7 @@ final class ConfigRestoreRules {
         this.options = options;
         this.backup = backup;
         this.target = target;
-        this.sameCluster = IdentityRules.isSameCluster(backup, target);
+        this.sameCluster = ClusterIdentityRules.isSameCluster(backup, target);
     }
 
     /**
@@ -65,7 +65,7 @@ final class ConfigRestoreRules {
                     .removeIf(key -> refused.containsKey(item(resource.scope(), resource.name(), Optional.of(key)))));
         } while (refused.size() > refusedBefore);
         judged.keySet().removeAll(refused.keySet());
-        judged.forEach(steps::accept);
+        judged.forEach(steps::addAcceptedRisks);
         planAllScopes(steps);
         warnOfBrokerConfigs(steps);
     }
@@ -78,10 +78,10 @@ final class ConfigRestoreRules {
             }
         });
         RetentionPins change = RetentionPins.of(target.state(), ofBrokers);
-        List<String> notes = new ArrayList<>(LogDefaultNotes.ofShorterRetention(change));
-        notes.addAll(LogDefaultNotes.of(change, target.state()));
+        List<String> notes = new ArrayList<>(LogDefaultNotes.describeShortenedRetention(change));
+        notes.addAll(LogDefaultNotes.describePinsAndBugs(change, target.state()));
         if (ofBrokers.getOrDefault(RetentionPins.CLUSTER, Map.of()).containsKey(ElrImpact.CONFIG)) {
-            MinIsrReplay.note(target.state()).ifPresent(notes::add);
+            MinIsrReplay.warningIfAffected(target.state()).ifPresent(notes::add);
         }
         notes.forEach(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
     }
@@ -141,12 +141,12 @@ final class ConfigRestoreRules {
 
     private void planAllScopes(Steps steps) {
         for (ConfigScope scope : ConfigScope.values()) {
-            steps.saved(SECTION, backup.configs(scope))
+            steps.savedOrReportGaps(SECTION, backup.configs(scope))
                     .filter(all -> !all.isEmpty())
                     .ifPresent(saved -> {
                         Observed<Map<String, ConfigBackup>> seen =
                                 target.cluster().configs(scope);
-                        if (steps.seen(SECTION, seen).isPresent()) {
+                        if (steps.observedOrRefuse(SECTION, seen).isPresent()) {
                             saved.forEach((name, configs) -> planResource(scope, name, configs, steps));
                         }
                     });
@@ -163,12 +163,12 @@ final class ConfigRestoreRules {
             return;
         }
         for (String key : saved.redacted()) {
-            steps.notPossible(
+            steps.addNotPossible(
                     item(scope, name, Optional.of(key)),
                     "backups contain no sensitive values; set it manually"
                             + (isSet(there, key) ? ", if it differs" : ""));
         }
-        if (there != null || steps.isAbsent(item(scope, name, Optional.empty()), all)) {
+        if (there != null || steps.confirmAbsentOrRefuse(item(scope, name, Optional.empty()), all)) {
             planValues(scope, name, saved, there == null ? ConfigBackup.NONE : there, steps);
         }
     }
@@ -191,7 +191,7 @@ final class ConfigRestoreRules {
         }
         RestoreItem item = item(ConfigScope.BROKER, name, Optional.empty());
         if (!sameCluster) {
-            steps.notPossible(
+            steps.addNotPossible(
                     item,
                     "they belong to a broker of cluster " + backup.clusterId() + ": " + saved.values()
                             + "; set them with configs() on the corresponding broker");
@@ -235,7 +235,7 @@ final class ConfigRestoreRules {
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
                                 Reasons.concat(
-                                        Steps.consent(item, needed),
+                                        Steps.consentRemedy(item, needed),
                                         (key.equals(ElrImpact.CONFIG)
                                                 ? ", or pass " + needed + " to minIsrRisks"
                                                 : "")));
@@ -250,9 +250,9 @@ final class ConfigRestoreRules {
         if (!set.isEmpty()) {
             steps.add(new RestoreStep.SetConfigs(scope, name, set, before));
         } else if (saved.values().entrySet().stream().anyMatch(entry -> hasSameValue(entry, there))) {
-            steps.same(item(scope, name, Optional.empty()));
+            steps.addSame(item(scope, name, Optional.empty()));
         }
-        AccessRules.keepOthers(
+        AccessRestoreRules.keepTargetOnlyKeys(
                 scope.subject(name), there.values().keySet(), saved.values().keySet(), steps);
     }
 

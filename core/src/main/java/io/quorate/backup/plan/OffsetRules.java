@@ -51,32 +51,32 @@ final class OffsetRules {
         this.backup = backup;
         this.target = target;
         this.options = options;
-        this.sameCluster = IdentityRules.isSameCluster(backup, target);
+        this.sameCluster = ClusterIdentityRules.isSameCluster(backup, target);
         this.topics = new TopicRestoreRules(backup, target, options);
         backup.gaps().forEach(gap -> savedGaps.put(gap.subject(), gap));
     }
 
     void decide(Steps steps) {
-        var saved = steps.saved(SECTION, backup.groups()).filter(groups -> !groups.isEmpty());
+        var saved = steps.savedOrReportGaps(SECTION, backup.groups()).filter(groups -> !groups.isEmpty());
         if (saved.isEmpty()) {
             return;
         }
         Observed<Map<String, GroupBackup>> all = target.cluster().groups();
-        steps.seen(SECTION, all).ifPresent(seen -> {
+        steps.observedOrRefuse(SECTION, all).ifPresent(seen -> {
             saved.get().forEach((id, group) -> {
                 GroupBackup there = seen.get(id);
                 RestoreItem item = item(id, Optional.empty());
                 // Ignore the gaps that cannot hide a group of this type. For example, the groups that only a newer
                 // kafka-clients can list are not consumer groups.
-                Observed<?> ofItsType = withoutGaps(all, isShare(group) ? UnknownGroups::is : Gap::needsNewerClient);
+                Observed<?> ofItsType = withoutGaps(all, isShare(group) ? UnknownGroups::isUnknownGroupsGap : Gap::needsNewerClient);
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,
                             "it is of type " + there.typeName() + " at the target, but of type " + group.typeName()
                                     + " in the backup",
                             "delete it (GroupChanges) if it is not needed, and plan again");
-                } else if (there != null || steps.isAbsent(item, ofItsType)) {
-                    steps.saved(SECTION, GapSubjects.withoutMarkerChecks(group.offsets()))
+                } else if (there != null || steps.confirmAbsentOrRefuse(item, ofItsType)) {
+                    steps.savedOrReportGaps(SECTION, GapSubjects.withoutMarkerChecks(group.offsets()))
                             .ifPresent(offsets -> {
                                 planGroup(id, isShare(group), offsets, Optional.ofNullable(there), steps);
                                 keepPartitionsWithoutCommit(id, group, Optional.ofNullable(there), steps);
@@ -85,7 +85,7 @@ final class OffsetRules {
             });
             seen.keySet().stream()
                     .filter(id -> !saved.get().containsKey(id))
-                    .forEach(id -> steps.keepOther(Phrases.group(id)));
+                    .forEach(id -> steps.keepUnlessLimited(Phrases.group(id)));
         });
     }
 
@@ -126,16 +126,16 @@ final class OffsetRules {
             TopicPartition partition = entry.getKey();
             RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
-            Wanted decision = decideOffset(item, partition, entry.getValue(), current, share);
-            if (decision instanceof Doubted doubted) {
+            OffsetDecision decision = decideOffset(item, partition, entry.getValue(), current, share);
+            if (decision instanceof WithWarning doubted) {
                 steps.warn(item, doubted.warning());
-                steps.accept(item, doubted.accepted());
+                steps.addAcceptedRisks(item, doubted.accepted());
                 decision = doubted.anyway();
             }
-            if (decision instanceof Not not) {
+            if (decision instanceof Refusal not) {
                 steps.refuse(item, not.reason(), not.remedy());
             } else if (decision instanceof Inapplicable not) {
-                steps.notPossible(item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
+                steps.addNotPossible(item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
             } else if (decision instanceof Reached reached) {
                 anySame = true;
                 ahead += reached.passed() ? 1 : 0;
@@ -143,7 +143,7 @@ final class OffsetRules {
                 if (reached.passed() && !stale.isEmpty()) {
                     steps.warn(item, "it is ahead of the backup in a recreated topic" + stale);
                 }
-            } else if (decision instanceof At at) {
+            } else if (decision instanceof CommitAt at) {
                 if (current == null) {
                     commits.put(partition, at.commit());
                 } else if (current.offset() == at.commit().offset() && (share || isActive(there))) {
@@ -174,7 +174,7 @@ final class OffsetRules {
     private String stalePositionWarning(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
         boolean wasDeleted =
-                sameCluster && (topic == null || (hasIds(topic) && !IdentityRules.isSameTopic(backup, target, topic)));
+                sameCluster && (topic == null || (hasIds(topic) && !ClusterIdentityRules.isSameTopic(backup, target, topic)));
         return wasDeleted && isActive(there) && !isShare(there.orElseThrow())
                 ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
                         + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
@@ -196,10 +196,10 @@ final class OffsetRules {
             RestoreStep.CommitOffsets commit, Optional<GroupBackup> there, boolean anySame, Steps steps) {
         if (commit.commits().isEmpty()) {
             if (anySame) {
-                steps.same(commit.item());
+                steps.addSame(commit.item());
             }
         } else if (isActive(there)) {
-            steps.afterStop().add(commit);
+            steps.commitsAwaitingStop().add(commit);
             steps.refuse(
                     commit.item(),
                     "the group is " + there.orElseThrow().phase()
@@ -216,29 +216,29 @@ final class OffsetRules {
     }
 
     /** What the restore does with one saved offset. */
-    private sealed interface Wanted {}
+    private sealed interface OffsetDecision {}
 
     /** The group should get this committed offset. */
-    private record At(CommittedOffset commit) implements Wanted {}
+    private record CommitAt(CommittedOffset commit) implements OffsetDecision {}
 
     /** The group is at the saved position, or has passed it. */
-    private record Reached(boolean passed) implements Wanted {}
+    private record Reached(boolean passed) implements OffsetDecision {}
 
     /** A decision that stands, but adds a warning to the plan, and the risks that the caller has accepted for it. */
-    private record Doubted(Wanted anyway, String warning, List<Risk> accepted) implements Wanted {}
+    private record WithWarning(OffsetDecision anyway, String warning, List<Risk> accepted) implements OffsetDecision {}
 
     /** A refusal: the saved position may exist at the target, but the restore cannot safely commit it. */
-    private record Not(String reason, String remedy) implements Wanted {}
+    private record Refusal(String reason, String remedy) implements OffsetDecision {}
 
     /** A warning: the target does not have the saved position. */
-    private record Inapplicable(String reason, String remedy) implements Wanted {}
+    private record Inapplicable(String reason, String remedy) implements OffsetDecision {}
 
     /**
      * Decides what to do with one saved offset. The offset itself is used if the topic is the one that was backed up. For any other topic,
      * a restore by timestamp looks the position up. Otherwise the offset does not apply, with one exception: in the same cluster, a topic
      * that cannot be identified for lack of topic ids gets the offset with the caller's consent.
      */
-    private Wanted decideOffset(
+    private OffsetDecision decideOffset(
             RestoreItem item,
             TopicPartition partition,
             OffsetBackup saved,
@@ -250,9 +250,9 @@ final class OffsetRules {
             List<Gap> gaps = topic == null ? topics.gapsThatMayHide(partition.topic()) : List.of();
             return gaps.isEmpty()
                     ? new Inapplicable("the partition does not exist, so offset " + offset + " does not apply", BY_TIME)
-                    : new Not("its topic could not be read: " + gaps.get(0).describe(), Steps.SEE);
+                    : new Refusal("its topic could not be read: " + gaps.get(0).describe(), Steps.READ_ACCESS_REMEDY);
         }
-        boolean sameTopic = IdentityRules.isSameTopic(backup, target, topic);
+        boolean sameTopic = ClusterIdentityRules.isSameTopic(backup, target, topic);
         boolean unidentified = sameCluster && !sameTopic && !hasIds(topic);
         boolean byTime = !sameTopic && options.offsets() == OffsetRestore.BY_TIMESTAMP;
         if (!sameTopic && !unidentified && !byTime) {
@@ -263,7 +263,7 @@ final class OffsetRules {
         if (log == null || log.value().isEmpty()) {
             return !byTime && current != null && current.offset() >= offset
                     ? new Reached(current.offset() > offset)
-                    : new Not(
+                    : new Refusal(
                             "its log could not be read"
                                     + (log == null
                                             ? ""
@@ -281,25 +281,25 @@ final class OffsetRules {
         if (byTime) {
             return decideByTimestamp(item, partition, saved, range, current);
         }
-        Wanted exact = decideWithinLog(saved.commit(), range, current);
-        if (sameTopic || !(exact instanceof At) || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
+        OffsetDecision exact = decideWithinLog(saved.commit(), range, current);
+        if (sameTopic || !(exact instanceof CommitAt) || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
             return exact;
         }
         return current != null && current.offset() == offset
                 ? new Reached(false)
-                : new Not(
+                : new Refusal(
                         (topic.id().equals(Uuid.ZERO_UUID) ? "the cluster reports" : "the backup has")
                                 + " no topic ids (Kafka 2.8 added them), so offset " + offset
                                 + " may refer to a different record",
                         Reasons.concat(
-                                Steps.consent(item, List.of(Risk.DATA_LOSS)),
+                                Steps.consentRemedy(item, List.of(Risk.DATA_LOSS)),
                                 " if you know that it is the same topic; or, " + BY_TIME));
     }
 
     /** The brokers move a share group from an expired offset to the log start. Without an offset, it starts at the end by default. */
-    private static Wanted atLogStart(long expired, LogRange range) {
-        return new Doubted(
-                new At(new CommittedOffset(range.start(), Optional.empty(), "")),
+    private static OffsetDecision atLogStart(long expired, LogRange range) {
+        return new WithWarning(
+                new CommitAt(new CommittedOffset(range.start(), Optional.empty(), "")),
                 "the saved offset " + expired + " has expired, so the share group resumes at the log start, "
                         + range.start()
                         + ", and receives every record from there, even if it has acknowledged it before",
@@ -318,7 +318,7 @@ final class OffsetRules {
      * a group that had caught up can resume at the log end. If the timestamp may be that of a transaction marker, moving the group forward
      * may skip records.
      */
-    private Wanted decideByTimestamp(
+    private OffsetDecision decideByTimestamp(
             RestoreItem item,
             TopicPartition partition,
             OffsetBackup saved,
@@ -326,8 +326,8 @@ final class OffsetRules {
             @Nullable CommittedOffset current) {
         // A position that is not found is a refusal if the group has no committed offset and the log has records,
         // because the group could then skip them. Otherwise it is only a warning.
-        BiFunction<String, String, Wanted> notFound =
-                current == null && range.start() < range.end() ? Not::new : Inapplicable::new;
+        BiFunction<String, String, OffsetDecision> notFound =
+                current == null && range.start() < range.end() ? Refusal::new : Inapplicable::new;
         if (saved.recordTime().isEmpty()) {
             String reason = "the backup has no timestamp for this offset";
             boolean wasOutside = saved.log()
@@ -343,7 +343,7 @@ final class OffsetRules {
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));
         if (found == null || found.value().isEmpty()) {
-            return new Not(
+            return new Refusal(
                     "the offset for the timestamp could not be read"
                             + (found == null ? "" : ": " + found.gaps().get(0).describe()),
                     "plan again");
@@ -351,9 +351,9 @@ final class OffsetRules {
         boolean allOlder = found.value().get() < 0;
         long offset = allOlder ? range.end() : found.value().get();
         // The saved leader epoch is dropped, because it belongs to another log.
-        Wanted decision = decideWithinLog(
+        OffsetDecision decision = decideWithinLog(
                 new CommittedOffset(offset, Optional.empty(), saved.commit().metadata()), range, current);
-        boolean forward = decision instanceof At && (current == null || current.offset() < offset);
+        boolean forward = decision instanceof CommitAt && (current == null || current.offset() < offset);
         boolean accepted = options.acceptedRisks(item).containsAll(SKIPPING);
         if (allOlder) {
             String reason = "no record has a timestamp at or after "
@@ -370,11 +370,11 @@ final class OffsetRules {
             reason +=
                     ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
             return accepted
-                    ? new Doubted(decision, reason, forward ? SKIPPING : List.of())
-                    : notFound.apply(reason, Reasons.concat(Steps.consent(item, SKIPPING), "; or " + remedy));
+                    ? new WithWarning(decision, reason, forward ? SKIPPING : List.of())
+                    : notFound.apply(reason, Reasons.concat(Steps.consentRemedy(item, SKIPPING), "; or " + remedy));
         }
         Gap unchecked =
-                savedGaps.get(GapSubjects.markerCheck(partition, saved.commit().offset()));
+                savedGaps.get(GapSubjects.markerCheckSubject(partition, saved.commit().offset()));
         // Neither the backup nor the lookup doubts the timestamp, or there is no earlier record to skip.
         if ((found.isComplete() && unchecked == null) || offset <= range.start()) {
             return decision;
@@ -384,30 +384,30 @@ final class OffsetRules {
                 + sign.cause();
         // A warning suffices if the group does not move forward, or if compaction explains the doubt.
         if (!forward || sign.kind() == Gap.Kind.VANISHED) {
-            return new Doubted(decision, doubt, List.of());
+            return new WithWarning(decision, doubt, List.of());
         }
         return accepted
-                ? new Doubted(decision, doubt, SKIPPING)
-                : new Not(
+                ? new WithWarning(decision, doubt, SKIPPING)
+                : new Refusal(
                         doubt,
                         Reasons.concat(
                                 (unchecked != null
                                                 ? ""
                                                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ")
                                         + RESET + "; or, to risk the skip, ",
-                                Steps.consent(item, SKIPPING)));
+                                Steps.consentRemedy(item, SKIPPING)));
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
-    private static Wanted decideWithinLog(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
+    private static OffsetDecision decideWithinLog(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
         String outside = " is outside the log range " + range.start() + " to " + range.end();
         if (current != null && current.offset() > commit.offset()) {
             return current.offset() <= range.end()
                     ? new Reached(true)
-                    : new Not("its committed offset " + current.offset() + outside + ", so it may skip records", RESET);
+                    : new Refusal("its committed offset " + current.offset() + outside + ", so it may skip records", RESET);
         }
         if (range.contains(commit.offset())) {
-            return commit.equals(current) ? new Reached(false) : new At(commit);
+            return commit.equals(current) ? new Reached(false) : new CommitAt(commit);
         }
         return current != null && current.offset() == commit.offset() && commit.offset() < range.start()
                 ? new Reached(false)

@@ -41,7 +41,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         ConfigRisk.ofEligibleLeaders(state, scope.resource(name), Set.of(key)).ifPresent(risks::add);
         if (scope == TOPIC) {
             Topic topic = state.topic(name).orElseThrow();
-            for (int nodeId : InheritedConfigs.hosts(topic, brokers)) {
+            for (int nodeId : InheritedConfigs.replicaBrokers(topic, brokers)) {
                 Map<String, String> after = effectiveTopicConfigs(topic, restoredDefaults(nodeId));
                 after.putAll(plannedWrites(scope, name));
                 risks.addAll(ConfigRisk.between(topic, key, effectiveTopicConfigs(topic, topicDefaults(brokerConfigs(nodeId))), after));
@@ -51,7 +51,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             state.topics()
                     .orElse(Map.of())
                     .values()
-                    .forEach(topic -> brokers.addAll(InheritedConfigs.hosts(topic, Set.of())));
+                    .forEach(topic -> brokers.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
             brokers.stream()
                     .filter(nodeId -> !currentOverrides(BROKER, String.valueOf(nodeId)).containsKey(key))
                     .forEach(nodeId -> addBrokerRisks(nodeId, key, value, risks));
@@ -72,17 +72,17 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         if (now.filter(value::equals).isEmpty()) {
             risks.addAll(ConfigRisk.ofBroker(key, now, Optional.of(value)));
         }
-        InheritedConfigs.topicKey(key).ifPresent(topicKey -> {
+        InheritedConfigs.topicKeyOf(key).ifPresent(topicKey -> {
             Map<String, String> defaults = topicDefaults(broker);
             Map<String, String> restored = restoredDefaults(nodeId);
             Map<String, String> from = new HashMap<>(defaults);
             from.keySet().retainAll(Set.of(topicKey));
             Map<String, String> to = topicDefaults(Map.of(key, value));
-            InheritedConfigs.unseen(target.state()).ifPresent(gap -> ConfigRisk.between(
-                            InheritedConfigs.UNSEEN, topicKey, from, to)
+            InheritedConfigs.gapThatMayHideTopics(target.state()).ifPresent(gap -> ConfigRisk.between(
+                            InheritedConfigs.UNOBSERVED_TOPIC, topicKey, from, to)
                     .forEach(risk -> risks.add(new ConfigRisk(risk.risk(), risk.reason() + "; " + gap.cause()))));
             for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
-                if (InheritedConfigs.hosts(topic, Set.of(nodeId)).contains(nodeId)
+                if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
                         && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {
                     Map<String, String> before = effectiveTopicConfigs(topic, defaults);
                     before.remove(topicKey); // another broker may have described the topic
@@ -151,6 +151,6 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
     private static Map<String, String> topicDefaults(Map<String, String> broker) {
         Map<String, ConfigValue> values = new HashMap<>();
         broker.forEach((key, value) -> values.put(key, new ConfigValue(value, ConfigValue.Source.OTHER)));
-        return InheritedConfigs.of(new ConfigSet(values));
+        return InheritedConfigs.topicDefaults(new ConfigSet(values));
     }
 }

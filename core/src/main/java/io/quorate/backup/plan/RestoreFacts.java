@@ -31,33 +31,33 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
 
     static SortedMap<String, String> of(RestorePlan plan, List<RestoreStep.CommitOffsets> afterStop) {
         RestoreFacts basis =
-                PlannedSteps.basis(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of(), List.of()));
+                PlannedSteps.basisOf(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of(), List.of()));
         PlanFacts facts = new PlanFacts("restore", plan.targetId());
         plan.writes().forEach(step -> basis.addStepFacts(step, facts));
-        afterStop.forEach(group -> basis.addCommitFacts(group, any -> Approval.ANY, facts));
+        afterStop.forEach(group -> basis.addCommitFacts(group, any -> Approval.ANY_CURRENT_VALUE, facts));
         return facts.toMap();
     }
 
     private void addStepFacts(RestoreStep step, PlanFacts facts) {
         if (step instanceof RestoreStep.CreateTopic create) {
             String of = " of topic " + create.topic();
-            facts.change("partitions" + of, null, create.replicas().size())
-                    .change(
+            facts.putChange("partitions" + of, null, create.replicas().size())
+                    .putChange(
                             "replicas" + of,
                             null,
                             create.placement() == Placement.AS_IN_BACKUP
                                     ? create.replicas()
                                     : create.replicationFactor());
-            create.configs().forEach((key, value) -> facts.change(key + of, null, value));
+            create.configs().forEach((key, value) -> facts.putChange(key + of, null, value));
         } else if (step instanceof RestoreStep.AddPartitions grow) {
             addTopicIdFact(grow.topic(), facts);
-            facts.change("partitions of topic " + grow.topic(), grow.from(), grow.to());
+            facts.putChange("partitions of topic " + grow.topic(), grow.from(), grow.to());
         } else if (step instanceof RestoreStep.SetConfigs set) {
             if (set.scope() == ConfigScope.TOPIC) {
                 addTopicIdFact(set.name(), facts);
             }
             set.values()
-                    .forEach((key, value) -> facts.change(
+                    .forEach((key, value) -> facts.putChange(
                             key + " of " + set.scope() + " " + set.name(),
                             set.before().get(key),
                             value));
@@ -65,9 +65,9 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
             set.quota()
                     .limits()
                     .forEach((key, limit) ->
-                            facts.quota(set.quota().entity(), key, set.before().get(key), limit));
+                            facts.putQuotaChange(set.quota().entity(), key, set.before().get(key), limit));
         } else if (step instanceof RestoreStep.CreateAcl create) {
-            facts.acl(create.acl(), "create");
+            facts.putAcl(create.acl(), "create");
         } else if (step instanceof RestoreStep.CommitOffsets group) {
             addCommitFacts(group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
         }
@@ -76,12 +76,12 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
     private void addCommitFacts(RestoreStep.CommitOffsets group, Function<TopicPartition, Object> from, PlanFacts facts) {
         group.commits().forEach((partition, commit) -> {
             addTopicIdFact(partition.topic(), facts);
-            facts.change(
+            facts.putChange(
                     "offset of group " + group.group() + " in " + partition, from.apply(partition), commit.offset());
         });
     }
 
     private void addTopicIdFact(String name, PlanFacts facts) {
-        Optional.ofNullable(topicIds.get(name)).ifPresent(id -> facts.topic(name, id));
+        Optional.ofNullable(topicIds.get(name)).ifPresent(id -> facts.putTopicId(name, id));
     }
 }

@@ -165,10 +165,10 @@ public record RestorePlan(
      */
     @Override
     public String toJson() {
-        return PlannedSteps.approval(steps)
-                .write(PlanFacts.json(isExecutable(), facts())
+        return PlannedSteps.approvalOf(steps)
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("targetId", targetId)
-                        .put("steps", JsonParts.each(steps, step -> JsonObject.of(
+                        .put("steps", JsonParts.array(steps, step -> JsonObject.of(
                                         "section", step.section().name())
                                 .put("subject", step.subject())
                                 .put("outcome", step.outcome().name())
@@ -191,14 +191,14 @@ public record RestorePlan(
     }
 
     private List<String> warnings() {
-        return PlannedSteps.basis(steps, RestoreFacts.class)
+        return PlannedSteps.basisOf(steps, RestoreFacts.class)
                 .map(RestoreFacts::warnings)
                 .orElse(List.of());
     }
 
     @Override
     public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(PlannedSteps.approval(steps).differences(facts(), approvedJson));
+        PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
     }
 
     @Override

@@ -52,9 +52,9 @@ public final class RestorePlanner {
             RestoreOptions all = options.withEveryConsent();
             Steps allowed = new Steps(all);
             return new Approval()
-                    .terms(steps.terms())
-                    .onceAllowed(
-                            RestoreFacts.of(plan(backup, target, all, allowed), allowed.afterStop()), allowed.terms());
+                    .addTerms(steps.terms())
+                    .addPending(
+                            RestoreFacts.of(plan(backup, target, all, allowed), allowed.commitsAwaitingStop()), allowed.terms());
         });
         return new RestorePlan(backup, plan.targetId(), options, decided, plan.kept());
     }
@@ -65,7 +65,7 @@ public final class RestorePlanner {
             if (options.sections().contains(section)
                     && (selection.isEmpty() || RestoreSelection.SECTIONS.contains(section))) {
                 ClusterBackup selected =
-                        selection.map(only -> only.of(backup, section)).orElse(backup);
+                        selection.map(only -> only.selectFrom(backup, section)).orElse(backup);
                 part(section, withoutRemoteLogMetadata(selected), target, options)
                         .decide(steps);
             }
@@ -93,7 +93,7 @@ public final class RestorePlanner {
                     && !streams.changelogs(commit.group()).isEmpty()
                     && commit.commits().keySet().stream()
                             .flatMap(partition -> target.state().topic(partition.topic()).stream())
-                            .anyMatch(topic -> !IdentityRules.isSameTopic(backup, target, topic))) {
+                            .anyMatch(topic -> !ClusterIdentityRules.isSameTopic(backup, target, topic))) {
                 steps.warn(
                         commit.item(),
                         "offsets found by timestamp may repeat records that its state ("
@@ -117,7 +117,7 @@ public final class RestorePlanner {
                     && configs.value("message.timestamp.type").equals(Optional.of("LogAppendTime"))
                     && target.state()
                             .topic(name)
-                            .filter(topic -> !IdentityRules.isSameTopic(backup, target, topic))
+                            .filter(topic -> !ClusterIdentityRules.isSameTopic(backup, target, topic))
                             .isPresent()) {
                 steps.warn(
                         "topic " + name,
@@ -156,13 +156,13 @@ public final class RestorePlanner {
     private static Part part(
             RestoreSection section, ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         return switch (section) {
-            case CLUSTER -> steps -> IdentityRules.decide(backup, target, steps);
+            case CLUSTER -> steps -> ClusterIdentityRules.decide(backup, target, steps);
             case TOPICS -> new TopicRestoreRules(backup, target, options)::decide;
             case CONFIGS -> new ConfigRestoreRules(backup, target, options)::decide;
-            case QUOTAS -> steps -> AccessRules.quotas(backup.access(), target, options, steps);
-            case ACLS -> steps -> AccessRules.acls(backup.access(), target, steps);
+            case QUOTAS -> steps -> AccessRestoreRules.planQuotas(backup.access(), target, options, steps);
+            case ACLS -> steps -> AccessRestoreRules.planAcls(backup.access(), target, steps);
             case SCRAM_USERS ->
-                steps -> AccessRules.users(backup.access(), target.cluster().access(), steps);
+                steps -> AccessRestoreRules.planScramUsers(backup.access(), target.cluster().access(), steps);
             case OFFSETS -> new OffsetRules(backup, target, options)::decide;
         };
     }

@@ -22,7 +22,7 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
      * Returns the part of the backup that one of the {@link #SECTIONS} restores. For offsets, all topics stay in it, because their ids are
      * needed. Throws if a selected name is not in the backup.
      */
-    ClusterBackup of(ClusterBackup backup, RestoreSection section) {
+    ClusterBackup selectFrom(ClusterBackup backup, RestoreSection section) {
         requireSaved("topic", topics, backup.topics());
         requireSaved("group", groups, backup.groups());
         ClusterBackup.Builder selected = backup.toBuilder();
@@ -57,7 +57,7 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
         Map<K, V> values = new HashMap<>(saved.orElse(Map.of()));
         values.keySet().removeIf(wanted.negate());
         var gaps = saved.gaps().stream()
-                .filter(gap -> GapSubjects.topicOf(gap).map(topics::contains).orElse(true))
+                .filter(gap -> GapSubjects.affectedTopic(gap).map(topics::contains).orElse(true))
                 .toList();
         return saved.value().isEmpty() ? saved : Observed.of(values, gaps);
     }

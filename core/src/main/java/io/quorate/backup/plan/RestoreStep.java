@@ -134,7 +134,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return "partitions " + from + " -> " + to + "; keys will map to different partitions; " + DriftText.SKIPPED;
+            return "partitions " + from + " -> " + to + "; keys will map to different partitions; " + DriftText.CONSUMERS_SKIP_RECORDS;
         }
     }
 

@@ -33,7 +33,7 @@ public record RestoreTarget(
 
     /** Whether the target is known to have no topics but Kafka's own, and so no records, producers or consumers to harm. */
     boolean isEmpty() {
-        return InheritedConfigs.unseen(state).isEmpty()
+        return InheritedConfigs.gapThatMayHideTopics(state).isEmpty()
                 && state.topics().orElse(Map.of()).values().stream().allMatch(Topic::isInternal);
     }
 }

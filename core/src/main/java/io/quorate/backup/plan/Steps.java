@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * section.
  */
 final class Steps {
-    static final String SEE = "make sure that the principal can read it, and plan again";
+    static final String READ_ACCESS_REMEDY = "make sure that the principal can read it, and plan again";
 
     private final List<RestoreStep> steps = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
@@ -34,13 +34,13 @@ final class Steps {
         steps.add(step);
     }
 
-    void same(RestoreItem item) {
+    void addSame(RestoreItem item) {
         steps.add(new RestoreStep.Same(item));
     }
 
     void refuse(RestoreItem item, String reason, String remedy) {
         if (options.skips(item)) {
-            notPossible(item, "skipped as requested: " + reason);
+            addNotPossible(item, "skipped as requested: " + reason);
         } else {
             String skip =
                     "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
@@ -49,7 +49,7 @@ final class Steps {
     }
 
     /** The remedy of a step that only lacks consent. */
-    static String consent(RestoreItem item, List<Risk> risks) {
+    static String consentRemedy(RestoreItem item, List<Risk> risks) {
         return Reasons.typed(
                 "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
                         + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")",
@@ -60,7 +60,7 @@ final class Steps {
         return '"' + item.subject().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
-    void notPossible(RestoreItem item, String reason) {
+    void addNotPossible(RestoreItem item, String reason) {
         steps.add(new RestoreStep.NotPossible(item, reason));
     }
 
@@ -70,7 +70,7 @@ final class Steps {
     }
 
     /** Lists a topic or group that only the target has. A restore that is limited to named topics and groups does not list these. */
-    void keepOther(String what) {
+    void keepUnlessLimited(String what) {
         if (options.selection().isEmpty()) {
             keep(what);
         }
@@ -80,10 +80,10 @@ final class Steps {
      * Returns a section's content in the backup, and adds a {@code NotPossible} step for each of its gaps. A feature that the backed-up
      * cluster did not support is not reported, because there was nothing to save.
      */
-    <T> Optional<T> saved(RestoreSection section, Observed<T> saved) {
+    <T> Optional<T> savedOrReportGaps(RestoreSection section, Observed<T> saved) {
         for (Gap gap : saved.gaps()) {
             if (gap.kind() != Gap.Kind.UNSUPPORTED || gap.needsNewerClient()) {
-                notPossible(
+                addNotPossible(
                         new RestoreItem.Other(section, gap.subject()),
                         "not in the backup: " + gap.kind() + " (" + gap.cause() + ")");
             }
@@ -92,7 +92,7 @@ final class Steps {
     }
 
     /** Returns a section's content at the target. If none of it could be read, adds a refusal of the whole section. */
-    <T> Optional<T> seen(RestoreSection section, Observed<T> seen) {
+    <T> Optional<T> observedOrRefuse(RestoreSection section, Observed<T> seen) {
         if (seen.value().isEmpty()) {
             Gap gap = seen.gaps().get(0);
             String all = section.name().toLowerCase(Locale.ROOT);
@@ -105,14 +105,14 @@ final class Steps {
         if (gap.needsNewerClient()) {
             return "restore with a newer kafka-clients, or exclude the section";
         }
-        return gap.kind() == Gap.Kind.UNSUPPORTED ? "enable it at the target, or exclude the section" : SEE;
+        return gap.kind() == Gap.Kind.UNSUPPORTED ? "enable it at the target, or exclude the section" : READ_ACCESS_REMEDY;
     }
 
     /**
      * For an item that was not found at the target, returns whether it is certainly absent. If the target was read only in part, the item
      * may exist, so this method adds a refusal and returns false.
      */
-    boolean isAbsent(RestoreItem item, Observed<?> seen) {
+    boolean confirmAbsentOrRefuse(RestoreItem item, Observed<?> seen) {
         if (seen.isComplete()) {
             return true;
         }
@@ -122,7 +122,7 @@ final class Steps {
                         "it may exist, because the target could be read only in part: "
                                 + seen.gaps().get(0).describe(),
                         seen.gaps().get(0).cause()),
-                SEE);
+                READ_ACCESS_REMEDY);
         return false;
     }
 
@@ -148,7 +148,7 @@ final class Steps {
     }
 
     /** Records the risks that the caller has accepted for an item, as terms of the plan's approval. */
-    void accept(RestoreItem item, List<Risk> risks) {
+    void addAcceptedRisks(RestoreItem item, List<Risk> risks) {
         risks.forEach(risk -> terms.add("risk " + risk.name() + " for " + item.subject()));
     }
 
@@ -157,7 +157,7 @@ final class Steps {
     }
 
     /** The commits that are refused only because their groups have members. */
-    List<RestoreStep.CommitOffsets> afterStop() {
+    List<RestoreStep.CommitOffsets> commitsAwaitingStop() {
         return afterStop;
     }
 }

@@ -11,7 +11,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.ReplicationFactorEvidence;
 import io.quorate.internal.StreamsApplications;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -43,11 +43,11 @@ final class TopicRestoreRules {
     }
 
     void decide(Steps steps) {
-        var saved = steps.saved(SECTION, backup.topics());
+        var saved = steps.savedOrReportGaps(SECTION, backup.topics());
         if (saved.isEmpty()) {
             return;
         }
-        var seen = steps.seen(SECTION, target.cluster().topics());
+        var seen = steps.observedOrRefuse(SECTION, target.cluster().topics());
         if (seen.isEmpty()) {
             return;
         }
@@ -58,13 +58,13 @@ final class TopicRestoreRules {
                 if (topic.replicas().size() > there.partitionCount()) {
                     warnOfStreamsApplications(name, seen.get().keySet(), steps);
                 }
-            } else if (steps.isAbsent(new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
+            } else if (steps.confirmAbsentOrRefuse(new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
                 planMissingTopic(name, topic, steps);
             }
         });
         seen.get().keySet().stream()
                 .filter(name -> !saved.get().containsKey(name))
-                .forEach(name -> steps.keepOther(Phrases.topic(name)));
+                .forEach(name -> steps.keepUnlessLimited(Phrases.topic(name)));
     }
 
     private void warnOfStreamsApplications(String topic, Set<String> topics, Steps steps) {
@@ -75,7 +75,7 @@ final class TopicRestoreRules {
                 .map(Map.Entry::getKey)
                 .toList();
         new StreamsApplications(groups.keySet(), topics)
-                .ofGrowth(topic, readers)
+                .warningsForAddedPartitions(topic, readers)
                 .forEach(warning -> steps.warn(new RestoreItem.OfTopic(topic), warning));
     }
 
@@ -125,7 +125,7 @@ final class TopicRestoreRules {
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
         ConfigSet configs = target.state().topicConfigs().orElse(Map.of()).get(there.name());
-        boolean compacted = wanted > now && configs != null && new InheritedConfigs(target.state()).compacts(configs);
+        boolean compacted = wanted > now && configs != null && new InheritedConfigs(target.state()).isCompactedOnAnyBroker(configs);
         List<Risk> risks = compacted ? List.of(Risk.ORDERING, Risk.DATA_LOSS) : List.of(Risk.ORDERING);
         boolean accepted = options.acceptedRisks(item).containsAll(risks);
         if (compacted && !accepted) {
@@ -134,11 +134,11 @@ final class TopicRestoreRules {
                     item,
                     reason,
                     Reasons.concat(
-                            Steps.consent(item, risks),
+                            Steps.consentRemedy(item, risks),
                             "; for a topic of Kafka Streams, reset the" + " application instead, which recreates it"));
         } else if (wanted > now && accepted) {
-            steps.accept(item, risks);
-            ReplicaLists.growthObjection(there, target.state().reassignments())
+            steps.addAcceptedRisks(item, risks);
+            ReplicationFactorEvidence.objectionToAddingPartitions(there, target.state().reassignments())
                     .ifPresentOrElse(
                             reason -> steps.refuse(item, reason, "then plan again"),
                             () -> steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted)));
@@ -154,9 +154,9 @@ final class TopicRestoreRules {
                     item,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; adding partitions maps keys to different partitions",
-                    Reasons.concat(Steps.consent(item, risks), ", or addPartitions() for all topics"));
-        } else if (wanted < now && IdentityRules.isSameTopic(backup, target, there)) {
-            steps.notPossible(
+                    Reasons.concat(Steps.consentRemedy(item, risks), ", or addPartitions() for all topics"));
+        } else if (wanted < now && ClusterIdentityRules.isSameTopic(backup, target, there)) {
+            steps.addNotPossible(
                     item, "it has grown from " + wanted + " to " + now + " partitions, and Kafka cannot remove any");
         } else if (wanted < now) {
             steps.refuse(
@@ -165,7 +165,7 @@ final class TopicRestoreRules {
                             + "; Kafka cannot remove partitions",
                     "keep it, or delete it with its records and plan again");
         } else {
-            steps.same(item);
+            steps.addSame(item);
         }
         if (there.replicaGap().isPresent() && !topic.replicas().contains(List.of())) {
             steps.keep("the replication factor of " + item.subject() + ", which the cluster does not report");
@@ -197,7 +197,7 @@ final class TopicRestoreRules {
                 .filter(gap -> !replicaGap.equals(Optional.of(gap)))
                 .filter(gap -> !GapSubjects.isOfReplicationFactor(gap))
                 .filter(gap -> gap.kind() != Gap.Kind.DENIED
-                        || GapSubjects.topicIn(gap.subject()).isEmpty()
+                        || GapSubjects.parseTopicSubject(gap.subject()).isEmpty()
                         || GapSubjects.isOfTopic(gap, name))
                 .toList();
     }

@@ -8,7 +8,7 @@ import java.util.List;
 /** Disruption budgets that are missing, too lax or overlapping: K22. */
 final class BudgetRules implements Rules {
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (Workload workload : cluster.workloads()) {
             List<Resource> own = cluster.resources("PodDisruptionBudget").stream()
                     .filter(budget -> maySelect(budget, workload))
@@ -47,7 +47,7 @@ final class BudgetRules implements Rules {
                 && (namespace.isMissing() || ofPods.isMissing() || namespace.is(ofPods.textOr("")));
     }
 
-    private static void checkOverlap(Workload workload, List<Resource> own, Findings findings) {
+    private static void checkOverlap(Workload workload, List<Resource> own, LintFindingCollector findings) {
         List<String> names = own.stream()
                 .filter(budget -> selects(budget, workload))
                 .map(Resource::name)
@@ -63,7 +63,7 @@ final class BudgetRules implements Rules {
         }
     }
 
-    private static void checkEvictionLimit(Workload workload, Resource budget, Cluster cluster, Findings findings) {
+    private static void checkEvictionLimit(Workload workload, Resource budget, LintedCluster cluster, LintFindingCollector findings) {
         int pods = cluster.workloads().stream()
                 .filter(other -> selects(budget, other))
                 .mapToInt(Workload::replicas)

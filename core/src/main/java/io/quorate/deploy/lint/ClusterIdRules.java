@@ -21,10 +21,10 @@ final class ClusterIdRules implements Rules {
 
     private static final String GENERATE_ID_FIX =
             "For a new cluster, generate an id once with kafka-storage random-uuid, and set it on all nodes"
-                    + Remedies.KEEP_ID;
+                    + LintRemedies.KEEP_ID;
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         Set<String> all = new TreeSet<>();
         for (KafkaNode node : cluster.nodes()) {
             if (node.usesZooKeeper()
@@ -32,7 +32,7 @@ final class ClusterIdRules implements Rules {
                     || node.origin == KafkaNode.Origin.STRIMZI) {
                 continue;
             }
-            Optional<Setting> id = node.clusterId;
+            Optional<LintedSetting> id = node.clusterId;
             if (id.isEmpty()) {
                 checkMissingId(node, cluster.nodes().size(), findings);
                 continue;
@@ -53,7 +53,7 @@ final class ClusterIdRules implements Rules {
     }
 
     /** Reports a missing cluster id if the image's entry point then uses a default id, or generates one for each node. */
-    private static void checkMissingId(KafkaNode node, int nodes, Findings findings) {
+    private static void checkMissingId(KafkaNode node, int nodes, LintFindingCollector findings) {
         if (!node.stockEntryPoint || !node.isComplete) {
             return;
         }
@@ -75,7 +75,7 @@ final class ClusterIdRules implements Rules {
         }
     }
 
-    private static void checkIdValue(String value, KafkaNode node, Setting setting, Findings findings) {
+    private static void checkIdValue(String value, KafkaNode node, LintedSetting setting, LintFindingCollector findings) {
         if (value.contains("random-uuid")) {
             findings.error(
                     LintRule.K03,
@@ -95,7 +95,7 @@ final class ClusterIdRules implements Rules {
         } else if (!isUuid(value)) {
             // StorageTool of 3.8.1 refuses it, that of 3.9.2 does not.
             boolean isRefused =
-                    node.image.kafka().filter(kafka -> kafka.isBefore(3, 9)).isPresent();
+                    node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 9)).isPresent();
             String what = setting.key() + "=" + value + " is not a valid Kafka UUID";
             if (isRefused) {
                 findings.error(LintRule.K03, node, setting.place(), what + ": the node does not start with it", GENERATE_ID_FIX);

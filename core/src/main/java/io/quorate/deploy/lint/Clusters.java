@@ -20,7 +20,7 @@ final class Clusters {
 
     private record Group(Set<String> keys, Set<KafkaNode> nodes) {}
 
-    static List<Cluster> of(Manifests found) {
+    static List<LintedCluster> of(Manifests found) {
         Map<KafkaNode, String> composeCluster = new HashMap<>();
         found.nodes.stream()
                 .filter(node -> node.origin == KafkaNode.Origin.COMPOSE)
@@ -31,14 +31,14 @@ final class Clusters {
         composeCluster.keySet().forEach(node -> projectHosts
                 .computeIfAbsent(node.project, any -> new HashSet<>())
                 .addAll(node.hosts));
-        return joined(found.nodes, node -> groupingKeys(node, composeCluster.getOrDefault(node, ""), projectHosts, found)).stream()
+        return groupBySharedKey(found.nodes, node -> groupingKeys(node, composeCluster.getOrDefault(node, ""), projectHosts, found)).stream()
                 .map(group ->
-                        new Cluster(found.nodes.stream().filter(group::contains).toList(), found))
+                        new LintedCluster(found.nodes.stream().filter(group::contains).toList(), found))
                 .toList();
     }
 
     /** Groups nodes that share a key, directly or through other nodes. */
-    static List<Set<KafkaNode>> joined(List<KafkaNode> nodes, Function<KafkaNode, Set<String>> keysOf) {
+    static List<Set<KafkaNode>> groupBySharedKey(List<KafkaNode> nodes, Function<KafkaNode, Set<String>> keysOf) {
         List<Group> groups = new ArrayList<>();
         for (KafkaNode node : nodes) {
             Group joined = new Group(new HashSet<>(keysOf.apply(node)), new HashSet<>(Set.of(node)));
@@ -83,7 +83,7 @@ final class Clusters {
                             + hosts.stream().sorted().toList());
         }
         if (node.usesZooKeeper()
-                && !ZooKeepers.areAmong(node, found)
+                && !ZooKeepers.areAllInProject(node, found)
                 && !node.value("zookeeper.connect").orElse("localhost").contains("localhost")) {
             keys.add("ZooKeeper " + node.value("zookeeper.connect").orElse(""));
         }

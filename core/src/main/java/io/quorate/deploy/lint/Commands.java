@@ -52,17 +52,17 @@ final class Commands {
     }
 
     /** The folder, if any, of the sample file that Kafka is started with; empty if it is started with another one. */
-    static Optional<String> sample(String command) {
+    static Optional<String> sampleConfigFolder(String command) {
         Matcher matcher = SAMPLE.matcher(command);
         return matcher.find() ? Optional.of(matcher.group(1) == null ? "" : matcher.group(1)) : Optional.empty();
     }
 
     /** Substitutes the container's variables as a shell would. Empty if a variable is unknown, or if another substitution remains. */
-    static Optional<String> expanded(String text, Map<String, Setting> variables) {
+    static Optional<String> expanded(String text, Map<String, LintedSetting> variables) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();
         while (matcher.find()) {
-            Setting variable = variables.get(matcher.group(1) == null ? matcher.group(2) : matcher.group(1));
+            LintedSetting variable = variables.get(matcher.group(1) == null ? matcher.group(2) : matcher.group(1));
             if (variable == null || variable.value().isEmpty()) {
                 return Optional.empty();
             }

@@ -33,7 +33,7 @@ final class ComposeClusters {
     static Map<KafkaNode, String> of(List<KafkaNode> nodes, Manifests found) {
         Map<KafkaNode, Set<String>> links = new HashMap<>();
         nodes.forEach(node -> links.put(node, groupingKeys(node, found)));
-        List<Set<KafkaNode>> clusters = Clusters.joined(nodes, links::get);
+        List<Set<KafkaNode>> clusters = Clusters.groupBySharedKey(nodes, links::get);
         boolean areSeparate = nodes.stream().allMatch(ComposeClusters::namesItsQuorum)
                 && clusters.stream().allMatch(ComposeClusters::hasItsQuorum)
                 && (haveIdsOfTheirOwn(clusters) || clusters.stream().allMatch(ComposeClusters::hasEnoughBrokers));
@@ -59,7 +59,7 @@ final class ComposeClusters {
 
     private static Set<String> groupingKeys(KafkaNode node, Manifests found) {
         if (node.usesZooKeeper()) {
-            return ZooKeepers.ensemble(node, found);
+            return ZooKeepers.ensembleKeys(node, found);
         }
         Set<String> hosts = new HashSet<>(node.hosts);
         hosts.addAll(Voter.hosts(node));
@@ -73,7 +73,7 @@ final class ComposeClusters {
         for (Set<KafkaNode> cluster : clusters) {
             Set<String> own = new HashSet<>();
             cluster.forEach(
-                    node -> own.add(node.clusterId.flatMap(Setting::value).orElse("")));
+                    node -> own.add(node.clusterId.flatMap(LintedSetting::value).orElse("")));
             if (own.size() != 1 || own.contains("") || !ids.addAll(own)) {
                 return false;
             }

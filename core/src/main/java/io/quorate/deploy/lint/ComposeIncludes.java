@@ -42,7 +42,7 @@ final class ComposeIncludes {
                 taken.addAll(joined.getOrDefault(given.get(), Set.of()));
                 taken.addAll(List.of(file, given.get()));
             } else if (given.filter(taken::contains).isEmpty()) {
-                found.notRead(
+                found.reportNotRead(
                         name.place(), "it includes " + wanted + ", which is not among the files. Add that file, too");
             }
         }

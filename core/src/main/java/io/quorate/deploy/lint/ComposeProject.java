@@ -39,12 +39,12 @@ record ComposeProject(String file, Map<String, Yaml> services) {
                     .filter(base -> overridesServiceOf(document, whole.get(base)))
                     .toList();
             if (bases.isEmpty()) {
-                found.notRead(
+                found.reportNotRead(
                         document.place(),
                         "it only overrides services of another Compose file, which is not among the files. Add"
                                 + " that file, too");
             } else if (bases.size() > 1 || competingDocumentCount(parts, bases.get(0), file) > 1) {
-                found.notRead(
+                found.reportNotRead(
                         document.place(),
                         "it is one of several possible overrides of " + bases.get(0)
                                 + ", and it is unknown which are used together. Pass only those files");
@@ -59,14 +59,14 @@ record ComposeProject(String file, Map<String, Yaml> services) {
 
     /** Returns how many documents the base has so far, or 0 for the standard override file, which is never an alternative to others. */
     private static int competingDocumentCount(Map<String, List<Yaml>> parts, String base, String file) {
-        return OVERRIDE.matcher(PathNames.last(file)).matches()
+        return OVERRIDE.matcher(PathNames.fileName(file)).matches()
                 ? 0
                 : parts.getOrDefault(base, List.of()).size();
     }
 
     /** Whether the file is named like an override, or includes nothing and has no service that could start on its own. */
     private static boolean isOverrideFile(String file, Yaml document) {
-        if (OVERRIDE.matcher(PathNames.last(file)).matches()) {
+        if (OVERRIDE.matcher(PathNames.fileName(file)).matches()) {
             return true;
         }
         return document.at("include").isMissing()

@@ -17,7 +17,7 @@ final class ComposeReader {
     private final ComposeProject project;
     private final ComposeVariables variables;
 
-    ComposeReader(Manifests found, ComposeProject project, Map<String, List<Setting>> files) {
+    ComposeReader(Manifests found, ComposeProject project, Map<String, List<LintedSetting>> files) {
         this.found = found;
         this.project = project;
         this.variables = new ComposeVariables(project.file(), found, files);
@@ -29,25 +29,25 @@ final class ComposeReader {
     }
 
     private void readService(String name, Yaml service) {
-        KafkaImage image = KafkaImage.of(variables.known(service.at("image").textOr("")));
-        Map<String, Setting> own = variables.of(service);
+        KafkaImage image = KafkaImage.of(variables.interpolateKnown(service.at("image").textOr("")));
+        Map<String, LintedSetting> own = variables.of(service);
         String command = (service.at("entrypoint").words() + " "
                         + service.at("command").words())
                 .replace("$$", "$")
                 .strip();
         switch (Containers.kind(name, image, own.keySet(), command)) {
             case NODE -> {
-                if (found.room(service, 1) == 0) {
+                if (found.limitNodeCount(service, 1) == 0) {
                     return;
                 }
                 KafkaNode node = node(name, service, image, own, command);
-                found.expansion.node(node, service.place());
+                found.expansion.countNode(node, service.place());
                 found.nodes.add(node);
                 if (node.needsUnknownImage()) {
-                    found.notRead(service.place(), Containers.unknownImage(name, image));
+                    found.reportNotRead(service.place(), Containers.describeUnknownImage(name, image));
                 }
             }
-            case UNCLEAR -> found.notRead(service.place(), "service " + Containers.unclear(name, image));
+            case UNCLEAR -> found.reportNotRead(service.place(), "service " + Containers.describeUnclear(name, image));
             case OTHER -> {}
         }
     }
@@ -59,7 +59,7 @@ final class ComposeReader {
             return service;
         }
         if (seen.size() > MOST_EXTENDS) {
-            found.notRead(base.place(), "more than " + MOST_EXTENDS + " services extend each other in a chain");
+            found.reportNotRead(base.place(), "more than " + MOST_EXTENDS + " services extend each other in a chain");
             return service;
         }
         String wanted = base.textOr(base.at("service").textOr(""));
@@ -71,17 +71,17 @@ final class ComposeReader {
                         .map(document -> document.at("services", wanted))
                         .filter(found -> !found.isMissing());
         if (other.isEmpty()) {
-            found.notRead(
+            found.reportNotRead(
                     base.place(),
                     "service " + name + " extends " + wanted + (file.isEmpty() ? "" : " of " + file)
                             + ", which is not among the files. Add that file, too");
             return service;
         }
-        found.expansion.value(other.get(), base.place());
+        found.expansion.countValue(other.get(), base.place());
         return ComposeMerge.over(resolveExtends(wanted, other.get(), seen), service);
     }
 
-    private KafkaNode node(String name, Yaml service, KafkaImage image, Map<String, Setting> own, String command) {
+    private KafkaNode node(String name, Yaml service, KafkaImage image, Map<String, LintedSetting> own, String command) {
         Place place = service.place();
         KafkaNode node = new KafkaNode(name, place, image);
         node.origin = KafkaNode.Origin.COMPOSE;
@@ -96,7 +96,7 @@ final class ComposeReader {
             node.hosts.addAll(Set.of("localhost", "127.0.0.1"));
         }
         node.variables.putAll(own);
-        node.hasAllVariables = variables.hasAll(service);
+        node.hasAllVariables = variables.hasAllEnvFiles(service);
         NodeSettings.fill(node, command, mountedProperties(service));
         found.unknown.addAll(NodeSettings.hiddenByScript(node, command, name));
         node.clusterId = NodeSettings.clusterId(node, command, place);
@@ -107,7 +107,7 @@ final class ComposeReader {
      * Returns the first mounted properties file that was passed to the linter, other than a log4j file. A file before it that was not
      * passed is recorded as unknown.
      */
-    private Optional<Map<String, Setting>> mountedProperties(Yaml service) {
+    private Optional<Map<String, LintedSetting>> mountedProperties(Yaml service) {
         for (Yaml volume : service.at("volumes").items()) {
             String source = volume.text()
                     .map(text -> text.split(":", -1)[0])
@@ -115,9 +115,9 @@ final class ComposeReader {
             if (!source.endsWith(".properties") || source.contains("log4j")) {
                 continue;
             }
-            Optional<List<Setting>> known = variables.file(source, volume.place());
+            Optional<List<LintedSetting>> known = variables.useFile(source, volume.place());
             if (known.isPresent()) {
-                Map<String, Setting> settings = new LinkedHashMap<>();
+                Map<String, LintedSetting> settings = new LinkedHashMap<>();
                 known.get().forEach(setting -> settings.put(setting.key(), setting));
                 return Optional.of(settings);
             }

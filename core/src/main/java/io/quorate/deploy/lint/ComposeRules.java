@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 /** Checks Compose services for port conflicts, {@code depends_on}, replicas and a missing stop grace period: K26, K28. */
 final class ComposeRules implements Rules {
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         Map<String, String> ports = new HashMap<>();
-        Set<String> names = cluster.ofCompose().stream().map(node -> node.name).collect(Collectors.toSet());
-        for (KafkaNode node : cluster.ofCompose()) {
+        Set<String> names = cluster.composeNodes().stream().map(node -> node.name).collect(Collectors.toSet());
+        for (KafkaNode node : cluster.composeNodes()) {
             checkPortConflicts(node, ports, findings);
             Yaml depends = node.service.at("depends_on");
             boolean onKafka = depends.items().stream().anyMatch(name -> names.contains(name.textOr("")));
@@ -46,7 +46,7 @@ final class ComposeRules implements Rules {
         }
     }
 
-    private static void checkPortConflicts(KafkaNode node, Map<String, String> taken, Findings findings) {
+    private static void checkPortConflicts(KafkaNode node, Map<String, String> taken, LintFindingCollector findings) {
         for (Yaml port : node.service.at("ports").items()) {
             String published = port.text()
                     .filter(text -> text.contains(":"))

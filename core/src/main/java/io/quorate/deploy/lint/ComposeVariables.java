@@ -18,7 +18,7 @@ final class ComposeVariables {
 
     private final Manifests found;
     private final Place place;
-    private final Map<String, List<Setting>> files;
+    private final Map<String, List<LintedSetting>> files;
     private final Map<String, String> environment = new HashMap<>();
 
     /**
@@ -26,13 +26,13 @@ final class ComposeVariables {
      *
      * @param file the Compose file
      */
-    ComposeVariables(String file, Manifests found, Map<String, List<Setting>> files) {
+    ComposeVariables(String file, Manifests found, Map<String, List<LintedSetting>> files) {
         this.found = found;
         this.files = files;
         this.place = new Place(file, 1);
         String directory = PathNames.directory(file);
         files.forEach((name, settings) -> {
-            if (PathNames.last(name).equals(".env") && PathNames.directory(name).equals(directory)) {
+            if (PathNames.fileName(name).equals(".env") && PathNames.directory(name).equals(directory)) {
                 found.used.add(name);
                 settings.forEach(setting -> setting.value().ifPresent(value -> environment.put(setting.key(), value)));
             }
@@ -40,18 +40,18 @@ final class ComposeVariables {
     }
 
     /** Returns the container's variables by name: those of {@code env_file}, overridden by {@code environment}. */
-    Map<String, Setting> of(Yaml service) {
-        Map<String, Setting> all = new LinkedHashMap<>();
+    Map<String, LintedSetting> of(Yaml service) {
+        Map<String, LintedSetting> all = new LinkedHashMap<>();
         envFiles(service).forEach(name -> addEnvFile(name.textOr(""), name.place(), all));
         ComposeMerge.pairs(service.at("environment"))
                 .entries()
-                .forEach((key, value) -> all.put(key, new Setting(key, interpolate(value.textOr("")), value.place())));
+                .forEach((key, value) -> all.put(key, new LintedSetting(key, interpolate(value.textOr("")), value.place())));
         return all;
     }
 
-    boolean hasAll(Yaml service) {
+    boolean hasAllEnvFiles(Yaml service) {
         return envFiles(service)
-                .allMatch(name -> file(name.textOr(""), name.place()).isPresent());
+                .allMatch(name -> useFile(name.textOr(""), name.place()).isPresent());
     }
 
     private static Stream<Yaml> envFiles(Yaml service) {
@@ -61,16 +61,16 @@ final class ComposeVariables {
                 .filter(name -> name.text().isPresent());
     }
 
-    private void addEnvFile(String name, Place from, Map<String, Setting> all) {
-        Optional<List<Setting>> known = file(name, from);
-        known.ifPresent(settings -> found.expansion.settings(settings, place));
+    private void addEnvFile(String name, Place from, Map<String, LintedSetting> all) {
+        Optional<List<LintedSetting>> known = useFile(name, from);
+        known.ifPresent(settings -> found.expansion.countSettings(settings, place));
         known.ifPresent(settings -> settings.forEach(setting -> all.put(setting.key(), setting)));
         if (known.isEmpty()) {
             found.unknown.add("variables of " + name + ", which is not among the files");
         }
     }
 
-    Optional<List<Setting>> file(String name, Place from) {
+    Optional<List<LintedSetting>> useFile(String name, Place from) {
         Optional<String> file = found.resolve(name, from, files.keySet());
         file.ifPresent(found.used::add);
         return file.map(files::get);
@@ -94,14 +94,14 @@ final class ComposeVariables {
                 found.unknown.add("Compose variable " + name);
                 return Optional.empty();
             }
-            matcher.appendReplacement(out, Matcher.quoteReplacement(found.expansion.text(value, place)));
+            matcher.appendReplacement(out, Matcher.quoteReplacement(found.expansion.countText(value, place)));
         }
         matcher.appendTail(out);
         return Optional.of(out.toString());
     }
 
     /** Like {@link #interpolate}, but leaves a variable without a value in place, so that an image with an unknown tag is recognized. */
-    String known(String text) {
+    String interpolateKnown(String text) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();
         while (matcher.find()) {

@@ -43,7 +43,7 @@ final class Containers {
         if (Commands.startsKafka(command)) {
             return Kind.NODE;
         }
-        if (image.isOther()) {
+        if (image.isOtherProduct()) {
             return Kind.UNCLEAR;
         }
         if (TOOL.matcher(command).find() && !Commands.runsEntryPoint(command)) {
@@ -70,17 +70,17 @@ final class Containers {
     }
 
     /** Returns the reason why a container of kind {@code UNCLEAR} was not checked. */
-    static String unclear(String name, KafkaImage image) {
-        if (image.isOther()) {
+    static String describeUnclear(String name, KafkaImage image) {
+        if (image.isOtherProduct()) {
             return name + " runs " + image.name.repository()
                     + ", which implements Kafka's protocol but is a different product, so no lint rule applies."
                     + " Check it with its own tools";
         }
-        return name + " may be a Kafka node, but its properties cannot be determined: " + unknownImage(name, image);
+        return name + " may be a Kafka node, but its properties cannot be determined: " + describeUnknownImage(name, image);
     }
 
     /** Returns the reason why the defaults of an image are unknown, with a remedy. */
-    static String unknownImage(String name, KafkaImage image) {
+    static String describeUnknownImage(String name, KafkaImage image) {
         if (image.name.isMissing()) {
             return name
                     + " uses a locally built image, so only its variables are known, not the image's defaults. Also lint"

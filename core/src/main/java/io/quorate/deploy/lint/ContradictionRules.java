@@ -23,7 +23,7 @@ final class ContradictionRules implements Rules {
     private static final String DEFAULT_MECHANISM = "GSSAPI";
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
             checkPortsAndProtocolMap(node, findings);
             checkControllerListeners(node, findings);
@@ -51,12 +51,12 @@ final class ContradictionRules implements Rules {
     }
 
     /** Unlike a protocol in the map, this one must be in upper case. Release 3.1 still takes any case, and 3.5 no longer does. */
-    private static void checkInterBrokerProtocolCase(KafkaNode node, Findings findings) {
+    private static void checkInterBrokerProtocolCase(KafkaNode node, LintFindingCollector findings) {
         String protocol = node.value(PROTOCOL).orElse("").strip();
         if (node.getsAsWritten(PROTOCOL)
                 && !node.isSet(INTER_BROKER_LISTENER)
                 && !protocol.equals(node.interBrokerListener())
-                && node.image.kafka().filter(kafka -> kafka.isBefore(3, 5)).isEmpty()) {
+                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 5)).isEmpty()) {
             findings.error(
                     LintRule.K34,
                     node,
@@ -67,11 +67,11 @@ final class ContradictionRules implements Rules {
     }
 
     /** Before release 4.0, a dedicated controller accepts its own listener as that of the brokers. */
-    private static void reportInterBrokerOnControllerListener(KafkaNode node, Findings findings) {
+    private static void reportInterBrokerOnControllerListener(KafkaNode node, LintFindingCollector findings) {
         String breaks = INTER_BROKER_LISTENER + " is a controller listener: Kafka does not start";
         String fix = "Use a separate listener for inter-broker traffic";
         if (node.isBroker()
-                || node.image.kafka().filter(kafka -> !kafka.isBefore(4, 0)).isPresent()) {
+                || node.image.kafkaRelease().filter(kafka -> !kafka.isBefore(4, 0)).isPresent()) {
             findings.error(LintRule.K10, node, INTER_BROKER_LISTENER, breaks, fix);
         } else {
             findings.warning(
@@ -79,7 +79,7 @@ final class ContradictionRules implements Rules {
         }
     }
 
-    private static void checkPortsAndProtocolMap(KafkaNode node, Findings findings) {
+    private static void checkPortsAndProtocolMap(KafkaNode node, LintFindingCollector findings) {
         Map<String, Address> listeners = node.listeners("listeners");
         Set<String> ports = new HashSet<>();
         listeners.forEach((name, address) -> {
@@ -116,7 +116,7 @@ final class ContradictionRules implements Rules {
                         && hosts.stream().anyMatch(host -> host.matches("\\d+(\\.\\d+){3}"))
                         && hosts.stream().anyMatch(host -> host.contains(":"))
                         && node.image
-                                .kafka()
+                                .kafkaRelease()
                                 .filter(kafka -> kafka.isBefore(3, 6))
                                 .isEmpty());
     }
@@ -125,9 +125,9 @@ final class ContradictionRules implements Rules {
      * Checks {@code controller.listener.names}. A controller must have all of these in {@code listeners}, and a broker-only node none of
      * them. Before release 3.9, a broker must not advertise them.
      */
-    private static void checkControllerListeners(KafkaNode node, Findings findings) {
+    private static void checkControllerListeners(KafkaNode node, LintFindingCollector findings) {
         List<String> names = node.list(CONTROLLER_LISTENERS);
-        boolean known = node.value("listeners").isPresent() || node.leavesOut("listeners");
+        boolean known = node.value("listeners").isPresent() || node.isKnownUnset("listeners");
         if (node.list("process.roles").isEmpty() || !known || node.origin == KafkaNode.Origin.STRIMZI) {
             return;
         }
@@ -165,7 +165,7 @@ final class ContradictionRules implements Rules {
         boolean advertised = node.listeners(ADVERTISED).keySet().stream().anyMatch(names::contains);
         if (node.isBroker()
                 && advertised
-                && node.image.kafka().filter(kafka -> kafka.isBefore(3, 9)).isPresent()) {
+                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 9)).isPresent()) {
             findings.error(
                     LintRule.K10,
                     node,
@@ -175,7 +175,7 @@ final class ContradictionRules implements Rules {
         }
     }
 
-    private static void checkDedicatedControllerListeners(KafkaNode node, Findings findings) {
+    private static void checkDedicatedControllerListeners(KafkaNode node, LintFindingCollector findings) {
         List<String> ofBrokers = node.listeners("listeners").keySet().stream()
                 .filter(name -> node.list(CONTROLLER_LISTENERS).stream().noneMatch(name::equalsIgnoreCase))
                 .toList();
@@ -192,14 +192,14 @@ final class ContradictionRules implements Rules {
     }
 
     /** The SASL mechanism with which brokers authenticate to each other must be enabled on the inter-broker listener. */
-    private static void checkInterBrokerMechanism(KafkaNode node, Findings findings) {
+    private static void checkInterBrokerMechanism(KafkaNode node, LintFindingCollector findings) {
         if (!node.protocol(node.interBrokerListener()).startsWith("SASL_")) {
             return;
         }
         String listener = "listener.name." + node.interBrokerListener().toLowerCase(Locale.ROOT) + "." + ENABLED;
         String key = node.isSet(listener) ? listener : ENABLED;
-        boolean known = (node.value(MECHANISM).isPresent() || node.leavesOut(MECHANISM))
-                && (node.value(key).isPresent() || node.leavesOut(key));
+        boolean known = (node.value(MECHANISM).isPresent() || node.isKnownUnset(MECHANISM))
+                && (node.value(key).isPresent() || node.isKnownUnset(key));
         String used = node.value(MECHANISM).orElse(DEFAULT_MECHANISM);
         List<String> enabled = node.isSet(key) ? node.list(key) : List.of(DEFAULT_MECHANISM);
         if (known && !enabled.contains(used)) {

@@ -9,11 +9,11 @@ import java.util.Set;
 
 /**
  * Warns of a controller listener in properties files that bypasses the brokers' login: K27. Containers are left out, because a port that no
- * file publishes stays inside their network, and {@link ServiceRules} reports a Service that exposes a controller.
+ * file publishes stays inside their network, and {@link KubernetesServiceRules} reports a Service that exposes a controller.
  */
 final class ControllerAccessRules implements Rules {
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         List<KafkaNode> files = cluster.nodesWithPeers().stream()
                 .filter(node -> node.origin == KafkaNode.Origin.FILE)
                 .toList();

@@ -11,7 +11,7 @@ final class ControllerRules implements Rules {
     private static final String ZONE = "topology.kubernetes.io/zone";
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         List<KafkaNode> controllers = cluster.controllers();
         if (!cluster.isWhole() || controllers.isEmpty()) {
             return;
@@ -24,19 +24,19 @@ final class ControllerRules implements Rules {
                     LintRule.K08,
                     controllers.get(0).placeOf(ROLES),
                     "there are two controllers: losing either one loses the quorum, which is worse than having one",
-                    Remedies.ofQuorum("run three or five controllers"));
+                    LintRemedies.ofQuorum("run three or five controllers"));
         } else if (count % 2 == 0) {
             findings.warning(
                     LintRule.K08,
                     controllers.get(0).placeOf(ROLES),
                     count + " controllers tolerate no more failures than " + (count - 1),
-                    Remedies.ofQuorum("run " + (count - 1) + " controllers, or " + (count + 1)));
+                    LintRemedies.ofQuorum("run " + (count - 1) + " controllers, or " + (count + 1)));
         } else {
             checkZones(controllers, findings);
         }
     }
 
-    private static void reportSingleController(Cluster cluster, Findings findings) {
+    private static void reportSingleController(LintedCluster cluster, LintFindingCollector findings) {
         boolean alone = cluster.nodes().size() == 1;
         findings.warning(
                 LintRule.K08,
@@ -46,13 +46,13 @@ final class ControllerRules implements Rules {
                                 + " disk loses all data"
                         : "there is one controller: no leader elections or metadata changes are possible while it"
                                 + " restarts, and losing its disk loses the cluster",
-                Remedies.ofQuorum(
+                LintRemedies.ofQuorum(
                         alone
                                 ? "run three nodes, unless it is for development only"
                                 : "run three or five controllers"));
     }
 
-    private static void checkZones(List<KafkaNode> controllers, Findings findings) {
+    private static void checkZones(List<KafkaNode> controllers, LintFindingCollector findings) {
         Set<String> zones = new TreeSet<>();
         controllers.forEach(controller ->
                 zones.add(controller.workload.map(ControllerRules::zone).orElse("")));
@@ -61,7 +61,7 @@ final class ControllerRules implements Rules {
                     LintRule.K08,
                     controllers.get(0).place,
                     "all controllers are in zone " + zones.iterator().next() + ": a zone outage loses the quorum",
-                    Remedies.ofQuorum("spread the controllers over three zones"));
+                    LintRemedies.ofQuorum("spread the controllers over three zones"));
         }
     }
 

@@ -9,14 +9,14 @@ import java.util.OptionalInt;
  * number of brokers.
  */
 final class DurabilityRules implements Rules {
-    static final int USUAL = 3;
+    static final int RECOMMENDED_REPLICAS = 3;
     private static final String REPLICAS = "default.replication.factor";
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
-        OptionalInt brokers = cluster.size();
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
+        OptionalInt brokers = cluster.exactBrokerCount();
         for (KafkaNode node : cluster.brokers()) {
             if (node.isTrue(UNCLEAN)) {
                 findings.error(
@@ -41,7 +41,7 @@ final class DurabilityRules implements Rules {
     }
 
     /** Reports a default replication factor above the number of brokers, and returns whether it did. */
-    private static boolean reportIfReplicasExceedBrokers(KafkaNode node, OptionalInt brokers, Findings findings) {
+    private static boolean reportIfReplicasExceedBrokers(KafkaNode node, OptionalInt brokers, LintFindingCollector findings) {
         int replicas = node.number(REPLICAS).orElse(1);
         if (brokers.isEmpty() || replicas <= brokers.getAsInt()) {
             return false;
@@ -60,7 +60,7 @@ final class DurabilityRules implements Rules {
     }
 
     /** Stays silent if there is exactly one controller, because {@link ControllerRules} then warns already (K08). */
-    private static void reportSingleBroker(KafkaNode node, Cluster cluster, Findings findings) {
+    private static void reportSingleBroker(KafkaNode node, LintedCluster cluster, LintFindingCollector findings) {
         if (cluster.controllers().size() != 1) {
             findings.warning(
                     LintRule.K12,
@@ -72,28 +72,28 @@ final class DurabilityRules implements Rules {
         }
     }
 
-    private static void checkReplicationFactor(KafkaNode node, OptionalInt brokers, Findings findings) {
-        int wanted = Math.min(USUAL, brokers.orElse(USUAL));
+    private static void checkReplicationFactor(KafkaNode node, OptionalInt brokers, LintFindingCollector findings) {
+        int wanted = Math.min(RECOMMENDED_REPLICAS, brokers.orElse(RECOMMENDED_REPLICAS));
         OptionalInt replicas = node.number(REPLICAS, 1);
         if (replicas.orElse(wanted) < wanted) {
             findings.warning(
                     LintRule.K12,
                     node,
                     REPLICAS,
-                    node.says(REPLICAS, replicas.getAsInt())
+                    node.describeValue(REPLICAS, replicas.getAsInt())
                             + ": topics that use the default replication factor can be lost with a single broker",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + REPLICAS + "="
-                            + wanted + Remedies.REASSIGN);
+                            + wanted + LintRemedies.REASSIGN);
         }
     }
 
-    private static void checkMinIsr(KafkaNode node, OptionalInt brokers, Findings findings) {
+    private static void checkMinIsr(KafkaNode node, OptionalInt brokers, LintFindingCollector findings) {
         OptionalInt minIsr = node.number(MIN_ISR, 1);
         OptionalInt replicas = node.number(REPLICAS, 1);
         if (minIsr.isEmpty() || replicas.isEmpty()) {
             return;
         }
-        int effectiveReplicas = replicas.getAsInt() > 1 ? replicas.getAsInt() : Math.min(USUAL, brokers.orElse(USUAL));
+        int effectiveReplicas = replicas.getAsInt() > 1 ? replicas.getAsInt() : Math.min(RECOMMENDED_REPLICAS, brokers.orElse(RECOMMENDED_REPLICAS));
         if (minIsr.getAsInt() > 1 && minIsr.getAsInt() >= effectiveReplicas) {
             findings.error(
                     LintRule.K11,
@@ -104,16 +104,16 @@ final class DurabilityRules implements Rules {
                                     ? ", but there is one broker: writes with acks=all fail up to Kafka 3.6, and later it has"
                                             + " no effect"
                                     : " of " + effectiveReplicas + " replicas: every broker restart stops writes with acks=all"),
-                    "Set " + MIN_ISR + "=" + Math.max(1, effectiveReplicas - 1) + Remedies.STORED_MIN_ISR);
-        } else if (minIsr.getAsInt() < 2 && brokers.orElse(USUAL) >= USUAL) {
+                    "Set " + MIN_ISR + "=" + Math.max(1, effectiveReplicas - 1) + LintRemedies.STORED_MIN_ISR);
+        } else if (minIsr.getAsInt() < 2 && brokers.orElse(RECOMMENDED_REPLICAS) >= RECOMMENDED_REPLICAS) {
             findings.warning(
                     LintRule.K12,
                     node,
                     MIN_ISR,
-                    node.says(MIN_ISR, minIsr.getAsInt())
+                    node.describeValue(MIN_ISR, minIsr.getAsInt())
                             + ": a record can be acknowledged while only one broker has it",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + MIN_ISR
-                            + "=2, once topics have three replicas" + Remedies.STORED_MIN_ISR);
+                            + "=2, once topics have three replicas" + LintRemedies.STORED_MIN_ISR);
         }
     }
 }

@@ -44,7 +44,7 @@ record ImageName(String text, String registry, String repository, String tag) {
     }
 
     /** Neither a release nor a digest is named. */
-    boolean isWhateverIsNewest() {
+    boolean isUnpinned() {
         return !text.contains("@")
                 && (tag.isEmpty() || release().equals("latest") || release().startsWith("latest-"));
     }

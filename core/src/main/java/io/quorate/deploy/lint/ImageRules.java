@@ -21,7 +21,7 @@ final class ImageRules implements Rules {
     private static final Set<String> PLAIN = Set.of("KAFKA_CONTROLLER_LISTENER_NAMES", "KAFKA_MIN_INSYNC_REPLICAS");
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
             if (node.image.name.isMissing()) {
                 continue;
@@ -35,7 +35,7 @@ final class ImageRules implements Rules {
         }
     }
 
-    private static void checkImageReference(KafkaNode node, Findings findings) {
+    private static void checkImageReference(KafkaNode node, LintFindingCollector findings) {
         Yaml image = node.workload
                 .map(workload -> workload.container().at("image"))
                 .orElseGet(() -> node.service.at("image"));
@@ -51,7 +51,7 @@ final class ImageRules implements Rules {
                             + "; an existing node must keep its release, log.dirs and cluster id");
         } else if (node.image.lacksZooKeeper() && node.usesZooKeeper() && node.stockEntryPoint) {
             reportZooKeeperUnsupported(node, findings);
-        } else if (name.isWhateverIsNewest() && !name.text().contains("$")) {
+        } else if (name.isUnpinned() && !name.text().contains("$")) {
             findings.warning(
                     LintRule.K25,
                     node,
@@ -62,7 +62,7 @@ final class ImageRules implements Rules {
         }
     }
 
-    private static void reportZooKeeperUnsupported(KafkaNode node, Findings findings) {
+    private static void reportZooKeeperUnsupported(KafkaNode node, LintFindingCollector findings) {
         findings.error(
                 LintRule.K25,
                 node,
@@ -77,7 +77,7 @@ final class ImageRules implements Rules {
                                 : ""));
     }
 
-    private static void checkLeftoverZooKeeperSettings(KafkaNode node, Findings findings) {
+    private static void checkLeftoverZooKeeperSettings(KafkaNode node, LintFindingCollector findings) {
         if (node.isSet("process.roles") && node.image.lacksZooKeeper()) {
             OF_ZOOKEEPER.stream()
                     .filter(node::isSet)
@@ -91,8 +91,8 @@ final class ImageRules implements Rules {
         }
     }
 
-    private static void checkIgnoredVariables(KafkaNode node, Findings findings) {
-        List<Setting> variables = List.copyOf(node.variables.values());
+    private static void checkIgnoredVariables(KafkaNode node, LintFindingCollector findings) {
+        List<LintedSetting> variables = List.copyOf(node.variables.values());
         if (node.image.isBitnami()) {
             reportWrongPrefix(
                     node,
@@ -117,9 +117,9 @@ final class ImageRules implements Rules {
      * Reports variables that the image overwrites, unless the property has that value anyway. If the image reads only a file, also reports
      * all variables that name a broker property.
      */
-    private static void checkOverwrittenVariables(KafkaNode node, Findings findings) {
+    private static void checkOverwrittenVariables(KafkaNode node, LintFindingCollector findings) {
         node.image.facts.below("ignores").forEach((name, instead) -> {
-            Setting variable = node.variables.get(name);
+            LintedSetting variable = node.variables.get(name);
             if (variable != null && !node.has(OFFICIAL_IMAGE.property(name).orElse(name), variable.value())) {
                 findings.error(
                         LintRule.K25,
@@ -139,30 +139,30 @@ final class ImageRules implements Rules {
                     LintRule.K25,
                     node,
                     node.place,
-                    Findings.names(ignored) + Text.plural(ignored.size(), " is", " are") + " ignored: the image reads only "
+                    LintFindingCollector.names(ignored) + Text.plural(ignored.size(), " is", " are") + " ignored: the image reads only "
                             + file,
-                    "Mount an edited copy of that file at the same path. " + Remedies.checkValues(ignored.toString()));
+                    "Mount an edited copy of that file at the same path. " + LintRemedies.checkValues(ignored.toString()));
         }
     }
 
     /** Why variables with the wrong prefix have no effect, that prefix, and the correct one. */
     private record Renaming(String wrong, String begins, String should) {}
 
-    private static void reportWrongPrefix(KafkaNode node, List<Setting> variables, Renaming renaming, Findings findings) {
+    private static void reportWrongPrefix(KafkaNode node, List<LintedSetting> variables, Renaming renaming, LintFindingCollector findings) {
         if (variables.isEmpty()) {
             return;
         }
         Set<String> names = new LinkedHashSet<>();
         variables.forEach(variable -> names.add(variable.key()));
-        Setting first = variables.get(0);
+        LintedSetting first = variables.get(0);
         findings.error(
                 LintRule.K25,
                 node,
                 first.place(),
-                Findings.names(names) + Text.plural(names.size(), " is ", " are ") + renaming.wrong(),
+                LintFindingCollector.names(names) + Text.plural(names.size(), " is ", " are ") + renaming.wrong(),
                 "Use " + first.key().replaceFirst(renaming.begins(), renaming.should())
                         + (names.size() == 1 ? "" : " instead of " + first.key() + ", and rename the others likewise")
-                        + ". " + Remedies.checkValues(names.toString()));
+                        + ". " + LintRemedies.checkValues(names.toString()));
     }
 
     /** Whether the variable names a broker property, but Bitnami's image ignores it because it lacks the prefix {@code KAFKA_CFG_}. */
@@ -181,12 +181,12 @@ final class ImageRules implements Rules {
     }
 
     /** Reports variables that make the image's entry point exit, because they are missing or because they are set. */
-    private static void checkRequiredAndRefusedVariables(KafkaNode node, Findings findings) {
+    private static void checkRequiredAndRefusedVariables(KafkaNode node, LintFindingCollector findings) {
         List<String> needs = new ArrayList<>(node.image.facts.words("needs"));
         if (node.isBroker()) {
             needs.addAll(node.image.facts.words("needs.broker"));
         }
-        boolean kraftNeedsApply = Release.in(node.image.facts.text("since.kraft"))
+        boolean kraftNeedsApply = MinorRelease.in(node.image.facts.text("since.kraft"))
                 .flatMap(first -> node.image.release().map(own -> own.compareTo(first) >= 0))
                 .orElse(true);
         if (node.isSet("process.roles") && kraftNeedsApply) {
@@ -217,7 +217,7 @@ final class ImageRules implements Rules {
                                     .replace("KAFKA_OPTS", "KAFKA_OPTS=-Djava.security.auth.login.config=<file>")
                             + (clusterId
                                     ? "; for a new cluster, generate one id for all nodes with kafka-storage random-uuid"
-                                            + Remedies.KEEP_ID
+                                            + LintRemedies.KEEP_ID
                                     : ""));
         }
         Stream<String> refused = node.image.facts.words("refuses").stream();
@@ -229,7 +229,7 @@ final class ImageRules implements Rules {
                         LintRule.K25,
                         node,
                         node.variables
-                                .getOrDefault(name, Setting.of(name, "", node.place))
+                                .getOrDefault(name, LintedSetting.of(name, "", node.place))
                                 .place(),
                         "the image exits at startup if " + name + " is set",
                         "Remove it"));

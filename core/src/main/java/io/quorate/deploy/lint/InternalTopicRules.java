@@ -17,25 +17,25 @@ final class InternalTopicRules implements Rules {
 
     private static final List<InternalTopic> TOPICS = List.of(
             new InternalTopic(
-                    "__consumer_offsets", "offsets.topic.replication.factor", "", "consumer groups", new Release(0, 0)),
+                    "__consumer_offsets", "offsets.topic.replication.factor", "", "consumer groups", new MinorRelease(0, 0)),
             new InternalTopic(
                     "__transaction_state",
                     "transaction.state.log.replication.factor",
                     "transaction.state.log.min.isr",
                     "transactions",
-                    new Release(0, 0)),
+                    new MinorRelease(0, 0)),
             new InternalTopic(
                     "__share_group_state",
                     "share.coordinator.state.topic.replication.factor",
                     "share.coordinator.state.topic.min.isr",
                     "share groups",
-                    new Release(4, 2)));
+                    new MinorRelease(4, 2)));
 
     /**
      * An internal topic: its name, the keys of its replication factor and min ISR (empty if it has none), the feature that needs it, and
      * the release from which that feature is on by default.
      */
-    private record InternalTopic(String name, String replicas, String minIsr, String users, Release since) {
+    private record InternalTopic(String name, String replicas, String minIsr, String users, MinorRelease since) {
         /** Whether the topic belongs to a new feature, without which most clusters work. */
         boolean isRare() {
             return since.major() > 0;
@@ -45,7 +45,7 @@ final class InternalTopicRules implements Rules {
             return !isRare()
                     || node.isSet(replicas)
                     || node.image
-                            .kafka()
+                            .kafkaRelease()
                             .filter(kafka -> kafka.compareTo(since) >= 0)
                             .isPresent();
         }
@@ -65,10 +65,10 @@ final class InternalTopicRules implements Rules {
     }
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
-        int brokers = cluster.size().orElseGet(cluster::knownBrokers);
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
+        int brokers = cluster.exactBrokerCount().orElseGet(cluster::knownBrokers);
         for (KafkaNode node : cluster.brokers()) {
-            if (node.leavesOut(AUTO_CREATE) || node.isTrue(AUTO_CREATE)) {
+            if (node.isKnownUnset(AUTO_CREATE) || node.isTrue(AUTO_CREATE)) {
                 findings.warning(
                         LintRule.K15,
                         node,
@@ -88,7 +88,7 @@ final class InternalTopicRules implements Rules {
      * <p>{@code targetReplicas} is 3 if three brokers are known, and 1 for a whole cluster with fewer, which is not asked for more. For a
      * partial cluster, it is the number of brokers that the node's settings imply, up to 3.
      */
-    private static void checkInternalTopics(KafkaNode node, int brokers, boolean isWhole, Findings findings) {
+    private static void checkInternalTopics(KafkaNode node, int brokers, boolean isWhole, LintFindingCollector findings) {
         Map<String, List<InternalTopic>> tooMany = new LinkedHashMap<>();
         Map<String, List<InternalTopic>> tooFew = new LinkedHashMap<>();
         boolean hasThreeBrokers = brokers >= DEFAULT_REPLICAS;
@@ -105,7 +105,7 @@ final class InternalTopicRules implements Rules {
             } else if (isWhole
                     && minIsr.orElse(1) > replicas.getAsInt()
                     && !node.image
-                            .kafka()
+                            .kafkaRelease()
                             .filter(kafka -> !kafka.isBefore(3, 7))
                             .isPresent()) {
                 reportMinIsrAboveReplicas(node, topic, replicas.getAsInt(), findings);
@@ -129,19 +129,19 @@ final class InternalTopicRules implements Rules {
 
     /** Returns the key by which findings are grouped: one for Kafka's defaults, one for the image's, and one for each explicit setting. */
     private static String valueSource(KafkaNode node, String key) {
-        Setting setting = node.settings.get(key);
+        LintedSetting setting = node.settings.get(key);
         return setting == null ? "Kafka" : setting.ofImage() ? "image" : key;
     }
 
     private static String describeValues(KafkaNode node, List<String> keys) {
-        return node.says(keys, node.number(keys.get(0)).orElse(DEFAULT_REPLICAS));
+        return node.describeValue(keys, node.number(keys.get(0)).orElse(DEFAULT_REPLICAS));
     }
 
     private static String dependentFeatures(List<InternalTopic> topics) {
         return Text.and(topics.stream().map(InternalTopic::users).toList());
     }
 
-    private static void reportTooManyReplicas(KafkaNode node, List<InternalTopic> topics, int brokers, Findings findings) {
+    private static void reportTooManyReplicas(KafkaNode node, List<InternalTopic> topics, int brokers, LintFindingCollector findings) {
         List<String> keys = topics.stream().map(InternalTopic::replicas).toList();
         int replicas = node.number(keys.get(0)).orElse(DEFAULT_REPLICAS);
         int enough = Math.max(1, brokers - 1);
@@ -162,19 +162,19 @@ final class InternalTopicRules implements Rules {
         }
     }
 
-    private static void reportMinIsrAboveReplicas(KafkaNode node, InternalTopic topic, int replicas, Findings findings) {
+    private static void reportMinIsrAboveReplicas(KafkaNode node, InternalTopic topic, int replicas, LintFindingCollector findings) {
         findings.error(
                 LintRule.K14,
                 node,
                 topic.minIsr(),
-                node.says(topic.minIsr(), topic.minIsr(node).orElse(DEFAULT_MIN_ISR)) + ", but the topic has "
+                node.describeValue(topic.minIsr(), topic.minIsr(node).orElse(DEFAULT_MIN_ISR)) + ", but the topic has "
                         + Text.count(replicas, "replica") + ": " + topic.users() + " cannot work before Kafka 3.7",
                 "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1) + existingTopicsAdvice(List.of(topic.name())));
     }
 
     /** Examples for one broker set these to 1, and so do some images. */
     private static void reportTooLittleRedundancy(
-            KafkaNode node, List<InternalTopic> topics, int targetReplicas, boolean hasThreeBrokers, Findings findings) {
+            KafkaNode node, List<InternalTopic> topics, int targetReplicas, boolean hasThreeBrokers, LintFindingCollector findings) {
         List<String> keys = topics.stream().map(topic -> topic.keyToReport(node)).toList();
         List<String> fixes = new ArrayList<>();
         List<String> altered = new ArrayList<>();

@@ -53,7 +53,7 @@ final class KafkaImage {
     }
 
     /** Whether the image holds a different product that implements Kafka's protocol. */
-    boolean isOther() {
+    boolean isOtherProduct() {
         return OTHERS.words("images").stream().anyMatch(name::isOf);
     }
 
@@ -66,20 +66,20 @@ final class KafkaImage {
     }
 
     /** The release of the image, if its tag tells. */
-    Optional<Release> release() {
-        return name.isWhateverIsNewest() ? Release.in(facts.text("latest")) : Release.in(name.release());
+    Optional<MinorRelease> release() {
+        return name.isUnpinned() ? MinorRelease.in(facts.text("latest")) : MinorRelease.in(name.release());
     }
 
     /** The release of Kafka in it. */
-    Optional<Release> kafka() {
+    Optional<MinorRelease> kafkaRelease() {
         if (!known || release().isEmpty()) {
             return Optional.empty();
         }
-        Release image = release().get();
-        TreeMap<Release, Release> releases = new TreeMap<>();
+        MinorRelease image = release().get();
+        TreeMap<MinorRelease, MinorRelease> releases = new TreeMap<>();
         for (String pair : facts.words("kafka")) {
             String[] both = pair.split(":", 2);
-            Release.in(both[0]).ifPresent(from -> Release.in(both[1]).ifPresent(to -> releases.put(from, to)));
+            MinorRelease.in(both[0]).ifPresent(from -> MinorRelease.in(both[1]).ifPresent(to -> releases.put(from, to)));
         }
         return releases.isEmpty()
                 ? Optional.of(image)
@@ -88,7 +88,7 @@ final class KafkaImage {
 
     /** Whether it is known to have no ZooKeeper mode. */
     boolean lacksZooKeeper() {
-        Optional<Release> first = Release.in(facts.text("zookeeper"));
+        Optional<MinorRelease> first = MinorRelease.in(facts.text("zookeeper"));
         return first.isPresent()
                 && (first.get().major() == 0
                         || release()

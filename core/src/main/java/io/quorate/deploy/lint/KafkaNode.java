@@ -23,8 +23,8 @@ final class KafkaNode {
     final String name;
     final Place place;
     final KafkaImage image;
-    final Map<String, Setting> settings = new LinkedHashMap<>();
-    final Map<String, Setting> variables = new LinkedHashMap<>();
+    final Map<String, LintedSetting> settings = new LinkedHashMap<>();
+    final Map<String, LintedSetting> variables = new LinkedHashMap<>();
     /** The host names under which other nodes reach this node. */
     final Set<String> hosts = new TreeSet<>();
 
@@ -39,7 +39,7 @@ final class KafkaNode {
     /** The {@code storage} section of its Strimzi resource. */
     Yaml storage = Yaml.MISSING;
 
-    Optional<Setting> clusterId = Optional.empty();
+    Optional<LintedSetting> clusterId = Optional.empty();
     /** Whether the image's own entry point runs, which formats and turns variables into properties. */
     boolean stockEntryPoint;
     /** Whether all of its properties were read, so that what is not set is known to be Kafka's default. */
@@ -67,7 +67,7 @@ final class KafkaNode {
     }
 
     Optional<String> value(String key) {
-        Setting setting = settings.get(key);
+        LintedSetting setting = settings.get(key);
         return setting == null ? Optional.empty() : setting.value();
     }
 
@@ -100,7 +100,7 @@ final class KafkaNode {
     }
 
     /** Whether the property is known to be unset, as opposed to possibly set in something that was not read. */
-    boolean leavesOut(String key) {
+    boolean isKnownUnset(String key) {
         return isComplete && !isSet(key);
     }
 
@@ -117,7 +117,7 @@ final class KafkaNode {
     }
 
     private boolean isWrittenOut(String key) {
-        Setting setting = settings.get(key);
+        LintedSetting setting = settings.get(key);
         return setting != null
                 && !setting.ofImage()
                 && setting.value()
@@ -131,13 +131,13 @@ final class KafkaNode {
     }
 
     /** Describes a value and its source for a finding, for example "min.insync.replicas is 1 by default". */
-    String says(String key, int number) {
-        return says(List.of(key), number);
+    String describeValue(String key, int number) {
+        return describeValue(List.of(key), number);
     }
 
     /** The same for several keys, which are set, or not set, like the first. */
-    String says(List<String> keys, int number) {
-        Setting setting = settings.get(keys.get(0));
+    String describeValue(List<String> keys, int number) {
+        LintedSetting setting = settings.get(keys.get(0));
         String subject = Text.and(keys) + Text.plural(keys.size(), " is ", " are ");
         if (setting == null) {
             return subject + number + " by default";
@@ -155,7 +155,7 @@ final class KafkaNode {
 
     /** Where a property is set, or else where the node is. */
     Place placeOf(String key) {
-        Setting setting = settings.get(key);
+        LintedSetting setting = settings.get(key);
         return setting == null ? place : setting.place();
     }
 
@@ -216,7 +216,7 @@ final class KafkaNode {
     }
 
     /** Rewrites each {@code key=} in a fix as the variable that sets it, if the node's image derives properties from variables. */
-    String written(String advice) {
+    String inNodeSyntax(String advice) {
         if (!stockEntryPoint || !image.isKnown() || image.prefix().isEmpty()) {
             return advice;
         }

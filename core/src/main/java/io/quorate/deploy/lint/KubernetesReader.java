@@ -30,7 +30,7 @@ final class KubernetesReader {
         for (Resource resource : found.resources) {
             if (KINDS.contains(resource.kind())) {
                 readWorkload(resource);
-            } else if (!JOBS.contains(resource.kind()) && !StrimziReader.reads(resource)) {
+            } else if (!JOBS.contains(resource.kind()) && !StrimziReader.isStrimziResource(resource)) {
                 reportUnsupportedKind(resource);
             }
         }
@@ -50,10 +50,10 @@ final class KubernetesReader {
                     return;
                 }
                 case UNCLEAR ->
-                    found.notRead(
+                    found.reportNotRead(
                             container.place(),
                             "container "
-                                    + Containers.unclear(container.at("name").textOr(""), image));
+                                    + Containers.describeUnclear(container.at("name").textOr(""), image));
                 case OTHER -> {}
             }
         }
@@ -62,7 +62,7 @@ final class KubernetesReader {
     /** Reports a possible Kafka container without an image. It is probably a Kustomize patch, which holds only part of a definition. */
     private void reportPatch(Resource resource, Yaml container, KafkaImage image) {
         if (kind(container, image) != Containers.Kind.OTHER) {
-            found.notRead(
+            found.reportNotRead(
                     container.place(),
                     resource.kind() + " " + resource.name()
                             + " has a container without an image, as in a patch. Lint the output of kubectl"
@@ -84,14 +84,14 @@ final class KubernetesReader {
     private void addNodes(Resource resource, Yaml container, KafkaImage image) {
         List<KafkaNode> nodes = new ArrayList<>();
         Workload workload = new Workload(resource.document(), container, nodes);
-        int replicas = found.room(workload.spec().at("replicas"), workload.replicas());
+        int replicas = found.limitNodeCount(workload.spec().at("replicas"), workload.replicas());
         for (int pod = 0; pod < replicas; pod++) {
             nodes.add(node(workload, image, pod));
         }
         found.workloads.add(workload);
         found.nodes.addAll(nodes);
         if (!image.isKnown() && (nodes.isEmpty() || nodes.stream().anyMatch(KafkaNode::needsUnknownImage))) {
-            found.notRead(workload.place(container.at("image")), Containers.unknownImage(workload.name(), image));
+            found.reportNotRead(workload.place(container.at("image")), Containers.describeUnknownImage(workload.name(), image));
         }
     }
 
@@ -107,7 +107,7 @@ final class KubernetesReader {
         String api = resource.document().at("apiVersion").textOr("");
         boolean ofOperator = resource.kind().matches("Kafka(Cluster)?|KRaftController") && api.contains("/");
         if (node || ofOperator) {
-            found.notRead(
+            found.reportNotRead(
                     resource.document().at("kind").place(),
                     "kind " + resource.kind() + (ofOperator ? " of " + api : "") + " is not supported, so "
                             + resource.name()
@@ -126,18 +126,18 @@ final class KubernetesReader {
         if (workload.kind().equals("StatefulSet")) {
             workload.spec().at("serviceName").text().ifPresent(service -> addPodHosts(node, name, service, workload));
         }
-        String command = found.expansion.text(commandLine(container), container.place());
+        String command = found.expansion.countText(commandLine(container), container.place());
         PodVariables variables = new PodVariables(found, workload, name, ordinal);
         variables.read().forEach(node.variables::put);
         NodeSettings.fill(node, command, mountedProperties(workload, name));
-        found.expansion.node(node, container.place());
+        found.expansion.countNode(node, container.place());
         node.isComplete &= variables.hasAll;
         node.hasAllVariables = variables.hasAll;
         node.isEditedByScript |= Commands.editsSettings(initCommandLines(workload));
         Commands.ordinalOffset(command)
                 .ifPresent(id -> node.settings.put(
                         id.getKey(),
-                        Setting.of(
+                        LintedSetting.of(
                                 id.getKey(),
                                 String.valueOf(ordinal + id.getValue()),
                                 workload.place(container.at("command")))));
@@ -165,14 +165,14 @@ final class KubernetesReader {
      * Returns the broker properties in the pod's ConfigMap volumes: the file named after the pod, or else the only such file. A ConfigMap
      * that was not passed is recorded as unknown.
      */
-    private Optional<Map<String, Setting>> mountedProperties(Workload workload, String pod) {
-        Map<String, List<Setting>> files = new TreeMap<>();
+    private Optional<Map<String, LintedSetting>> mountedProperties(Workload workload, String pod) {
+        Map<String, List<LintedSetting>> files = new TreeMap<>();
         for (Yaml volume : workload.pod().at("volumes").items()) {
             String name = volume.at("configMap", "name").textOr("");
             found.configMap(name, workload)
                     .ifPresent(map -> map.document().at("data").entries().forEach((key, text) -> {
-                        List<Setting> settings = PropertiesText.ofConfigMap(text, found);
-                        if (PropertiesText.isOfKafka(settings)) {
+                        List<LintedSetting> settings = SettingsFileParser.ofConfigMap(text, found);
+                        if (SettingsFileParser.hasBrokerKey(settings)) {
                             files.put(key, settings);
                         }
                     }));
@@ -180,21 +180,21 @@ final class KubernetesReader {
                 found.unknown.add("ConfigMap " + name + ", which is not among the files");
             }
         }
-        List<Setting> own = files.get(pod + ".properties");
+        List<LintedSetting> own = files.get(pod + ".properties");
         if (own == null && files.size() == 1) {
             own = files.values().iterator().next();
         }
         if (own == null) {
             return Optional.empty();
         }
-        Map<String, Setting> settings = new LinkedHashMap<>();
+        Map<String, LintedSetting> settings = new LinkedHashMap<>();
         own.forEach(setting -> settings.put(setting.key(), setting));
         return Optional.of(settings);
     }
 
     /** Adds finding K02. It is called for each pod of a workload, but equal findings are kept only once. */
-    static void undefined(Manifests found, Place place, String variable, String text) {
-        found.whileReading.add(new LintFinding(
+    static void reportUndefinedVariable(Manifests found, Place place, String variable, String text) {
+        found.readerFindings.add(new LintFinding(
                 LintRule.K02,
                 Severity.ERROR,
                 place,

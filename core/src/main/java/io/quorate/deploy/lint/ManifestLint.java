@@ -58,9 +58,9 @@ public final class ManifestLint {
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private static final List<Rules> RULES = List.of(
-            new IdentityRules(),
+            new NodeIdentityRules(),
             new ClusterIdRules(),
-            new QuorumRules(),
+            new VoterListRules(),
             new VoterServices(),
             new ControllerRules(),
             new VoterMachines(),
@@ -78,7 +78,7 @@ public final class ManifestLint {
             new ProbeRules(),
             new MemoryRules(),
             new StorageRules(),
-            new ServiceRules(),
+            new KubernetesServiceRules(),
             new BudgetRules(),
             new ComposeRules(),
             new ZooKeepers(),
@@ -95,25 +95,25 @@ public final class ManifestLint {
      */
     public static LintReport lint(List<ManifestFile> files) {
         Manifests found = new Manifests();
-        Map<String, List<Setting>> texts = new LinkedHashMap<>();
+        Map<String, List<LintedSetting>> texts = new LinkedHashMap<>();
         Map<String, List<Yaml>> documents = new LinkedHashMap<>();
         for (ManifestFile file : files) {
             try {
                 parseFile(file, texts, documents);
                 checkEncoding(file, found);
             } catch (UnreadableFile e) {
-                found.notRead(new Place(file.name(), e.line()), e.reason());
+                found.reportNotRead(new Place(file.name(), e.line()), e.reason());
             }
         }
         try {
             new ManifestReader(found, texts, documents).read();
-        } catch (Expansion.TooLarge e) {
-            found.notRead(e.place(), String.valueOf(e.getMessage()));
+        } catch (ExpansionLimit.TooLarge e) {
+            found.reportNotRead(e.place(), String.valueOf(e.getMessage()));
             return new LintReport(List.of(), List.copyOf(found.notRead), List.of(), List.of());
         }
-        List<LintFinding> findings = new ArrayList<>(found.whileReading);
-        for (Cluster cluster : Clusters.of(found)) {
-            Findings sink = new Findings(cluster.nodes());
+        List<LintFinding> findings = new ArrayList<>(found.readerFindings);
+        for (LintedCluster cluster : Clusters.of(found)) {
+            LintFindingCollector sink = new LintFindingCollector(cluster.nodes());
             RULES.forEach(rules -> rules.check(cluster, sink));
             findings.addAll(sink.all());
         }
@@ -133,13 +133,13 @@ public final class ManifestLint {
 
     /** Checks Strimzi topics whose cluster is not among the files, and records that their number of brokers is unknown. */
     private static List<LintFinding> checkTopicsWithoutCluster(Manifests found) {
-        Findings sink = new Findings(List.of());
+        LintFindingCollector sink = new LintFindingCollector(List.of());
         for (Manifests.Resource topic : StrimziReader.resources(found, "KafkaTopic")) {
             String cluster = StrimziReader.clusterOf(topic);
             if (found.nodes.stream().noneMatch(node -> node.cluster.equals(cluster))) {
                 found.unknown.add("the number of brokers for topic " + topic.name() + ": Kafka \"" + cluster
                         + "\" is not among the files");
-                StrimziRules.topic(topic, OptionalInt.empty(), sink);
+                StrimziRules.checkTopic(topic, OptionalInt.empty(), sink);
             }
         }
         return sink.all();
@@ -150,7 +150,7 @@ public final class ManifestLint {
         int lost = file.content().indexOf(REPLACEMENT_CHARACTER);
         if (lost >= 0 && isYaml(file.name())) {
             int line = (int) file.content().substring(0, lost).lines().count();
-            found.notRead(
+            found.reportNotRead(
                     new Place(file.name(), Math.max(1, line)),
                     "this line is not valid UTF-8 (it may be Windows-1252 or ISO-8859-1): Docker Compose and"
                             + " kubectl reject the file. Save it as UTF-8");
@@ -161,19 +161,19 @@ public final class ManifestLint {
         return name.endsWith(".yaml") || name.endsWith(".yml") || name.endsWith(".json");
     }
 
-    private static void parseFile(ManifestFile file, Map<String, List<Setting>> texts, Map<String, List<Yaml>> documents) {
+    private static void parseFile(ManifestFile file, Map<String, List<LintedSetting>> texts, Map<String, List<Yaml>> documents) {
         String name = file.name();
         String text = file.content().startsWith(BYTE_ORDER_MARK) ? file.content().substring(1) : file.content();
-        TextFile.tooLarge(text).ifPresent(why -> {
+        TextFile.sizeProblem(text).ifPresent(why -> {
             throw new UnreadableFile(1, why);
         });
         if (isYaml(name)) {
             OptionalJar.SNAKEYAML_ENGINE.require("Cannot check " + name);
             documents.put(name, YamlReader.read(name, text));
         } else if (name.endsWith(".properties")) {
-            texts.put(name, PropertiesText.read(text, line -> new Place(name, line)));
+            texts.put(name, SettingsFileParser.read(text, line -> new Place(name, line)));
         } else if (name.endsWith(".env")) {
-            texts.put(name, PropertiesText.variables(text, line -> new Place(name, line)));
+            texts.put(name, SettingsFileParser.readEnvFile(text, line -> new Place(name, line)));
         } else {
             throw new UnreadableFile(1, "unknown file type: expected .yaml, .yml, .json, .properties or .env");
         }

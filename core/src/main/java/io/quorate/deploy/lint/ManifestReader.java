@@ -13,10 +13,10 @@ import java.util.Optional;
  */
 final class ManifestReader {
     private final Manifests found;
-    private final Map<String, List<Setting>> texts;
+    private final Map<String, List<LintedSetting>> texts;
     private final Map<String, List<Yaml>> documents;
 
-    ManifestReader(Manifests found, Map<String, List<Setting>> texts, Map<String, List<Yaml>> documents) {
+    ManifestReader(Manifests found, Map<String, List<LintedSetting>> texts, Map<String, List<Yaml>> documents) {
         this.found = found;
         this.texts = texts;
         this.documents = documents;
@@ -38,7 +38,7 @@ final class ManifestReader {
         texts.forEach((file, settings) -> {
             if (!found.used.contains(file)) {
                 standaloneNode(file, settings).ifPresent(node -> {
-                    found.expansion.node(node, new Place(file, 1));
+                    found.expansion.countNode(node, new Place(file, 1));
                     found.nodes.add(node);
                 });
             }
@@ -63,18 +63,18 @@ final class ManifestReader {
     /** Reports every file as not read, because an empty report would suggest that the files are correct. */
     private void reportNoNodes() {
         String reason = "it contains no Kafka node, so nothing was checked";
-        documents.keySet().forEach(file -> found.notRead(new Place(file, 1), reason));
-        texts.keySet().forEach(file -> found.notRead(new Place(file, 1), reason));
+        documents.keySet().forEach(file -> found.reportNotRead(new Place(file, 1), reason));
+        texts.keySet().forEach(file -> found.reportNotRead(new Place(file, 1), reason));
     }
 
     /** Returns the node that a properties or env file describes on its own, or empty if it sets no typical broker property. */
-    private Optional<KafkaNode> standaloneNode(String file, List<Setting> settings) {
+    private Optional<KafkaNode> standaloneNode(String file, List<LintedSetting> settings) {
         boolean variables = file.endsWith(".env");
         boolean bitnami = settings.stream().anyMatch(setting -> setting.key().startsWith("KAFKA_CFG_"));
         KafkaImage image = KafkaImage.of(bitnami ? "bitnamilegacy/kafka" : "apache/kafka");
         KafkaNode node = new KafkaNode(file, new Place(file, 1), KafkaImage.NONE);
-        Map<String, Setting> own = new LinkedHashMap<>();
-        for (Setting setting : settings) {
+        Map<String, LintedSetting> own = new LinkedHashMap<>();
+        for (LintedSetting setting : settings) {
             if (variables) {
                 node.variables.put(setting.key(), setting);
                 image.property(setting.key()).ifPresent(key -> own.put(key, setting.named(key)));
@@ -84,6 +84,6 @@ final class ManifestReader {
         }
         node.settings.putAll(own);
         node.isComplete = !variables;
-        return PropertiesText.isOfKafka(List.copyOf(own.values())) ? Optional.of(node) : Optional.empty();
+        return SettingsFileParser.hasBrokerKey(List.copyOf(own.values())) ? Optional.of(node) : Optional.empty();
     }
 }

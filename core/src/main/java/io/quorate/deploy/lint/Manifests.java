@@ -18,13 +18,13 @@ final class Manifests {
     private static final int MOST_NODES = 1_000;
 
     final Neighbours neighbours = new Neighbours();
-    final Expansion expansion = new Expansion();
+    final ExpansionLimit expansion = new ExpansionLimit();
     final List<KafkaNode> nodes = new ArrayList<>();
     final List<Workload> workloads = new ArrayList<>();
     final List<Resource> resources = new ArrayList<>();
     final Map<String, Yaml> composeFiles = new LinkedHashMap<>();
     final List<ComposeProject> projects = new ArrayList<>();
-    final Set<LintFinding> whileReading = new LinkedHashSet<>();
+    final Set<LintFinding> readerFindings = new LinkedHashSet<>();
     final Set<Unreadable> notRead = new LinkedHashSet<>();
     final Set<String> unknown = new TreeSet<>();
     /** Files of properties and variables that others refer to. */
@@ -46,7 +46,7 @@ final class Manifests {
     }
 
     /** Records input that was not checked, so that the lack of findings is not mistaken for a clean result. */
-    void notRead(Place place, String reason) {
+    void reportNotRead(Place place, String reason) {
         notRead.add(new Unreadable(place, reason));
     }
 
@@ -54,17 +54,17 @@ final class Manifests {
      * Returns how many of the wanted nodes fit below the limit, and reports the rest as not read. No cluster has thousands of nodes, but a
      * typo may ask for millions.
      */
-    int room(Yaml replicas, int wanted) {
+    int limitNodeCount(Yaml replicas, int wanted) {
         int room = Math.max(0, Math.min(wanted, MOST_NODES - nodes.size()));
         if (room < wanted) {
-            notRead(replicas.place(), "there are more than " + MOST_NODES + " nodes, and the rest were not checked");
+            reportNotRead(replicas.place(), "there are more than " + MOST_NODES + " nodes, and the rest were not checked");
         }
         return room;
     }
 
     /** The file that a name means: the one beside the referring file, or else the only one with that suffix, unless it is another project's. */
     Optional<String> resolve(String name, Place from, Set<String> files) {
-        String beside = PathNames.beside(from.file(), name);
+        String beside = PathNames.resolveAgainst(from.file(), name);
         String suffix = "/" + PathNames.normalize(name);
         return files.stream()
                 .filter(file -> PathNames.normalize(file).equals(beside))
@@ -82,7 +82,7 @@ final class Manifests {
     private boolean isOfAProject(String file, String name) {
         return composeFiles.keySet().stream()
                 .anyMatch(other ->
-                        !other.equals(file) && PathNames.beside(other, name).equals(PathNames.normalize(file)));
+                        !other.equals(file) && PathNames.resolveAgainst(other, name).equals(PathNames.normalize(file)));
     }
 
     /** Environments repeat names, so the ConfigMap in the workload's directory comes first. */

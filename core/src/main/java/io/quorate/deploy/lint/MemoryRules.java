@@ -15,7 +15,7 @@ final class MemoryRules implements Rules {
     private static final long DEFAULT_HEAP = 1L << 30;
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (Workload workload : cluster.workloads()) {
             Yaml resources = workload.container().at("resources");
             if (resources.at("requests").entries().isEmpty()
@@ -30,7 +30,7 @@ final class MemoryRules implements Rules {
                     .findFirst()
                     .ifPresent(node -> checkHeap(node, resources.at("limits", "memory"), true, findings));
         }
-        for (KafkaNode node : cluster.ofCompose()) {
+        for (KafkaNode node : cluster.composeNodes()) {
             Yaml limit = node.service.at("mem_limit");
             checkHeap(
                     node,
@@ -40,9 +40,9 @@ final class MemoryRules implements Rules {
         }
     }
 
-    private static void checkHeap(KafkaNode node, Yaml limit, boolean kubernetes, Findings findings) {
+    private static void checkHeap(KafkaNode node, Yaml limit, boolean kubernetes, LintFindingCollector findings) {
         Optional<Long> memory = quantity(limit.textOr(""), kubernetes);
-        Setting options = node.variables.get("KAFKA_HEAP_OPTS");
+        LintedSetting options = node.variables.get("KAFKA_HEAP_OPTS");
         if (memory.isEmpty() || (options != null && options.value().isEmpty()) || !node.isComplete) {
             return;
         }

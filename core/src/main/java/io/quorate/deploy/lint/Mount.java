@@ -30,7 +30,7 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         FILE
     }
 
-    boolean holds(String dir) {
+    boolean containsDir(String dir) {
         String own = path.endsWith("/") && path.length() > 1 ? path.substring(0, path.length() - 1) : path;
         return kind != Kind.FILE && (dir.equals(own) || dir.equals(path) || dir.startsWith(own + "/"));
     }

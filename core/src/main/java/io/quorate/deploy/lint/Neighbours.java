@@ -27,7 +27,7 @@ final class Neighbours {
     record Client(String name, String address) {}
 
     /** Finds a service that names a node with a port, in its variables, its command or a ConfigMap. */
-    Optional<Client> whoNames(KafkaNode node, String port, Manifests found) {
+    Optional<Client> findClient(KafkaNode node, String port, Manifests found) {
         boolean compose = node.origin == KafkaNode.Origin.COMPOSE;
         Set<String> hosts = new TreeSet<>(node.hosts);
         if (!compose) {

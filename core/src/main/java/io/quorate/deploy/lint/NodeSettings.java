@@ -23,12 +23,12 @@ final class NodeSettings {
      * @param command the command, or empty for that of the image
      * @param mounted the properties of a file that is mounted, if there is one and it is known
      */
-    static void fill(KafkaNode node, String command, Optional<Map<String, Setting>> mounted) {
+    static void fill(KafkaNode node, String command, Optional<Map<String, LintedSetting>> mounted) {
         node.stockEntryPoint = !Commands.startsKafka(command);
         node.isEditedByScript = Commands.editsSettings(command) || command.contains("unset ");
         Commands.exported(command)
                 .forEach((name, value) ->
-                        node.variables.put(name, new Setting(name, Commands.literal(value), node.place)));
+                        node.variables.put(name, new LintedSetting(name, Commands.literal(value), node.place)));
         boolean fileReplacesVariables = mounted.isPresent() && node.image.facts.isTrue("file.alone");
         if (node.stockEntryPoint && !fileReplacesVariables) {
             node.variables.values().forEach(variable -> node.image
@@ -38,7 +38,7 @@ final class NodeSettings {
         }
         Commands.overrides(command)
                 .forEach((key, value) ->
-                        node.settings.put(key, new Setting(key, Commands.expanded(value, node.variables), node.place)));
+                        node.settings.put(key, new LintedSetting(key, Commands.expanded(value, node.variables), node.place)));
         boolean isConfigured = !node.settings.isEmpty() || mounted.isPresent();
         mounted.ifPresent(file -> file.forEach(node.settings::putIfAbsent));
         if (node.stockEntryPoint && !fileReplacesVariables) {
@@ -80,7 +80,7 @@ final class NodeSettings {
         if (!node.image.facts.isTrue("sample")) {
             return Optional.empty();
         }
-        Optional<String> folder = node.stockEntryPoint ? Optional.of("") : Commands.sample(command);
+        Optional<String> folder = node.stockEntryPoint ? Optional.of("") : Commands.sampleConfigFolder(command);
         boolean withId = node.stockEntryPoint && node.variables.containsKey("CLUSTER_ID");
         return folder.map(name -> !name.isEmpty() || withId || node.image.lacksZooKeeper() ? "kraft" : "zookeeper");
     }
@@ -88,13 +88,13 @@ final class NodeSettings {
     /** Sets the properties that the image derives from specially named variables ({@code as.VARIABLE} in {@code images.properties}). */
     private static void applySpecialVariables(KafkaNode node) {
         node.image.facts.below("as").forEach((name, form) -> {
-            Setting variable = node.variables.get(name);
+            LintedSetting variable = node.variables.get(name);
             if (variable != null) {
                 String[] both = form.split("=", 2);
                 Optional<String> value = variable.value()
                         .map(text -> node.image.facts.all().getOrDefault("value." + text, text))
                         .map(text -> both[1].replace("{}", text));
-                node.settings.put(both[0], new Setting(both[0], value, variable.place()));
+                node.settings.put(both[0], new LintedSetting(both[0], value, variable.place()));
             }
         });
     }
@@ -103,23 +103,23 @@ final class NodeSettings {
         String id = node.value("node.id").or(() -> node.value("broker.id")).orElse("1");
         properties.forEach((key, value) -> node.settings.putIfAbsent(
                 key,
-                new Setting(
+                new LintedSetting(
                         key,
                         Optional.of(value.replace("{id}", id)).filter(text -> !text.equals(UNKNOWN)),
                         node.place,
                         true)));
     }
 
-    static Optional<Setting> clusterId(KafkaNode node, String command, Place place) {
+    static Optional<LintedSetting> clusterId(KafkaNode node, String command, Place place) {
         if (Commands.makesClusterId(command)) {
-            return Optional.of(Setting.of("CLUSTER_ID", "$(random-uuid)", place));
+            return Optional.of(LintedSetting.of("CLUSTER_ID", "$(random-uuid)", place));
         }
         for (String key : CLUSTER_ID) {
-            Setting variable = node.variables.get(key);
+            LintedSetting variable = node.variables.get(key);
             if (variable != null) {
                 return Optional.of(variable);
             }
         }
-        return Commands.clusterId(command).map(id -> new Setting("CLUSTER_ID", Commands.literal(id), place));
+        return Commands.clusterId(command).map(id -> new LintedSetting("CLUSTER_ID", Commands.literal(id), place));
     }
 }

@@ -12,7 +12,7 @@ final class PathNames {
     private PathNames() {}
 
     /** Resolves a reference against the directory of the file that contains it, and normalizes the result. */
-    static String beside(String file, String reference) {
+    static String resolveAgainst(String file, String reference) {
         return normalize(ABSOLUTE.matcher(reference).lookingAt() ? reference : directory(file) + reference);
     }
 
@@ -34,7 +34,7 @@ final class PathNames {
         return file.substring(0, slash(file) + 1);
     }
 
-    static String last(String file) {
+    static String fileName(String file) {
         return file.substring(slash(file) + 1);
     }
 

@@ -15,7 +15,7 @@ final class PodRules implements Rules {
             "If each pod can have its own machine, and reach its volume from there (otherwise it stays Pending), ";
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (Workload workload : cluster.workloads()) {
             checkServiceLinks(workload, cluster, findings);
             checkAntiAffinity(workload, cluster, findings);
@@ -27,7 +27,7 @@ final class PodRules implements Rules {
      * Kubernetes gives each pod variables for each Service, such as {@code KAFKA_PORT=tcp://...} for one called kafka. An image's entry
      * point can mistake them for Kafka settings.
      */
-    private static void checkServiceLinks(Workload workload, Cluster cluster, Findings findings) {
+    private static void checkServiceLinks(Workload workload, LintedCluster cluster, LintFindingCollector findings) {
         Optional<KafkaNode> stock =
                 workload.nodes().stream().filter(node -> node.stockEntryPoint).findFirst();
         if (workload.pod().at("enableServiceLinks").isFalse() || stock.isEmpty()) {
@@ -69,17 +69,17 @@ final class PodRules implements Rules {
         }
         Optional<String> property = node.image.property(port);
         boolean number = List.of("port", "advertised.port").contains(property.orElse(""))
-                && node.image.kafka().filter(kafka -> kafka.isBefore(3, 0)).isPresent();
+                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 0)).isPresent();
         if (number) {
             return "which is not a number, so Kafka does not start";
         }
         boolean dropsImageDefaults = property.isPresent()
                 && !node.image.facts.below("untold").isEmpty()
-                && node.settings.values().stream().allMatch(Setting::ofImage);
+                && node.settings.values().stream().allMatch(LintedSetting::ofImage);
         return dropsImageDefaults ? "which makes the image drop its default configuration" : "";
     }
 
-    private static void checkAntiAffinity(Workload workload, Cluster cluster, Findings findings) {
+    private static void checkAntiAffinity(Workload workload, LintedCluster cluster, LintFindingCollector findings) {
         if (workload.replicas() < 2 && cluster.workloads().size() < 2) {
             return;
         }
@@ -115,7 +115,7 @@ final class PodRules implements Rules {
         }
     }
 
-    private static void checkShutdown(Workload workload, Findings findings) {
+    private static void checkShutdown(Workload workload, LintFindingCollector findings) {
         Yaml grace = workload.pod().at("terminationGracePeriodSeconds");
         int seconds = grace.number().orElse(DEFAULT_GRACE_SECONDS);
         if (seconds < MIN_GRACE_SECONDS) {

@@ -18,7 +18,7 @@ final class PodVariables {
     private final Workload workload;
     private final String pod;
     private final int ordinal;
-    private final Map<String, Setting> all = new LinkedHashMap<>();
+    private final Map<String, LintedSetting> all = new LinkedHashMap<>();
     /** Whether every {@code envFrom} source was among the files. It is valid after {@link #read}. */
     boolean hasAll = true;
 
@@ -29,14 +29,14 @@ final class PodVariables {
         this.ordinal = ordinal;
     }
 
-    Map<String, Setting> read() {
+    Map<String, LintedSetting> read() {
         for (Yaml from : workload.container().at("envFrom").items()) {
             String name = from.at("configMapRef", "name").textOr("");
             Optional<Resource> map = found.configMap(name, workload);
             map.ifPresent(resource -> resource.document()
                     .at("data")
                     .entries()
-                    .forEach((key, value) -> all.put(key, Setting.of(key, value.textOr(""), value.place()))));
+                    .forEach((key, value) -> all.put(key, LintedSetting.of(key, value.textOr(""), value.place()))));
             if (map.isEmpty()) {
                 hasAll = false;
                 found.unknown.add("variables from " + (name.isEmpty() ? "a Secret" : "ConfigMap " + name)
@@ -49,9 +49,9 @@ final class PodVariables {
             Optional<String> value = variable.at("value").isMissing()
                     ? resolveValueFrom(variable.at("valueFrom"))
                     : expand(variable.at("value").textOr(""), place);
-            all.put(name, new Setting(name, value, place));
+            all.put(name, new LintedSetting(name, value, place));
         }
-        found.expansion.settings(all.values(), workload.document().place());
+        found.expansion.countSettings(all.values(), workload.document().place());
         return all;
     }
 
@@ -75,7 +75,7 @@ final class PodVariables {
     private Optional<String> expand(String text, Place place) {
         Matcher shell = SHELL.matcher(text).region(0, text.lastIndexOf('}') + 1);
         if (shell.find() && !text.contains("${secrets:") && !text.contains("${env:") && !text.contains("${file:")) {
-            KubernetesReader.undefined(found, place, shell.group(), text);
+            KubernetesReader.reportUndefinedVariable(found, place, shell.group(), text);
         }
         Matcher matcher = REFERENCE.matcher(text);
         StringBuilder out = new StringBuilder();
@@ -85,10 +85,10 @@ final class PodVariables {
                 matcher.appendReplacement(out, Matcher.quoteReplacement("$(" + matcher.group(2) + ")"));
                 continue;
             }
-            Setting variable = all.get(matcher.group(2));
+            LintedSetting variable = all.get(matcher.group(2));
             if (variable == null) {
-                found.expansion.text(text, place);
-                KubernetesReader.undefined(found, place, "$(" + matcher.group(2) + ")", text);
+                found.expansion.countText(text, place);
+                KubernetesReader.reportUndefinedVariable(found, place, "$(" + matcher.group(2) + ")", text);
                 matcher.appendReplacement(out, Matcher.quoteReplacement(matcher.group()));
             } else if (variable.value().isEmpty()) {
                 known = false;
@@ -97,7 +97,7 @@ final class PodVariables {
                 matcher.appendReplacement(
                         out,
                         Matcher.quoteReplacement(
-                                found.expansion.text(variable.value().get(), place)));
+                                found.expansion.countText(variable.value().get(), place)));
             }
         }
         matcher.appendTail(out);

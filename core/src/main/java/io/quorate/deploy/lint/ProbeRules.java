@@ -7,7 +7,7 @@ final class ProbeRules implements Rules {
     private static final int LEAST_SECONDS = 5;
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (Workload workload : cluster.workloads()) {
             Yaml container = workload.container();
             checkLivenessProbe(workload, container.at("livenessProbe"), findings);
@@ -30,7 +30,7 @@ final class ProbeRules implements Rules {
         return "timeoutSeconds is " + (timeout.isMissing() ? "1 by default" : timeout.textOr(""));
     }
 
-    private static void checkLivenessProbe(Workload workload, Yaml probe, Findings findings) {
+    private static void checkLivenessProbe(Workload workload, Yaml probe, LintFindingCollector findings) {
         if (timesOutStartingJvm(probe)) {
             findings.error(
                     LintRule.K19,
@@ -51,7 +51,7 @@ final class ProbeRules implements Rules {
         }
     }
 
-    private static void checkStartupProbe(Workload workload, Yaml probe, Findings findings) {
+    private static void checkStartupProbe(Workload workload, Yaml probe, LintFindingCollector findings) {
         if (timesOutStartingJvm(probe)) {
             findings.error(
                     LintRule.K19,
@@ -62,7 +62,7 @@ final class ProbeRules implements Rules {
         }
     }
 
-    private static void checkReadinessProbe(Workload workload, Yaml probe, Findings findings) {
+    private static void checkReadinessProbe(Workload workload, Yaml probe, LintFindingCollector findings) {
         String fix = "Use tcpSocket on the client listener";
         if (timesOutStartingJvm(probe)) {
             findings.error(

@@ -37,16 +37,16 @@ final class PublishedPorts implements Rules {
     }
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         List<KafkaNode> brokers =
-                cluster.ofCompose().stream().filter(KafkaNode::isBroker).toList();
+                cluster.composeNodes().stream().filter(KafkaNode::isBroker).toList();
         // If no listener is published, the cluster is for other containers only.
         if (brokers.stream().anyMatch(PublishedPorts::publishesListener)) {
             brokers.forEach(node -> check(node, cluster, findings));
         }
     }
 
-    private static void check(KafkaNode node, Cluster cluster, Findings findings) {
+    private static void check(KafkaNode node, LintedCluster cluster, LintFindingCollector findings) {
         Map<String, Address> advertised = new LinkedHashMap<>(node.listeners(ADVERTISED));
         advertised.keySet().removeAll(node.list("controller.listener.names"));
         if (isReachable(node, advertised, ports(node.service).toList())) {

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 /** If any broker has a {@code broker.rack}, checks that all have one, and that it is neither empty nor the same on all: K24. */
 final class RackRules implements Rules {
     private static final String RACK = "broker.rack";
-    private static final String FIX = "Set broker.rack on every broker to its rack or zone" + Remedies.REASSIGN;
+    private static final String FIX = "Set broker.rack on every broker to its rack or zone" + LintRemedies.REASSIGN;
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         List<KafkaNode> brokers = cluster.brokers();
         List<KafkaNode> withRack = brokers.stream().filter(node -> node.isSet(RACK)).toList();
         if (withRack.isEmpty() || !cluster.isWhole()) {
@@ -31,7 +31,7 @@ final class RackRules implements Rules {
                     findings);
         } else if (racks.contains("")) {
             warn(withRack, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);
-        } else if (racks.size() == 1 && brokers.size() >= DurabilityRules.USUAL && known) {
+        } else if (racks.size() == 1 && brokers.size() >= DurabilityRules.RECOMMENDED_REPLICAS && known) {
             warn(
                     withRack,
                     "broker.rack is " + racks.iterator().next() + " on every broker: replicas are not spread",
@@ -39,7 +39,7 @@ final class RackRules implements Rules {
         }
     }
 
-    private static void warn(List<KafkaNode> withRack, String breaks, Findings findings) {
+    private static void warn(List<KafkaNode> withRack, String breaks, LintFindingCollector findings) {
         findings.warning(LintRule.K24, withRack.get(0).placeOf(RACK), breaks, FIX);
     }
 }

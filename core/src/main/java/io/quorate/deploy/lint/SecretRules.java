@@ -13,13 +13,13 @@ final class SecretRules implements Rules {
     private static final String FIX = "Refer to a Secret or a file";
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
-            List<Setting> open =
+            List<LintedSetting> open =
                     node.variables.values().stream().filter(SecretRules::isPlaintextSecret).toList();
-            List<Setting> passwords =
+            List<LintedSetting> passwords =
                     open.stream().filter(SecretRules::isPassword).toList();
-            List<Setting> others =
+            List<LintedSetting> others =
                     open.stream().filter(SecretRules::isOtherSecret).toList();
             if (!passwords.isEmpty()) {
                 findings.error(LintRule.K27, node, passwords.get(0).place(), describe("password", passwords), FIX);
@@ -30,34 +30,34 @@ final class SecretRules implements Rules {
         }
     }
 
-    private static String describe(String kind, List<Setting> open) {
+    private static String describe(String kind, List<LintedSetting> open) {
         Set<String> names = new LinkedHashSet<>();
         open.forEach(variable -> names.add(variable.key()));
-        return "the " + Text.plural(names.size(), kind, kind + "s") + " in " + Findings.names(names)
+        return "the " + Text.plural(names.size(), kind, kind + "s") + " in " + LintFindingCollector.names(names)
                 + Text.plural(names.size(), " is", " are") + " stored in the file as plaintext";
     }
 
-    private static boolean isPlaintextSecret(Setting variable) {
+    private static boolean isPlaintextSecret(LintedSetting variable) {
         String value = variable.value().orElse(""); // that of a Secret is unknown
-        return !value.startsWith("$") && SecretKeys.isSecret(property(variable), value);
+        return !value.startsWith("$") && SecretKeys.isKnownSecret(property(variable), value);
     }
 
-    private static boolean isPassword(Setting variable) {
+    private static boolean isPassword(LintedSetting variable) {
         return property(variable).contains("password")
                 || variable.value().orElse("").matches("(?s).*password=\\\\?\"(?!\\$).+");
     }
 
     /** The last word of a name says what its value is. The images read a {@code _CREDENTIALS} variable as the name of a file. */
-    private static boolean isOtherSecret(Setting variable) {
+    private static boolean isOtherSecret(LintedSetting variable) {
         String value = variable.value().orElse("");
         return !isPassword(variable)
                 && variable.key().startsWith("KAFKA_")
                 && !variable.key().endsWith("_CREDENTIALS")
                 && !value.matches("(?s)/.*|.*\\$.*|true|false")
-                && SecretKeys.isSecret(property(variable).replaceFirst(".*\\.", "."), value);
+                && SecretKeys.isKnownSecret(property(variable).replaceFirst(".*\\.", "."), value);
     }
 
-    private static String property(Setting variable) {
+    private static String property(LintedSetting variable) {
         return variable.key()
                 .replaceFirst("^KAFKA_(CFG_)?", "")
                 .toLowerCase(Locale.ROOT)

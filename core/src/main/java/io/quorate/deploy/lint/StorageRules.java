@@ -14,7 +14,7 @@ final class StorageRules implements Rules {
     private static final String HOST = "$HOSTNAME";
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         Map<String, String> owners = new HashMap<>();
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.STRIMZI) {
@@ -24,7 +24,7 @@ final class StorageRules implements Rules {
             boolean hasStorageMount = mounts.stream()
                     .anyMatch(mount -> mount.kind() == Mount.Kind.TEMPORARY
                             || mount.isForRecords()
-                            || logDirs(node).stream().anyMatch(mount::holds));
+                            || logDirs(node).stream().anyMatch(mount::containsDir));
             if (node.origin == KafkaNode.Origin.COMPOSE && !hasStorageMount) {
                 reportNoVolume(node, findings);
             }
@@ -48,7 +48,7 @@ final class StorageRules implements Rules {
     }
 
     private static boolean hasDefaultDir(KafkaNode node) {
-        Setting setting = node.settings.get(DIRS);
+        LintedSetting setting = node.settings.get(DIRS);
         return setting == null ? !node.isSet("log.dir") : setting.ofImage();
     }
 
@@ -57,7 +57,7 @@ final class StorageRules implements Rules {
     }
 
     /** Adds finding K17. It is only a warning if variables that were not read may move the default log dir onto an existing volume. */
-    private static void report(KafkaNode node, LintFinding.Place place, String breaks, String fix, Findings findings) {
+    private static void report(KafkaNode node, LintFinding.Place place, String breaks, String fix, LintFindingCollector findings) {
         boolean isUnknown = hasDefaultDir(node) && !node.hasAllVariables;
         String text = isUnknown ? "unless a variable that is not in these files sets " + DIRS + ", " + breaks : breaks;
         if (isUnknown && Mount.of(node).stream().anyMatch(Mount::isForRecords)) {
@@ -69,13 +69,13 @@ final class StorageRules implements Rules {
 
     /** Adds how to keep an existing node's data. A stopped Compose container keeps its own files, but a deleted pod does not. */
     private static String withDataMoveAdvice(KafkaNode node, String fix) {
-        return isPod(node) ? Remedies.afterDrain(fix) : Remedies.afterMove(fix);
+        return isPod(node) ? LintRemedies.afterDrain(fix) : LintRemedies.afterMove(fix);
     }
 
     /** Reports the first problem of one log dir, judged by the innermost mount that contains it. */
-    private static void checkLogDir(KafkaNode node, String dir, List<Mount> mounts, boolean hasStorageMount, Findings findings) {
+    private static void checkLogDir(KafkaNode node, String dir, List<Mount> mounts, boolean hasStorageMount, LintFindingCollector findings) {
         Optional<Mount> mount = mounts.stream()
-                .filter(each -> each.holds(dir))
+                .filter(each -> each.containsDir(dir))
                 .max(Comparator.comparingInt(each -> each.path().length()));
         if (mount.isEmpty()) {
             // A properties file has no mounts, so only /tmp is wrong. A container without any storage mount is left to
@@ -98,7 +98,7 @@ final class StorageRules implements Rules {
                     node,
                     node.placeOf(DIRS),
                     describeLocation(node, dir) + ", which is deleted with the " + (isPod(node) ? "pod" : "container"),
-                    Remedies.afterDrain(isPod(node) ? "use volumeClaimTemplates" : "mount a named volume there"),
+                    LintRemedies.afterDrain(isPod(node) ? "use volumeClaimTemplates" : "mount a named volume there"),
                     findings);
         } else if (dir.contains(HOST)
                 && !isPod(node)
@@ -109,7 +109,7 @@ final class StorageRules implements Rules {
                     describeLocation(node, dir)
                             + ": each new container gets a different directory, so the broker starts empty after"
                             + " every docker compose down or configuration change",
-                    Remedies.afterMove("set log.dirs=" + mount.get().path() + "/records"),
+                    LintRemedies.afterMove("set log.dirs=" + mount.get().path() + "/records"),
                     findings);
         } else if (mount.get().kind() == Mount.Kind.CLAIM
                 && dir.equals(mount.get().path())) {
@@ -119,7 +119,7 @@ final class StorageRules implements Rules {
                     describeLocation(node, dir)
                             + ", the mount point itself: a lost+found directory, which many file systems create,"
                             + " stops the broker",
-                    Remedies.afterMove("set log.dirs=" + dir + "/records"),
+                    LintRemedies.afterMove("set log.dirs=" + dir + "/records"),
                     findings);
         }
     }
@@ -136,7 +136,7 @@ final class StorageRules implements Rules {
         return node.origin == KafkaNode.Origin.KUBERNETES;
     }
 
-    private static void reportOutsideVolume(KafkaNode node, String dir, List<Mount> mounts, Findings findings) {
+    private static void reportOutsideVolume(KafkaNode node, String dir, List<Mount> mounts, LintFindingCollector findings) {
         Optional<Mount> volume = mounts.stream().filter(Mount::isForRecords).findFirst();
         String lost = node.origin == KafkaNode.Origin.FILE
                 ? ", which many systems clear at boot"
@@ -153,7 +153,7 @@ final class StorageRules implements Rules {
         report(node, node.placeOf(DIRS), describeLocation(node, dir) + lost, withDataMoveAdvice(node, fix), findings);
     }
 
-    private static void reportNoVolume(KafkaNode node, Findings findings) {
+    private static void reportNoVolume(KafkaNode node, LintFindingCollector findings) {
         String where = node.image.facts.text("data");
         String better = logDirs(node).stream()
                 .filter(dir -> !isTemporary(dir) && (where.isEmpty() || !dir.startsWith(where + "/")))
@@ -164,7 +164,7 @@ final class StorageRules implements Rules {
                 node,
                 node.place,
                 "no volume is mounted for records: they are lost after docker compose down",
-                Remedies.afterMove("mount a named volume at " + (better.isEmpty() ? DIRS : better)));
+                LintRemedies.afterMove("mount a named volume at " + (better.isEmpty() ? DIRS : better)));
     }
 
     /** Whether the directory is in {@code /tmp}, which many systems clear at boot. Fixes never suggest a volume there. */
@@ -173,9 +173,9 @@ final class StorageRules implements Rules {
     }
 
     private static void checkSharedVolume(
-            KafkaNode node, String dir, List<Mount> mounts, Map<String, String> owners, Findings findings) {
+            KafkaNode node, String dir, List<Mount> mounts, Map<String, String> owners, LintFindingCollector findings) {
         for (Mount mount : mounts) {
-            if (mount.source().isEmpty() || !mount.holds(dir)) {
+            if (mount.source().isEmpty() || !mount.containsDir(dir)) {
                 continue;
             }
             String place = mount.source()
@@ -193,7 +193,7 @@ final class StorageRules implements Rules {
         }
     }
 
-    private static void checkWorkloadVolumes(Workload workload, Findings findings) {
+    private static void checkWorkloadVolumes(Workload workload, LintFindingCollector findings) {
         if (workload.kind().equals("Deployment")) {
             findings.error(
                     LintRule.K18,
@@ -201,7 +201,7 @@ final class StorageRules implements Rules {
                     workload.name()
                             + " is a Deployment: its pods have no stable names or volumes, and a new pod starts"
                             + " before the old one has stopped",
-                    Remedies.afterDrain("use a StatefulSet with volumeClaimTemplates"));
+                    LintRemedies.afterDrain("use a StatefulSet with volumeClaimTemplates"));
             return;
         }
         boolean other = workload.pod().at("volumes").items().stream()
@@ -213,7 +213,7 @@ final class StorageRules implements Rules {
                     LintRule.K18,
                     workload.place(workload.spec()),
                     workload.name() + " has no volumeClaimTemplates: records are lost with each pod",
-                    Remedies.afterDrain("add volumeClaimTemplates, and put log.dirs below the mount"));
+                    LintRemedies.afterDrain("add volumeClaimTemplates, and put log.dirs below the mount"));
         }
         for (Yaml volume : workload.pod().at("volumes").items()) {
             boolean shared = !volume.at("hostPath").isMissing()
@@ -224,7 +224,7 @@ final class StorageRules implements Rules {
                         workload.place(volume),
                         "all pods of " + workload.name() + " keep their records in the same volume: the second one on a"
                                 + " machine does not start",
-                        Remedies.afterDrain("use volumeClaimTemplates"));
+                        LintRemedies.afterDrain("use volumeClaimTemplates"));
             }
         }
     }
@@ -232,6 +232,6 @@ final class StorageRules implements Rules {
     private static boolean isForData(Workload workload, Yaml volume) {
         return workload.nodes().stream().limit(1).anyMatch(node -> Mount.of(node).stream()
                 .filter(mount -> volume.at("name").is(mount.source()))
-                .anyMatch(mount -> logDirs(node).stream().anyMatch(mount::holds)));
+                .anyMatch(mount -> logDirs(node).stream().anyMatch(mount::containsDir)));
     }
 }

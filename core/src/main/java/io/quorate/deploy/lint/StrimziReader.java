@@ -19,7 +19,7 @@ final class StrimziReader {
     }
 
     /** Whether a resource is one of Strimzi's; those that are neither clusters, pools nor topics say nothing of nodes. */
-    static boolean reads(Resource resource) {
+    static boolean isStrimziResource(Resource resource) {
         return resource.document().at("apiVersion").textOr("").startsWith(API);
     }
 
@@ -31,7 +31,7 @@ final class StrimziReader {
     }
 
     static List<Resource> resources(Manifests found, String kind) {
-        return found.resources(kind).stream().filter(StrimziReader::reads).toList();
+        return found.resources(kind).stream().filter(StrimziReader::isStrimziResource).toList();
     }
 
     void read() {
@@ -45,7 +45,7 @@ final class StrimziReader {
             } else if (!spec.at("replicas").isMissing()) {
                 addNodes(kafka, "kafka", spec, Optional.empty());
             } else {
-                found.notRead(
+                found.reportNotRead(
                         kafka.place(spec),
                         "the nodes of Kafka " + kafka.name()
                                 + " are defined in KafkaNodePools, and none of them is among the files. Add them");
@@ -54,7 +54,7 @@ final class StrimziReader {
         for (Resource pool : resources(found, "KafkaNodePool")) {
             if (resources(found, "Kafka").stream()
                     .noneMatch(kafka -> kafka.name().equals(clusterOf(pool)))) {
-                found.notRead(
+                found.reportNotRead(
                         pool.document().place(),
                         "KafkaNodePool " + pool.name() + " belongs to Kafka \"" + clusterOf(pool)
                                 + "\", which is not among the files. Add it, or set the label strimzi.io/cluster");
@@ -62,21 +62,21 @@ final class StrimziReader {
         }
     }
 
-    private static Optional<Setting> roles(Resource pool) {
+    private static Optional<LintedSetting> roles(Resource pool) {
         Yaml roles = pool.document().at("spec", "roles");
-        return Optional.of(Setting.of(
+        return Optional.of(LintedSetting.of(
                 "process.roles",
                 roles.items().stream().map(role -> role.textOr("")).collect(Collectors.joining(",")),
                 pool.place(roles)));
     }
 
     /** Adds the nodes of one pool. Without roles, they are brokers in ZooKeeper mode. */
-    private void addNodes(Resource kafka, String pool, Yaml spec, Optional<Setting> roles) {
+    private void addNodes(Resource kafka, String pool, Yaml spec, Optional<LintedSetting> roles) {
         Yaml cluster = kafka.document().at("spec", "kafka");
         Place place = kafka.place(cluster);
         List<KafkaNode> nodes = new ArrayList<>();
         int replicas =
-                found.room(spec.at("replicas"), spec.at("replicas").number().orElse(0));
+                found.limitNodeCount(spec.at("replicas"), spec.at("replicas").number().orElse(0));
         for (int i = 0; i < replicas; i++) {
             KafkaNode node = new KafkaNode(kafka.name() + "-" + pool + "-" + i, place, KafkaImage.NONE);
             node.origin = KafkaNode.Origin.STRIMZI;
@@ -84,15 +84,15 @@ final class StrimziReader {
             node.storage = spec.at("storage").isMissing() ? cluster.at("storage") : spec.at("storage");
             cluster.at("config")
                     .entries()
-                    .forEach((key, value) -> node.settings.put(key, new Setting(key, value.text(), value.place())));
+                    .forEach((key, value) -> node.settings.put(key, new LintedSetting(key, value.text(), value.place())));
             Yaml rack = cluster.at("rack");
             if (!rack.isMissing()) {
-                node.settings.put("broker.rack", new Setting("broker.rack", Optional.empty(), rack.place()));
+                node.settings.put("broker.rack", new LintedSetting("broker.rack", Optional.empty(), rack.place()));
             }
             node.settings.put(
                     roles.isPresent() ? "process.roles" : "zookeeper.connect",
-                    roles.orElseGet(() -> Setting.of("zookeeper.connect", kafka.name() + "-zookeeper-client", place)));
-            found.expansion.node(node, place);
+                    roles.orElseGet(() -> LintedSetting.of("zookeeper.connect", kafka.name() + "-zookeeper-client", place)));
+            found.expansion.countNode(node, place);
             nodes.add(node);
         }
         found.nodes.addAll(nodes);

@@ -32,7 +32,7 @@ final class StrimziRules implements Rules {
             "super.user");
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.STRIMZI) {
                 checkStorage(node, findings);
@@ -44,12 +44,12 @@ final class StrimziRules implements Rules {
                 StrimziReader.resources(cluster.found(), "KafkaTopic").stream()
                         .filter(topic -> StrimziReader.clusterOf(topic).equals(kafka.name()))
                         .forEach(topic ->
-                                topic(topic, OptionalInt.of(cluster.brokers().size()), findings));
+                                checkTopic(topic, OptionalInt.of(cluster.brokers().size()), findings));
             }
         }
     }
 
-    private static void checkStorage(KafkaNode node, Findings findings) {
+    private static void checkStorage(KafkaNode node, LintFindingCollector findings) {
         boolean ephemeral = node.storage.at("type").is("ephemeral")
                 || node.storage.at("volumes").items().stream()
                         .anyMatch(volume -> volume.at("type").is("ephemeral"));
@@ -59,11 +59,11 @@ final class StrimziRules implements Rules {
                     node,
                     node.storage.at("type").place(),
                     "storage is ephemeral: the records of a node are lost with its pod",
-                    Remedies.afterDrain("set type: persistent-claim, with a size"));
+                    LintRemedies.afterDrain("set type: persistent-claim, with a size"));
         }
     }
 
-    private static void checkKafkaResource(Resource kafka, Findings findings) {
+    private static void checkKafkaResource(Resource kafka, LintFindingCollector findings) {
         Yaml zooKeepers = kafka.document().at("spec", "zookeeper", "replicas");
         if (zooKeepers.is("1") || zooKeepers.is("2")) {
             findings.warning(
@@ -81,7 +81,7 @@ final class StrimziRules implements Rules {
                         listener.place(),
                         "listener " + listener.at("name").textOr("")
                                 + " is exposed outside the cluster without encryption",
-                        "For a new listener, set tls: true" + Remedies.ADD_LISTENER);
+                        "For a new listener, set tls: true" + LintRemedies.ADD_LISTENER);
             }
         }
         kafka.document().at("spec", "kafka", "config").entries().forEach((key, value) -> {
@@ -96,7 +96,7 @@ final class StrimziRules implements Rules {
     }
 
     /** Checks a topic's replicas and min ISR. The number of brokers is empty if its cluster is not among the files. */
-    static void topic(Resource topic, OptionalInt brokers, Findings findings) {
+    static void checkTopic(Resource topic, OptionalInt brokers, LintFindingCollector findings) {
         Yaml replicas = topic.document().at("spec", "replicas");
         Yaml minIsr = topic.document().at("spec", "config", MIN_ISR);
         int count = replicas.number().orElse(-1);

@@ -24,7 +24,7 @@ final class Templates {
     }
 
     /** Throws if the text has a marker of any template language. Call it only after a syntax error, because valid files use braces too. */
-    static void refuse(String text) {
+    static void refuseAnyTemplate(String text) {
         Matcher matcher = ANY.matcher(text);
         if (matcher.find()) {
             throw new UnreadableFile(line(text, matcher.start()), "it is a template. Lint the rendered file instead");

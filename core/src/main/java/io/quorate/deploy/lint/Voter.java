@@ -8,7 +8,7 @@ import java.util.Optional;
 record Voter(String id, String host, String port) {
     static final String KEY = "controller.quorum.voters";
 
-    /** Returns the node's voters, without entries that are malformed or contain a variable. {@link QuorumRules} reports malformed ones. */
+    /** Returns the node's voters, without entries that are malformed or contain a variable. {@link VoterListRules} reports malformed ones. */
     static List<Voter> of(KafkaNode node) {
         return node.list(KEY).stream()
                 .filter(text -> !text.contains("$"))
@@ -20,7 +20,7 @@ record Voter(String id, String host, String port) {
     static List<String> hosts(KafkaNode node) {
         return node.isSet(KEY)
                 ? of(node).stream().map(Voter::host).toList()
-                : node.list(QuorumRules.BOOTSTRAP).stream()
+                : node.list(VoterListRules.BOOTSTRAP).stream()
                         .filter(text -> !text.contains("$"))
                         .map(text -> text.replaceFirst(":\\d+$", ""))
                         .toList();

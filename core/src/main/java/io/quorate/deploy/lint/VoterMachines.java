@@ -16,7 +16,7 @@ final class VoterMachines implements Rules {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[?::1]?");
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.FILE) {
                 Map<String, Set<String>> idsByMachine = new TreeMap<>();
@@ -37,7 +37,7 @@ final class VoterMachines implements Rules {
         return LOOPBACK.matcher(host).matches() ? "localhost" : host;
     }
 
-    private static void reportSharedMachine(KafkaNode node, String machine, Set<String> ids, Findings findings) {
+    private static void reportSharedMachine(KafkaNode node, String machine, Set<String> ids, LintFindingCollector findings) {
         int voters = node.list(Voter.KEY).size();
         findings.warning(
                 LintRule.K08,
@@ -46,7 +46,7 @@ final class VoterMachines implements Rules {
                 "voters " + String.join(", ", ids) + " are on one machine, " + machine + ": "
                         + (2 * ids.size() >= voters ? "losing it loses the quorum" : "they fail together")
                         + (voters == 2 ? ", and two controllers tolerate no failure" : ""),
-                Remedies.ofQuorum(
+                LintRemedies.ofQuorum(
                         "run three or five controllers, each on its own machine, unless it is for development only"));
     }
 }

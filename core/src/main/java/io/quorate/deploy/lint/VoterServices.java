@@ -8,7 +8,7 @@ import java.util.Optional;
 /** A voter that is addressed through a Service: K05 and K20. */
 final class VoterServices implements Rules {
     @Override
-    public void check(Cluster cluster, Findings findings) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
             node.workload.ifPresent(workload -> Voter.of(node).stream()
                     .filter(voter -> !isResolvedInPod(voter.host(), node, workload))
@@ -17,7 +17,7 @@ final class VoterServices implements Rules {
     }
 
     /** Several Services of one name are a base and its patches, or environments: one that may have the port is enough. */
-    private static void check(KafkaNode node, Voter voter, List<Resource> services, Findings findings) {
+    private static void check(KafkaNode node, Voter voter, List<Resource> services, LintFindingCollector findings) {
         if (!services.isEmpty() && services.stream().allMatch(service -> lacksPort(service, voter.port()))) {
             String service = services.get(0).name();
             findings.error(
@@ -31,7 +31,7 @@ final class VoterServices implements Rules {
     }
 
     /** The Service that a host name means to a node, if it selects the controller's pod and no other node. */
-    static Optional<Resource> leadingOnlyTo(KafkaNode controller, String host, KafkaNode from, Cluster cluster) {
+    static Optional<Resource> leadingOnlyTo(KafkaNode controller, String host, KafkaNode from, LintedCluster cluster) {
         return from.workload.stream()
                 .flatMap(workload -> servicesForHost(host, workload, cluster).stream())
                 .filter(service -> cluster.workloads().stream()
@@ -44,7 +44,7 @@ final class VoterServices implements Rules {
     }
 
     /** A broker serves clients only after it has reached the controller, even the one in its own process. */
-    static void checkReadiness(KafkaNode controller, Resource service, Findings findings) {
+    static void checkReadiness(KafkaNode controller, Resource service, LintFindingCollector findings) {
         Yaml spec = service.document().at("spec");
         if (controller.isBroker()
                 && controller.workload.stream().anyMatch(Workload::isProbed)
@@ -70,7 +70,7 @@ final class VoterServices implements Rules {
      * Returns the Services that a host name refers to from a workload. It may be {@code service}, {@code service.namespace} or
      * {@code service.namespace.svc...}. The form {@code pod.service} does not match, even if a Service is named after the pod.
      */
-    private static List<Resource> servicesForHost(String host, Workload from, Cluster cluster) {
+    private static List<Resource> servicesForHost(String host, Workload from, LintedCluster cluster) {
         String[] labels = host.split("\\.", -1);
         boolean isQualified = labels.length > 2 && labels[2].equals("svc");
         String own = from.document().at("metadata", "namespace").textOr("");

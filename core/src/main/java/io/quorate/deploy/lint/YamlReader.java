@@ -28,7 +28,7 @@ final class YamlReader {
             return convert(file, documents, YamlNode.Scalar::text);
         } catch (YamlException e) {
             if (e.isSyntaxError()) {
-                Templates.refuse(text);
+                Templates.refuseAnyTemplate(text);
                 throw new UnreadableFile(e.line(), "it is " + e.reason());
             }
             throw new UnreadableFile(e.line(), e.reason());

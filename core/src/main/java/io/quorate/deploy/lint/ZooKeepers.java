@@ -59,7 +59,7 @@ final class ZooKeepers implements Rules {
      * Returns a key for each ZooKeeper host of the node, with its chroot. Brokers that share a key are in one cluster. If one of the
      * services lists an ensemble, all hosts get the same key, because brokers may list different members.
      */
-    static Set<String> ensemble(KafkaNode node, Manifests found) {
+    static Set<String> ensembleKeys(KafkaNode node, Manifests found) {
         String connect = node.value(CONNECT).orElse("");
         String root = connect.contains("/") ? connect.substring(connect.indexOf('/')) : "/";
         boolean members = services(node, found).values().stream().anyMatch(ZooKeepers::listsEnsemble);
@@ -106,16 +106,16 @@ final class ZooKeepers implements Rules {
     }
 
     /** Whether all ZooKeepers of a node are started by the same file, or by the image itself. */
-    static boolean areAmong(KafkaNode node, Manifests found) {
+    static boolean areAllInProject(KafkaNode node, Manifests found) {
         List<String> hosts = hosts(node);
-        Setting connect = node.settings.get(CONNECT);
+        LintedSetting connect = node.settings.get(CONNECT);
         boolean inside = connect != null && connect.ofImage() && hosts.contains("127.0.0.1");
         return inside || (!hosts.isEmpty() && services(node, found).keySet().containsAll(hosts));
     }
 
     @Override
-    public void check(Cluster cluster, Findings findings) {
-        for (KafkaNode node : cluster.ofCompose()) {
+    public void check(LintedCluster cluster, LintFindingCollector findings) {
+        for (KafkaNode node : cluster.composeNodes()) {
             Map<String, Yaml> services = services(node, cluster.found());
             List<String> alone = services.entrySet().stream()
                     .filter(entry -> !listsEnsemble(entry.getValue()))

@@ -12,7 +12,7 @@ import io.quorate.internal.Durations;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TransactionCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -116,7 +116,7 @@ public final class OpenTransactions {
                     .topics(this.topics)
                     .build()
                     .observe();
-            return Visibility.partial(observe(state), state.topicVisibility().gap(this.topics));
+            return ListingVisibility.withGap(observe(state), state.topicVisibility().gap(this.topics));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }
@@ -137,10 +137,10 @@ public final class OpenTransactions {
         List<Topic> topics = cluster.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> this.topics.test(topic.name()))
                 .toList();
-        Map<TopicPartition, Long> held = StablePoints.heldBack(calls, topics, gaps);
+        Map<TopicPartition, Long> held = LastStableOffsets.heldBack(calls, topics, gaps);
         List<Gap> unread = new ArrayList<>();
         List<OpenTransaction> found = new ArrayList<>(new ProducerStates(calls)
-                .open(
+                .findOpenTransactions(
                         held.keySet(),
                         unread,
                         ongoing -> onlyOverdue && TransactionCalls.isWithinTimeout(ongoing, time.now())));
@@ -150,7 +150,7 @@ public final class OpenTransactions {
         // open transactions are too young to be reported.
         if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
             Set<TopicPartition> young =
-                    StablePoints.heldOnlySince(calls.leaders(topics), held, RecordTime.before(now, openFor), now);
+                    LastStableOffsets.heldOnlySince(calls.leaders(topics), held, RecordTime.clampedMinus(now, openFor), now);
             Set<String> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
             unread.removeIf(gap ->
                     gap.kind() == Gap.Kind.DENIED && (young.size() == held.size() || subjects.contains(gap.subject())));
@@ -169,7 +169,7 @@ public final class OpenTransactions {
 
     /** The time of a hanging transaction is that of its last record, which its producer may have set in the future. */
     private boolean isYoung(OpenTransaction open, Instant now) {
-        return open.since().isAfter(RecordTime.before(now, openFor))
+        return open.since().isAfter(RecordTime.clampedMinus(now, openFor))
                 && !(open.standing() == OpenTransaction.Standing.HANGING
                         && open.since().isAfter(now));
     }
@@ -222,7 +222,7 @@ public final class OpenTransactions {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 
@@ -238,7 +238,7 @@ public final class OpenTransactions {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder openFor(Duration least) {
-            this.openFor = Durations.positive("openFor", least);
+            this.openFor = Durations.requirePositive("openFor", least);
             this.onlyOverdue = false;
             return this;
         }

@@ -8,7 +8,7 @@ import io.quorate.group.transaction.OpenTransaction.Writer;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,12 +39,12 @@ final class ProducerStates {
     }
 
     /** Returns every transaction that is open in these partitions, without its waiting groups. Adds failed reads to {@code gaps}. */
-    List<OpenTransaction> open(Collection<TopicPartition> partitions, List<Gap> gaps) {
-        return open(partitions, gaps, ongoing -> false);
+    List<OpenTransaction> findOpenTransactions(Collection<TopicPartition> partitions, List<Gap> gaps) {
+        return findOpenTransactions(partitions, gaps, ongoing -> false);
     }
 
     /** Like the method above, but leaves out the ongoing transactions that {@code ignored} accepts. */
-    List<OpenTransaction> open(
+    List<OpenTransaction> findOpenTransactions(
             Collection<TopicPartition> partitions, List<Gap> gaps, Predicate<TransactionDescription> ignored) {
         Map<TopicPartition, List<ProducerState>> states = readProducersInTransaction(partitions, gaps);
         Set<Long> ids = new HashSet<>();
@@ -52,11 +52,11 @@ final class ProducerStates {
         if (ids.isEmpty()) {
             return List.of();
         }
-        Observed<Map<Long, Known>> known = askCoordinators(ids);
+        Observed<Map<Long, CoordinatorView>> known = askCoordinators(ids);
         gaps.addAll(known.gaps());
         Optional<Gap> hidden = known.value()
                 .filter(listed -> !listed.keySet().containsAll(ids))
-                .flatMap(listed -> new Visibility(calls).transactions().or(this::offlineCoordinators));
+                .flatMap(listed -> new ListingVisibility(calls).findHiddenTransactionsGap().or(this::offlineCoordinators));
         hidden.ifPresent(gaps::add);
         // A transaction that no coordinator lists is hanging only if the listing is known to be complete.
         Standing unlisted = known.value().isEmpty() || hidden.isPresent() ? Standing.UNKNOWN : Standing.HANGING;
@@ -65,7 +65,7 @@ final class ProducerStates {
                 open.add(transaction(partition, state, known.orElse(Map.of()).get(state.producerId()), unlisted))));
         open.removeIf(one -> one.standing() == Standing.ONGOING
                 && Optional.ofNullable(known.orElse(Map.of()).get(one.writer().producerId()))
-                        .flatMap(Known::description)
+                        .flatMap(CoordinatorView::description)
                         .filter(ignored)
                         .isPresent());
         return withoutEnded(open, gaps);
@@ -75,7 +75,7 @@ final class ProducerStates {
     private Optional<Gap> offlineCoordinators() {
         LeaderCalls leaders = calls.leaders(List.of());
         if (!leaders.partitionCounts(Set.of("__transaction_state")).isComplete()) {
-            return new Visibility(calls).transactionCoordinators();
+            return new ListingVisibility(calls).findTransactionCoordinatorGap();
         }
         return Optional.of(leaders.offlinePartitions("__transaction_state"))
                 .filter(offline -> !offline.isEmpty())
@@ -114,7 +114,7 @@ final class ProducerStates {
             return states;
         }
         gaps.addAll(
-                calls.leaders(List.of()).producers(partitions).collect(ProducerStates::subject, (partition, found) -> {
+                calls.leaders(List.of()).describeProducers(partitions).forEachValueCollectingGaps(ProducerStates::subject, (partition, found) -> {
                     List<ProducerState> writing = found.activeProducers().stream()
                             .filter(state ->
                                     state.currentTransactionStartOffset().isPresent())
@@ -127,9 +127,9 @@ final class ProducerStates {
     }
 
     /** A transaction as its coordinator knows it. */
-    record Known(String transactionalId, Optional<TransactionDescription> description) {}
+    record CoordinatorView(String transactionalId, Optional<TransactionDescription> description) {}
 
-    private Observed<Map<Long, Known>> askCoordinators(Set<Long> producerIds) {
+    private Observed<Map<Long, CoordinatorView>> askCoordinators(Set<Long> producerIds) {
         Collection<TransactionListing> listed;
         try {
             listed = calls.transactions()
@@ -138,7 +138,7 @@ final class ProducerStates {
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("transactions", e));
         }
-        Map<Long, Known> known = new HashMap<>();
+        Map<Long, CoordinatorView> known = new HashMap<>();
         if (listed.isEmpty()) {
             return Observed.present(known);
         }
@@ -150,15 +150,15 @@ final class ProducerStates {
             String id = listing.transactionalId();
             known.put(
                     listing.producerId(),
-                    new Known(id, Optional.ofNullable(described.orElse(Map.of()).get(id))));
+                    new CoordinatorView(id, Optional.ofNullable(described.orElse(Map.of()).get(id))));
         }
         return Observed.of(known, described.gaps());
     }
 
     private static OpenTransaction transaction(
-            TopicPartition partition, ProducerState state, @Nullable Known known, Standing unlisted) {
+            TopicPartition partition, ProducerState state, @Nullable CoordinatorView known, Standing unlisted) {
         Optional<TransactionDescription> description =
-                Optional.ofNullable(known).flatMap(Known::description);
+                Optional.ofNullable(known).flatMap(CoordinatorView::description);
         Standing standing;
         if (known == null) {
             standing = unlisted;
@@ -179,7 +179,7 @@ final class ProducerStates {
                         state.producerId(),
                         state.producerEpoch(),
                         state.coordinatorEpoch().orElse(0),
-                        Optional.ofNullable(known).map(Known::transactionalId)),
+                        Optional.ofNullable(known).map(CoordinatorView::transactionalId)),
                 standing,
                 state.currentTransactionStartOffset().orElseThrow(),
                 Instant.ofEpochMilli(began),

@@ -67,7 +67,7 @@ public final class TransactionChanges {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public static TransactionChanges using(Admin admin, Duration callTimeout) {
-        return new TransactionChanges(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)));
+        return new TransactionChanges(new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)));
     }
 
     /**
@@ -78,7 +78,7 @@ public final class TransactionChanges {
      */
     public TransactionPlan plan(List<OpenTransaction> chosen) {
         TransactionPlan plan = TransactionPlan.of(chosen);
-        return chosen.isEmpty() ? plan : plan.orDespiteUnknown(planDespiteUnknown(chosen));
+        return chosen.isEmpty() ? plan : plan.withOriginAndApprovalOf(planDespiteUnknown(chosen));
     }
 
     /**
@@ -115,7 +115,7 @@ public final class TransactionChanges {
             return new TransactionResult(List.of(), failures);
         }
         List<OpenTransaction> now = new ProducerStates(calls)
-                .open(plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
+                .findOpenTransactions(plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
         Set<String> unread = failures.stream().map(Gap::subject).collect(Collectors.toSet());
         List<OpenTransaction> ended = new ArrayList<>();
         Set<String> fenced = new HashSet<>();
@@ -176,7 +176,7 @@ public final class TransactionChanges {
 
     /** A leader remembers a producer after its transaction has ended, for {@code producer.id.expiration.ms}. */
     private boolean leaderKnowsProducer(OpenTransaction planned) {
-        return calls.leaders(List.of()).producers(List.of(planned.partition())).only().get().activeProducers().stream()
+        return calls.leaders(List.of()).describeProducers(List.of(planned.partition())).only().get().activeProducers().stream()
                 .anyMatch(producer -> producer.producerId() == planned.writer().producerId()
                         && producer.producerEpoch() >= planned.writer().epoch());
     }
@@ -184,11 +184,11 @@ public final class TransactionChanges {
     private Recheck recheck(OpenTransaction open) {
         List<Gap> gaps = new ArrayList<>();
         Optional<OpenTransaction> still = new ProducerStates(calls)
-                .open(Set.of(open.partition()), gaps).stream()
+                .findOpenTransactions(Set.of(open.partition()), gaps).stream()
                         .filter(found -> isSame(found, open))
                         .findFirst();
         return gaps.isEmpty()
-                ? Recheck.of(
+                ? Recheck.fromAppliedOrUnchanged(
                         still.isEmpty(),
                         still.filter(found -> found.standing() == open.standing())
                                 .isPresent())

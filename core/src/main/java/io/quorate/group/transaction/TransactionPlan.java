@@ -57,11 +57,11 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
      * Returns this plan with the origin of {@code all}, the plan that also aborts the transactions of unknown state. The approval of the
      * returned plan then covers {@code all} too.
      */
-    TransactionPlan orDespiteUnknown(TransactionPlan all) {
+    TransactionPlan withOriginAndApprovalOf(TransactionPlan all) {
         List<OpenTransaction> own = PlannedSteps.withBasis(
-                ends, PlannedSteps.basis(all.ends, PlanOrigin.class).orElse(PlanOrigin.UNKNOWN));
+                ends, PlannedSteps.basisOf(all.ends, PlanOrigin.class).orElse(PlanOrigin.UNKNOWN));
         return new TransactionPlan(
-                PlannedSteps.withApproval(own, () -> new Approval().onceAllowed(all.facts(), List.of())), problems);
+                PlannedSteps.withApproval(own, () -> new Approval().addPending(all.facts(), List.of())), problems);
     }
 
     static JsonObject json(OpenTransaction open) {
@@ -106,8 +106,8 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     @Override
     public String toJson() {
         return approval()
-                .write(PlanFacts.json(isExecutable(), facts())
-                        .put("ends", JsonParts.each(ends, TransactionPlan::json))
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
+                        .put("ends", JsonParts.array(ends, TransactionPlan::json))
                         .put("problems", problems)
                         .put("text", describe()));
     }
@@ -143,14 +143,14 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     }
 
     private Approval approval() {
-        return PlannedSteps.approval(ends);
+        return PlannedSteps.approvalOf(ends);
     }
 
     @Override
     public SortedMap<String, String> facts() {
-        PlanFacts facts = PlannedSteps.basis(ends, PlanOrigin.class)
+        PlanFacts facts = PlannedSteps.basisOf(ends, PlanOrigin.class)
                 .orElse(PlanOrigin.UNKNOWN)
-                .facts("transaction abort");
+                .newPlanFacts("transaction abort");
         ends.forEach(open -> facts.put(
                 "transaction of producer " + open.writer().producerId() + " in " + open.partition(),
                 open.standing() + " from offset " + open.firstOffset() + ", epoch "

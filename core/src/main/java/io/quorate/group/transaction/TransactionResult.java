@@ -45,8 +45,8 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
-                .put("ended", JsonParts.each(ended, TransactionPlan::json))
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+                .put("ended", JsonParts.array(ended, TransactionPlan::json))
                 .put("left", JsonParts.gaps(left)));
     }
 }

@@ -29,7 +29,7 @@ final class Checkpoints {
         } else if (advanced) {
             boolean isFirst = allowedPolls == 0 || pollsWaited > LONGEST_INTERVAL;
             longestInterval = isFirst ? 0 : Math.max(longestInterval, pollsWaited + 1);
-            allowedPolls = isFirst ? FIRST_ALLOWED_POLLS : Math.max(PartitionWindow.LOOKS, 2 * longestInterval);
+            allowedPolls = isFirst ? FIRST_ALLOWED_POLLS : Math.max(PartitionWindow.WINDOW_POLLS, 2 * longestInterval);
             pollsWaited = 0;
         } else if (hasLag && pollsWaited <= 2 * LONGEST_INTERVAL + 2) {
             pollsWaited++;
@@ -37,7 +37,7 @@ final class Checkpoints {
     }
 
     /** Returns how many polls may pass until the next commit; 0 if the group was not observed to commit without members. */
-    int patience() {
+    int allowedPolls() {
         return allowedPolls;
     }
 

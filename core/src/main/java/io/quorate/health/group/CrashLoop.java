@@ -14,7 +14,7 @@ final class CrashLoop {
      *
      * @param progressed whether the group has committed, or has nothing to read
      */
-    PartitionVerdict addTo(PartitionVerdict verdict, boolean progressed) {
+    PartitionVerdict recordPollAndAdjust(PartitionVerdict verdict, boolean progressed) {
         if (progressed) {
             stops = 0;
         } else if (verdict.status() == GroupStatus.STOPPED) {

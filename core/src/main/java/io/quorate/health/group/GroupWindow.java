@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupWindow {
     /** How many polls a group must be without members to count as stopped, so that a restart of all members at once does not count. */
-    static final int LOOKS_UNTIL_STOPPED = 3;
+    static final int POLLS_UNTIL_STOPPED = 3;
 
     private static final PartitionVerdict NOTHING_TO_READ = new PartitionVerdict(GroupStatus.OK, "has no lag");
 
@@ -49,7 +49,7 @@ final class GroupWindow {
     private int missedPolls;
 
     /** Records a poll that did not return this group, and returns the number of such polls in a row. */
-    int miss() {
+    int recordMissedPoll() {
         return ++missedPolls;
     }
 
@@ -67,7 +67,7 @@ final class GroupWindow {
             partitions.keySet().removeIf(partition -> abandoned.contains(partition.topic()));
         }
 
-        Look poll = new Look(millis);
+        PollSummary poll = new PollSummary(millis);
         read.forEach((partition, one) -> {
             if (!abandoned.contains(partition.topic())) {
                 poll.addPartition(partition, one);
@@ -79,14 +79,14 @@ final class GroupWindow {
             pollsSinceMembers = hasMembers ? 0 : Math.min(2, pollsSinceMembers + 1);
         }
         if (hasMembers && poll.lostIn != null) {
-            loss.seenIn(poll.lostIn);
+            loss.recordLoss(poll.lostIn);
         }
         checkpoints.add(pollsSinceMembers, poll.advanced, poll.maxLag.orElse(0) > 0);
         pollsBeyondEnd = poll.beyondEnd == null ? 0 : pollsBeyondEnd + 1;
         PartitionVerdict verdict =
                 verdictIfStopped(poll).orElseGet(() -> poll.verdict(group.partitions().gaps()));
         boolean caughtUp = poll.unread == null && poll.maxLag.orElse(0) <= 1; // a final marker may remain
-        verdict = loss.addTo(crashLoop.addTo(verdict, poll.advanced || caughtUp), caughtUp);
+        verdict = loss.recordPollAndAdjust(crashLoop.recordPollAndAdjust(verdict, poll.advanced || caughtUp), caughtUp);
         boolean lagMayBeHidden = poll.unread != null && poll.maxLag.orElse(0) == 0;
         return new GroupHealth(
                 group.groupId(),
@@ -117,9 +117,9 @@ final class GroupWindow {
      * Returns STOPPED if the group has lag, has had no members for several polls, has not committed in them, and is not waiting for a
      * checkpoint. Commits matter because clients that assign partitions to themselves commit without being members.
      */
-    private Optional<PartitionVerdict> verdictIfStopped(Look poll) {
-        boolean advances = partitions.values().stream().anyMatch(one -> one.advancedIn(LOOKS_UNTIL_STOPPED));
-        if (pollsWithoutMembers < LOOKS_UNTIL_STOPPED
+    private Optional<PartitionVerdict> verdictIfStopped(PollSummary poll) {
+        boolean advances = partitions.values().stream().anyMatch(one -> one.advancedIn(POLLS_UNTIL_STOPPED));
+        if (pollsWithoutMembers < POLLS_UNTIL_STOPPED
                 || advances
                 || checkpoints.expectsACommit()
                 || poll.maxLag.orElse(0) == 0) {
@@ -132,7 +132,7 @@ final class GroupWindow {
     }
 
     /** Adds the partitions of one poll to their windows, and sums them up. */
-    private final class Look {
+    private final class PollSummary {
         private final long millis;
         private final List<GroupPartition> counted = new ArrayList<>();
         private OptionalLong maxLag = OptionalLong.empty();
@@ -145,7 +145,7 @@ final class GroupWindow {
         private int withoutCommit;
         private boolean advanced;
 
-        Look(long millis) {
+        PollSummary(long millis) {
             this.millis = millis;
         }
 
@@ -184,9 +184,9 @@ final class GroupWindow {
             }
             LagTime age = window.behind(millis);
             behind = behind == null ? age : behind.or(age);
-            PartitionVerdict verdict = window.verdict(checkpoints.patience());
+            PartitionVerdict verdict = window.verdict(checkpoints.allowedPolls());
             if (worst == null || verdict.badness() > worst.badness()) {
-                worst = verdict.in(partition);
+                worst = verdict.namingPartition(partition);
             }
         }
 

@@ -55,7 +55,7 @@ public final class GroupWindows {
     private void evictOrReportMissingGroups(Map<String, ConsumerGroup> groups, String why, Map<String, GroupHealth> health) {
         windows.entrySet()
                 .removeIf(one ->
-                        !groups.containsKey(one.getKey()) && one.getValue().miss() > PartitionWindow.LOOKS);
+                        !groups.containsKey(one.getKey()) && one.getValue().recordMissedPoll() > PartitionWindow.WINDOW_POLLS);
         windows.keySet().forEach(id -> health.computeIfAbsent(id, any -> GroupHealth.unknown(id, why)));
     }
 

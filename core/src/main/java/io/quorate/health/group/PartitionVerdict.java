@@ -17,7 +17,7 @@ record PartitionVerdict(GroupStatus status, String reason) {
         };
     }
 
-    PartitionVerdict in(TopicPartition partition) {
+    PartitionVerdict namingPartition(TopicPartition partition) {
         return status == GroupStatus.OK ? this : new PartitionVerdict(status, partition + " " + reason);
     }
 }

@@ -12,13 +12,13 @@ package io.quorate.health.group;
  * </ul>
  */
 final class PartitionWindow {
-    static final int LOOKS = 10;
+    static final int WINDOW_POLLS = 10;
 
     /** The largest lag that may consist only of transaction markers. Consumers never receive those, so such a lag can stay. */
-    static final long MARKERS = 100;
+    static final long MAX_MARKER_LAG = 100;
 
-    private final long[] commits = new long[LOOKS];
-    private final long[] lags = new long[LOOKS];
+    private final long[] commits = new long[WINDOW_POLLS];
+    private final long[] lags = new long[WINDOW_POLLS];
     private final EndHistory ends = new EndHistory();
     private int polls;
     private boolean rewound;
@@ -60,7 +60,7 @@ final class PartitionWindow {
             pollsSinceWritten++;
         }
         push(commit, lag);
-        if (lag == 0 || (rewound && polls == LOOKS)) {
+        if (lag == 0 || (rewound && polls == WINDOW_POLLS)) {
             rewound = false;
         }
         lastEnd = end;
@@ -68,7 +68,7 @@ final class PartitionWindow {
         // A commit can stay below the start of an empty log forever. After the first poll, a loss therefore counts only
         // if the log start (commit + lost) has moved.
         lostRecords = polls == 1
-                ? lost > MARKERS && lag > 0
+                ? lost > MAX_MARKER_LAG && lag > 0
                 : commit + lost > startAfterCommit && moreThanMarkers(lost, commit + lost);
         startAfterCommit = lost > 0 ? commit + lost : 0;
     }
@@ -78,8 +78,8 @@ final class PartitionWindow {
      * if the group had a backlog or was stalled.
      */
     private boolean moreThanMarkers(long lost, long start) {
-        boolean backlog = lagAtCommit > MARKERS || (advancedIn(LOOKS) && endAtCommit > start);
-        return lost > MARKERS || (lost > 1 && (backlog || pollsSinceWritten >= LOOKS - 1));
+        boolean backlog = lagAtCommit > MAX_MARKER_LAG || (advancedIn(WINDOW_POLLS) && endAtCommit > start);
+        return lost > MAX_MARKER_LAG || (lost > 1 && (backlog || pollsSinceWritten >= WINDOW_POLLS - 1));
     }
 
     /** Whether the last poll found newly deleted records that the group had not committed. */
@@ -98,9 +98,9 @@ final class PartitionWindow {
     }
 
     private void push(long commit, long lag) {
-        if (polls == LOOKS) {
-            System.arraycopy(commits, 1, commits, 0, LOOKS - 1);
-            System.arraycopy(lags, 1, lags, 0, LOOKS - 1);
+        if (polls == WINDOW_POLLS) {
+            System.arraycopy(commits, 1, commits, 0, WINDOW_POLLS - 1);
+            System.arraycopy(lags, 1, lags, 0, WINDOW_POLLS - 1);
             polls--;
         }
         commits[polls] = commit;
@@ -143,23 +143,23 @@ final class PartitionWindow {
         if (hasCaughtUpOrReducedLag()) {
             return new PartitionVerdict(GroupStatus.OK, "is keeping up");
         }
-        if (pollsSinceWritten >= LOOKS - 1) {
+        if (pollsSinceWritten >= WINDOW_POLLS - 1) {
             return new PartitionVerdict(
                     GroupStatus.STALLED,
                     "has been stuck at offset " + commit + " for " + pollsSinceWritten
                             + " polls since new records arrived, with a lag of " + lag());
         }
-        if (polls < LOOKS) {
+        if (polls < WINDOW_POLLS) {
             return new PartitionVerdict(
-                    GroupStatus.UNKNOWN, "has been observed for only " + polls + " of " + LOOKS + " polls");
+                    GroupStatus.UNKNOWN, "has been observed for only " + polls + " of " + WINDOW_POLLS + " polls");
         }
         if (commit > commits[0]) {
             return new PartitionVerdict(
                     GroupStatus.LAGGING,
-                    "is consuming, but its lag of " + lag() + " has not shrunk in " + LOOKS + " polls");
+                    "is consuming, but its lag of " + lag() + " has not shrunk in " + WINDOW_POLLS + " polls");
         }
         // The commit has not changed in the whole window, and nothing was written for at least part of it.
-        return lagAtCommit > MARKERS
+        return lagAtCommit > MAX_MARKER_LAG
                 ? new PartitionVerdict(
                         GroupStatus.STALLED,
                         "is stuck at offset " + commit + " with a lag of " + lag()

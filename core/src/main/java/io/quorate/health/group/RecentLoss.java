@@ -15,7 +15,7 @@ final class RecentLoss {
     private @Nullable TopicPartition partition;
     private int pollsSinceLoss;
 
-    void seenIn(TopicPartition lostIn) {
+    void recordLoss(TopicPartition lostIn) {
         partition = lostIn;
         pollsSinceLoss = 0;
     }
@@ -23,8 +23,8 @@ final class RecentLoss {
     /**
      * Records one poll. While a loss is recent, returns a verdict that names the loss and is LAGGING or worse; otherwise {@code verdict}.
      */
-    PartitionVerdict addTo(PartitionVerdict verdict, boolean caughtUp) {
-        if (partition == null || ++pollsSinceLoss > (caughtUp ? PartitionWindow.LOOKS : POLLS_TO_REMEMBER)) {
+    PartitionVerdict recordPollAndAdjust(PartitionVerdict verdict, boolean caughtUp) {
+        if (partition == null || ++pollsSinceLoss > (caughtUp ? PartitionWindow.WINDOW_POLLS : POLLS_TO_REMEMBER)) {
             partition = null;
             return verdict;
         }

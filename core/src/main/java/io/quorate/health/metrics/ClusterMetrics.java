@@ -42,21 +42,21 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
     private final Tags common;
     private final Limits limits;
-    private final Sight freshness;
+    private final SnapshotFreshness freshness;
     private final Source source;
     private final GroupSamples groups = new GroupSamples();
     private final HealthListener listener = new Listener();
     private final Object lock = new Object();
     private final List<RegistryMeters> bound = new ArrayList<>();
     private final List<HealthEvent> events = new ArrayList<>();
-    private Samples last = SnapshotSamples.nothing();
+    private Samples last = SnapshotSamples.allUnknown();
     private boolean closed;
 
     private ClusterMetrics(Builder builder) {
         this.source = builder.source;
         this.common = builder.common;
         this.limits = new Limits(builder.maxTopics, builder.maxGroups, builder.maxPartitions);
-        this.freshness = new Sight(builder.time, builder.blindAfter);
+        this.freshness = new SnapshotFreshness(builder.time, builder.blindAfter);
     }
 
     /**
@@ -122,9 +122,9 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private void publish(HealthSnapshot snapshot) {
         Samples samples = SnapshotSamples.of(snapshot, limits, groups);
         synchronized (lock) {
-            freshness.see(snapshot);
+            freshness.update(snapshot);
             last = samples;
-            bound.forEach(meters -> meters.show(snapshot, samples, events));
+            bound.forEach(meters -> meters.publish(snapshot, samples, events));
             events.clear();
         }
     }
@@ -227,7 +227,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
          * @return this builder
          */
         public Builder blindAfter(Duration age) {
-            this.blindAfter = Durations.positive("blindAfter", age);
+            this.blindAfter = Durations.requirePositive("blindAfter", age);
             return this;
         }
 

@@ -35,7 +35,7 @@ final class ClusterSamples {
         this.samples = samples;
     }
 
-    void brokers(Set<Integer> missing) {
+    void putBrokers(Set<Integer> missing) {
         state.brokers().value().ifPresent(all -> {
             int online = (int) all.stream().filter(Broker::isOnline).count();
             samples.put(Family.BROKERS, unknownIfStale(online));
@@ -60,7 +60,7 @@ final class ClusterSamples {
         return stale ? Samples.UNKNOWN : value;
     }
 
-    void logDirs() {
+    void putLogDirs() {
         state.logDirs().orElse(Map.of()).forEach((nodeId, dirs) -> dirs.forEach(dir -> putLogDir(nodeId, dir)));
     }
 
@@ -73,7 +73,7 @@ final class ClusterSamples {
                         Family.LOG_DIR_USABLE, (double) space.usableBytes() / space.totalBytes(), broker, dir.path()));
     }
 
-    void partitions(int maxTopics, ClusterHealth health) {
+    void putPartitions(int maxTopics, ClusterHealth health) {
         state.topics().value().ifPresent(topics -> {
             Tally tally = new Tally();
             topics.values().forEach(tally::add);

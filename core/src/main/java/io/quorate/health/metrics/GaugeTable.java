@@ -13,29 +13,29 @@ import java.util.Map;
  * Keeps the cluster's gauges in one registry equal to the latest {@link Samples}: registers new series, updates the values, and removes
  * series that are gone.
  *
- * <p>Changed only within {@link WholeGauges#change}; read by any thread.
+ * <p>Changed only within {@link ScrapeConsistentGauges#change}; read by any thread.
  */
 final class GaugeTable {
-    private final WholeGauges gauges;
+    private final ScrapeConsistentGauges gauges;
     private final Tags common;
     private final Map<Family, Map<List<String>, Cell>> cells = new EnumMap<>(Family.class);
 
-    GaugeTable(WholeGauges gauges, Tags common) {
+    GaugeTable(ScrapeConsistentGauges gauges, Tags common) {
         this.gauges = gauges;
         this.common = common;
     }
 
-    void show(Samples samples) {
+    void publish(Samples samples) {
         for (Family family : Family.values()) {
-            show(family, samples.of(family));
+            publish(family, samples.of(family));
         }
     }
 
     void clear() {
-        show(new Samples());
+        publish(new Samples());
     }
 
-    private void show(Family family, Map<List<String>, Double> values) {
+    private void publish(Family family, Map<List<String>, Double> values) {
         Map<List<String>, Cell> known = cells.computeIfAbsent(family, any -> new HashMap<>());
         known.entrySet().removeIf(entry -> {
             boolean gone = !values.containsKey(entry.getKey());

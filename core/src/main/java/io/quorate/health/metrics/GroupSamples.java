@@ -35,7 +35,7 @@ final class GroupSamples {
                 ? List.copyOf(groups)
                 : groups.stream().sorted(priority(now)).limit(maxGroups).toList();
         shown.forEach(group -> putGroup(group, samples));
-        samples.leftOut(Family.GROUP_LAG, groups.size() - shown.size());
+        samples.putLeftOut(Family.GROUP_LAG, groups.size() - shown.size());
     }
 
     /** A group without members that has lag and is not stopped still commits, as stream processors do. */

@@ -48,7 +48,7 @@ final class IsrCounters {
     }
 
     /** Removes the counters of topics that are gone. */
-    void keep(Set<String> topics) {
+    void retainTopics(Set<String> topics) {
         for (Map<TopicPartition, Counter> known : perPartition.values()) {
             known.entrySet().removeIf(entry -> {
                 boolean gone = !topics.contains(entry.getKey().topic());
@@ -61,7 +61,7 @@ final class IsrCounters {
     }
 
     void clear() {
-        keep(Set.of());
+        retainTopics(Set.of());
         totals.values().forEach(registry::remove);
     }
 

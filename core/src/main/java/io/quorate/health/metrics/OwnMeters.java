@@ -30,11 +30,11 @@ final class OwnMeters {
     }
 
     private final MeterRegistry registry;
-    private final WholeGauges gauges;
+    private final ScrapeConsistentGauges gauges;
     private final List<Meter.Id> shown = new ArrayList<>();
     private final Map<Outcome, Counter> collections = new EnumMap<>(Outcome.class);
 
-    OwnMeters(MeterRegistry registry, WholeGauges gauges, Tags common, Sight freshness) {
+    OwnMeters(MeterRegistry registry, ScrapeConsistentGauges gauges, Tags common, SnapshotFreshness freshness) {
         this.registry = registry;
         this.gauges = gauges;
         for (HealthStatus each : HealthStatus.values()) {

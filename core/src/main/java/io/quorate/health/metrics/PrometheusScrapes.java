@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Notifies {@link WholeGauges} when Prometheus begins to scrape a registry, by registering a {@link Collector} that returns no metrics.
+ * Notifies {@link ScrapeConsistentGauges} when Prometheus begins to scrape a registry, by registering a {@link Collector} that returns no metrics.
  * {@code PrometheusRegistry.scrape} of client 1.x calls each {@code Collector} before it lists the {@code MultiCollector}s, and
  * Micrometer's meters are {@code MultiCollector}s.
  */
@@ -29,7 +29,7 @@ final class PrometheusScrapes {
      *
      * @return an action that removes the callback
      */
-    static Runnable tell(MeterRegistry registry, Runnable callback) {
+    static Runnable onScrapeStart(MeterRegistry registry, Runnable callback) {
         try {
             Class.forName(
                     "io.micrometer.prometheusmetrics.PrometheusMeterRegistry",

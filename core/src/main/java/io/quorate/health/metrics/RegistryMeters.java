@@ -13,8 +13,8 @@ import java.util.List;
  */
 final class RegistryMeters {
     private final MeterRegistry registry;
-    private final Sight freshness;
-    private final WholeGauges gauges;
+    private final SnapshotFreshness freshness;
+    private final ScrapeConsistentGauges gauges;
     private final GaugeTable table;
     private final IsrCounters isr;
     private final OwnMeters own;
@@ -25,27 +25,27 @@ final class RegistryMeters {
      * @param freshness this registry's own copy, which is updated together with its meters
      * @param last the values to report until the next snapshot
      */
-    RegistryMeters(MeterRegistry registry, Tags common, Limits limits, Sight freshness, Samples last) {
+    RegistryMeters(MeterRegistry registry, Tags common, Limits limits, SnapshotFreshness freshness, Samples last) {
         this.registry = registry;
         this.freshness = freshness;
-        this.gauges = new WholeGauges(registry, freshness.time(), freshness::isBlind);
+        this.gauges = new ScrapeConsistentGauges(registry, freshness.time(), freshness::isBlind);
         this.table = new GaugeTable(gauges, common);
         this.isr = new IsrCounters(registry, common, limits.partitions());
         this.own = new OwnMeters(registry, gauges, common, freshness);
-        gauges.change(() -> table.show(last));
+        gauges.change(() -> table.publish(last));
     }
 
     boolean isOf(MeterRegistry other) {
         return registry == other;
     }
 
-    void show(HealthSnapshot snapshot, Samples samples, List<HealthEvent> events) {
+    void publish(HealthSnapshot snapshot, Samples samples, List<HealthEvent> events) {
         gauges.change(() -> {
-            freshness.see(snapshot);
-            table.show(samples);
+            freshness.update(snapshot);
+            table.publish(samples);
             own.count(outcome(snapshot));
             events.forEach(this::count);
-            snapshot.state().flatMap(state -> state.topics().value()).ifPresent(topics -> isr.keep(topics.keySet()));
+            snapshot.state().flatMap(state -> state.topics().value()).ifPresent(topics -> isr.retainTopics(topics.keySet()));
         });
     }
 

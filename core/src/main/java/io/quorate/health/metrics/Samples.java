@@ -34,10 +34,10 @@ final class Samples {
                         .thenComparing(entry -> entry.getKey()))
                 .limit(limit)
                 .forEach(entry -> put(family, entry.getValue().doubleValue(), entry.getKey()));
-        leftOut(family, Math.max(0, byTopic.size() - limit));
+        putLeftOut(family, Math.max(0, byTopic.size() - limit));
     }
 
-    void leftOut(Family family, int series) {
+    void putLeftOut(Family family, int series) {
         put(Family.LEFT_OUT, series, family.prometheusName());
     }
 

@@ -37,7 +37,7 @@ final class SnapshotSamples {
     private SnapshotSamples() {}
 
     /** Returns the series that always exist, with unknown values. */
-    static Samples nothing() {
+    static Samples allUnknown() {
         Samples samples = new Samples();
         WITHOUT_TAGS.forEach(family -> samples.put(family, Samples.UNKNOWN));
         WITH_TOTAL.forEach(family -> samples.put(family, Samples.UNKNOWN, Family.TOTAL));
@@ -47,7 +47,7 @@ final class SnapshotSamples {
     }
 
     static Samples of(HealthSnapshot snapshot, Limits limits, GroupSamples groups) {
-        Samples samples = nothing();
+        Samples samples = allUnknown();
         samples.put(Family.COLLECTION_SECONDS, snapshot.collectedIn().toMillis() / MILLIS);
         for (HealthFinding finding : snapshot.health().findings()) {
             samples.put(
@@ -107,9 +107,9 @@ final class SnapshotSamples {
         Set<Integer> behind = new TreeSet<>();
         health.finding(QuorumFinding.Degraded.class).ifPresent(finding -> behind.addAll(finding.behind()));
         ClusterSamples shown = new ClusterSamples(state, health.isStale(), samples);
-        shown.brokers(missing);
-        shown.logDirs();
-        shown.partitions(limits.topics(), health);
+        shown.putBrokers(missing);
+        shown.putLogDirs();
+        shown.putPartitions(limits.topics(), health);
         QuorumSamples.put(state, behind, samples);
         if (health.isStale()) {
             samples.put(Family.QUORUM_AVAILABLE, 0);

@@ -4,9 +4,9 @@ package io.quorate.health.monitor;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.Background;
+import io.quorate.internal.BackgroundRead;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.admin.Addresses;
+import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
@@ -40,7 +40,7 @@ final class BrokerPings {
      * chooses the same brokers until leadership changes, so that the client does not connect to ever more brokers. Brokers that are only
      * followers are left out, because an application need not reach them.
      */
-    static Set<Integer> someLeaders(ClusterState state, long seed) {
+    static Set<Integer> chooseLeadersToPing(ClusterState state, long seed) {
         if (state.onlineBrokers().size() == 1) {
             return Set.of(); // the only broker has just answered the poll
         }
@@ -66,11 +66,11 @@ final class BrokerPings {
      * @param calls must have a time limit, which all pings share
      * @param settings the client settings, for direct connections to single brokers
      */
-    static Set<Integer> unresponsive(
+    static Set<Integer> findUnresponsive(
             AdminCalls calls, Map<String, Object> settings, ClusterState state, Set<Integer> brokers) {
         Map<Integer, Reply<?>> replies = new HashMap<>();
         if (ClientFeature.NODE_FEATURES.isAvailable()) {
-            brokers.forEach(broker -> replies.put(broker, calls.cluster().features(broker)));
+            brokers.forEach(broker -> replies.put(broker, calls.cluster().describeFeatures(broker)));
             return brokersWithoutResponse(replies, brokers);
         }
         // Before 4.2, kafka-clients cannot address ApiVersions to a chosen broker. Instead, ask each broker for the
@@ -87,7 +87,7 @@ final class BrokerPings {
                         && !replies.containsKey(topic.leader(index))) {
                     replies.put(
                             topic.leader(index),
-                            leaderCalls.offsets(OffsetQuery.START, List.of(topic.topicPartition(index)))
+                            leaderCalls.listOffsets(OffsetQuery.START, List.of(topic.topicPartition(index)))
                                     .only());
                 }
             }
@@ -95,17 +95,17 @@ final class BrokerPings {
         // Brokers that did not respond, or lead no suitable partition, get a short direct connection without a login.
         // These connections are tried in parallel.
         Set<Integer> notYetResponding = brokersWithoutResponse(replies, brokers);
-        Map<Integer, Background<Boolean>> connectionChecks = new HashMap<>();
+        Map<Integer, BackgroundRead<Boolean>> connectionChecks = new HashMap<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
             if (notYetResponding.contains(broker.nodeId())) {
                 Map<String, Object> directSettings = new HashMap<>(settings);
-                directSettings.put("bootstrap.servers", Addresses.format(broker.endpoint()));
+                directSettings.put("bootstrap.servers", BootstrapAddresses.format(broker.endpoint()));
                 PollingAdmin check = new PollingAdmin("health", () -> directSettings, calls.timeLeft());
-                connectionChecks.put(broker.nodeId(), new Background<>("a broker's response", check::responds));
+                connectionChecks.put(broker.nodeId(), new BackgroundRead<>("a broker's response", check::anyBootstrapServerResponds));
             }
         }
         // Wait for each check, and drop the brokers that responded.
-        connectionChecks.values().removeIf(Background::get);
+        connectionChecks.values().removeIf(BackgroundRead::get);
         return connectionChecks.keySet();
     }
 

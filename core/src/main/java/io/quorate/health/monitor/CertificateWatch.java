@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.ExpiringCertificates;
-import io.quorate.internal.Background;
+import io.quorate.internal.BackgroundRead;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ final class CertificateWatch implements AutoCloseable {
     /** Prepares a read of the certificates by broker id; empty if the client does not use TLS. */
     private final Function<ClusterState, Optional<Supplier<Observed<Map<Integer, X509Certificate>>>>> prepareRead;
 
-    private @Nullable Background<Observed<Map<Integer, X509Certificate>>> runningRead;
+    private @Nullable BackgroundRead<Observed<Map<Integer, X509Certificate>>> runningRead;
     private Observed<Map<Integer, X509Certificate>> cachedCertificates = Observed.present(Map.of());
     private Instant readStartedAt = Instant.MIN;
 
@@ -56,7 +56,7 @@ final class CertificateWatch implements AutoCloseable {
      * Starts a read if one is due, caches the result of a read that has ended, and returns {@code health} with the findings about the
      * cached certificates. Only the first call waits for a read.
      */
-    ClusterHealth addTo(ClusterHealth health, ClusterState state, Instant now) {
+    ClusterHealth refreshAndAddFindings(ClusterHealth health, ClusterState state, Instant now) {
         boolean urgent = !cachedCertificates.isComplete()
                 || health.withCertificates(cachedCertificates, now)
                         .finding(ExpiringCertificates.class)
@@ -66,7 +66,7 @@ final class CertificateWatch implements AutoCloseable {
             pollsSinceReadStarted = 0;
             readStartedAt = now;
             runningRead = prepareRead.apply(state)
-                    .map(read -> new Background<>("the brokers' certificates", read))
+                    .map(read -> new BackgroundRead<>("the brokers' certificates", read))
                     .orElse(null);
         }
         var read = runningRead;

@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
  */
 final class ConfigsOnChange {
     private final ClusterSource source;
-    private final KeptSections cache;
+    private final SectionCache cache;
 
     /** Each topic as it was when its configs were last read. A topic without an entry is due. */
     private final Map<String, Topic> topicsAtLastConfigRead = new HashMap<>();
 
-    ConfigsOnChange(ClusterSource source, KeptSections cache) {
+    ConfigsOnChange(ClusterSource source, SectionCache cache) {
         this.source = source;
         this.cache = cache;
     }
@@ -37,7 +37,7 @@ final class ConfigsOnChange {
      * @param observed what this poll has read
      * @param withCachedSections the same state, completed with the cached sections
      */
-    void refresh(ClusterState observed, ClusterState withCachedSections) {
+    void refreshDueConfigs(ClusterState observed, ClusterState withCachedSections) {
         Map<String, Topic> topics = observed.topics().orElse(Map.of());
         // Forget deleted topics. In an incomplete result, a missing topic may only have failed to be described.
         if (observed.topics().isComplete()) {
@@ -61,7 +61,7 @@ final class ConfigsOnChange {
         // release, if the effective min ISR depends on it.
         ClusterState reread = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), dueTopics::contains);
         cache.addTopicConfigs(observed, dueTopics, reread.topicConfigs());
-        cache.keep(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
+        cache.store(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
         rememberTopicsWithConfigs(reread);
     }
 

@@ -24,7 +24,7 @@ final class DeniedConfigs {
     /** By topic name, the gap with which the request for its configs was denied. */
     private final Map<String, Gap> denialsByTopic = new TreeMap<>();
 
-    boolean mayAsk(String topic) {
+    boolean mayRequestConfigs(String topic) {
         return !denialsByTopic.containsKey(topic);
     }
 
@@ -34,14 +34,14 @@ final class DeniedConfigs {
      *
      * @param wantedTopics the own topics that the observation was about, including those whose configs were not requested
      */
-    ClusterState complete(ClusterState observed, List<String> wantedTopics) {
+    ClusterState recordDenialsAndAddGaps(ClusterState observed, List<String> wantedTopics) {
         List<Gap> gaps = new ArrayList<>(observed.topicConfigs().gaps());
         for (String topic : wantedTopics) {
             Optional.ofNullable(denialsByTopic.get(topic)).ifPresent(gaps::add);
             // A failed login also causes a DENIED gap, but says nothing about the ACLs.
             gaps.stream()
                     .filter(gap -> gap.kind() == Gap.Kind.DENIED
-                            && !FailedLogins.caused(gap)
+                            && !FailedLogins.isFailedLogin(gap)
                             && gap.subject().equals(Gap.topicConfigsSubject(topic)))
                     .forEach(gap -> denialsByTopic.put(topic, gap));
         }
@@ -59,7 +59,7 @@ final class DeniedConfigs {
      * operations include DESCRIBE_CONFIGS, or they lack even DESCRIBE. The latter means that the operations were not reported, so only a
      * new request can reveal a grant.
      */
-    void update(Map<String, Set<AclOperation>> authorized) {
+    void forgetUnconfirmedDenials(Map<String, Set<AclOperation>> authorized) {
         denialsByTopic.keySet().removeIf(topic -> {
             Set<AclOperation> allowed = authorized.getOrDefault(topic, Set.of());
             return allowed.contains(AclOperation.DESCRIBE_CONFIGS) || !allowed.contains(AclOperation.DESCRIBE);

@@ -22,7 +22,7 @@ final class GroupDiffer {
      * Remembers each group's status, and returns an event for each group whose status differs from the remembered one. A status of
      * {@code UNKNOWN} is ignored. A new group is compared with {@code OK}, so it causes an event only if it is not OK.
      */
-    List<HealthEvent> differences(Observed<Map<String, GroupHealth>> groups, Instant at) {
+    List<HealthEvent> updateAndListChanges(Observed<Map<String, GroupHealth>> groups, Instant at) {
         List<HealthEvent> events = new ArrayList<>();
         Map<String, GroupHealth> current = groups.orElse(Map.of());
         if (groups.isComplete()) {

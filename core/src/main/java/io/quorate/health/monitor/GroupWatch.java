@@ -7,7 +7,7 @@ import io.quorate.error.OperationInterruptedException;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupWindows;
-import io.quorate.internal.Background;
+import io.quorate.internal.BackgroundRead;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -37,7 +37,7 @@ final class GroupWatch {
     /** Derives each group's status from its recent reads. */
     private final GroupWindows windows = new GroupWindows();
 
-    private @Nullable Background<Read> runningRead;
+    private @Nullable BackgroundRead<Read> runningRead;
     private Observed<Map<String, GroupHealth>> lastResult = PENDING;
     private long startedNanos;
     private Instant startedAt = Instant.MIN;
@@ -68,10 +68,10 @@ final class GroupWatch {
             collectFinishedRead(Duration.ZERO);
             Duration sinceReadStarted = Duration.ofNanos(time.nanos() - startedNanos);
             if (runningRead == null && (deniedBackoff.isZero() || sinceReadStarted.compareTo(deniedBackoff) >= 0)) {
-                var read = source.groups();
+                var read = source.prepareGroupRead();
                 startedAt = time.now();
                 startedNanos = time.nanos();
-                runningRead = new Background<>("the groups", () -> new Read(read.get(), time.now()));
+                runningRead = new BackgroundRead<>("the groups", () -> new Read(read.get(), time.now()));
                 collectFinishedRead(maxWait);
             } else if (runningRead != null && sinceReadStarted.compareTo(settings.stuckAfter()) > 0) {
                 // The read seems to hang. It goes on, but the previous result is too old to be reported.
@@ -94,12 +94,12 @@ final class GroupWatch {
             lastResult = windows.add(read.get().groups(), read.get().endedAt());
             readAt = startedAt;
             deniedBackoff = lastResult.value().isEmpty() && lastResult.gaps().get(0).kind() == Gap.Kind.DENIED
-                    ? Collections.min(List.of(deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.ofConfigs()))
+                    ? Collections.min(List.of(deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.configInterval()))
                     : Duration.ZERO;
         }
     }
 
-    Observed<Map<String, GroupHealth>> last() {
+    Observed<Map<String, GroupHealth>> lastResult() {
         return lastResult;
     }
 

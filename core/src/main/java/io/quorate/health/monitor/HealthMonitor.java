@@ -113,7 +113,7 @@ public final class HealthMonitor implements AutoCloseable {
         return new HealthMonitorBuilder(adminConfigs);
     }
 
-    HealthMonitor started() {
+    HealthMonitor startThread() {
         thread.start();
         return this;
     }
@@ -171,7 +171,7 @@ public final class HealthMonitor implements AutoCloseable {
             return ProbeAnswer.no(outdated.get());
         }
         ClusterHealth health = last.snapshot().health();
-        String reasons = MonitorCycle.reasons(health, Long.MAX_VALUE);
+        String reasons = MonitorCycle.describeCauses(health, Long.MAX_VALUE);
         String verdict = "the cluster is " + health.status() + (reasons.isEmpty() ? "" : ": " + reasons);
         if (!readyWhile.test(health)) {
             return ProbeAnswer.no(verdict);
@@ -279,9 +279,9 @@ public final class HealthMonitor implements AutoCloseable {
                 Duration restOfInterval = Duration.ofMillis(jittered.apply(1)).minusNanos(time.nanos() - startNanos);
                 // Check the flag before pausing, because a listener may have swallowed the interruption from close().
                 if (!closed) {
-                    Duration usualPause = restOfInterval.compareTo(settings.pause()) < 0 ? settings.pause() : restOfInterval;
+                    Duration usualPause = restOfInterval.compareTo(settings.minPause()) < 0 ? settings.minPause() : restOfInterval;
                     Poller.pause(
-                            time, ownTopics.map(own -> own.nextPause(usualPause)).orElse(usualPause), "the next poll");
+                            time, ownTopics.map(own -> own.takeNextPause(usualPause)).orElse(usualPause), "the next poll");
                 }
             }
         } catch (OperationInterruptedException e) {
@@ -298,7 +298,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     private void pollAndCatchFailure() {
         try {
-            look();
+            pollOnce();
             lastPollFailure = null;
         } catch (OperationInterruptedException e) {
             throw e;
@@ -320,16 +320,16 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /** Polls once and notifies the listeners. */
-    void look() {
+    void pollOnce() {
         lastProgressNanos = time.nanos();
-        MonitorCycle.Look result = cycle.look();
+        MonitorCycle.PollResult result = cycle.poll();
         long startNanos = time.nanos() - result.snapshot().collectedIn().toNanos();
-        latest = new Latest(result.snapshot(), ownTopics.map(own -> own.check(result.snapshot())), startNanos);
+        latest = new Latest(result.snapshot(), ownTopics.map(own -> own.updateReadiness(result.snapshot())), startNanos);
         lastProgressNanos = time.nanos();
         if (!closed) {
-            listeners.tell(result.events(), result.snapshot());
+            listeners.deliver(result.events(), result.snapshot());
         }
-        counters = cycle.counters(listeners.failures());
+        counters = cycle.counters(listeners.failureCount());
         lastProgressNanos = time.nanos();
     }
 }

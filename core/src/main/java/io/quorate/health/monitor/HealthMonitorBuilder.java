@@ -270,15 +270,15 @@ public final class HealthMonitorBuilder {
      * @throws org.apache.kafka.common.config.ConfigException if Kafka refuses the client's configs
      */
     public HealthMonitor start() {
-        return buildMonitor().started();
+        return buildMonitor().startThread();
     }
 
     private HealthMonitor buildMonitor() {
-        ClientFeature.demandOldest();
+        ClientFeature.requireSupportedClient();
         // Validate the configs here, so that the caller gets the exception and not the monitor's thread. Host names
         // need not resolve yet. The values are not logged, because the client itself will log them.
         Map<String, Object> own = ClientSettings.of(clientSettingsSupplier().get()).forAdmin(callTimeout);
-        KafkaClients.explained(own, () -> new AdminClientConfig(own, false) {});
+        KafkaClients.runAndExplainFailure(own, () -> new AdminClientConfig(own, false) {});
         AdminSource source = new AdminSource(
                 clientSettingsSupplier(),
                 callTimeout,

@@ -37,7 +37,7 @@ final class Listeners {
     }
 
     /** Gives each listener all events and then the snapshot. Only the monitor's thread calls this method. */
-    void tell(List<HealthEvent> events, HealthSnapshot snapshot) {
+    void deliver(List<HealthEvent> events, HealthSnapshot snapshot) {
         for (HealthListener listener : listeners) {
             for (HealthEvent event : events) {
                 callAndCatch(listener, event.describe(), () -> listener.onEvent(event));
@@ -46,7 +46,7 @@ final class Listeners {
         }
     }
 
-    long failures() {
+    long failureCount() {
         return failureCount;
     }
 

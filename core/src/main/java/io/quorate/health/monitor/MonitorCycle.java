@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the polls of a {@link HealthMonitor}, and holds what one poll passes on to the next. The monitor's thread calls {@link #look} about
+ * Runs the polls of a {@link HealthMonitor}, and holds what one poll passes on to the next. The monitor's thread calls {@link #poll} about
  * once per poll interval; no other thread uses this class.
  *
  * <p>A poll asks the circuit breaker whether it may read the cluster, reads the sections that are due, and takes the others from the cache.
@@ -45,8 +45,8 @@ final class MonitorCycle {
     private final MonitorSettings settings;
     private final Time time;
     private final HealthCheck healthCheck;
-    private final Gate breaker;
-    private final KeptSections cache;
+    private final PollCircuitBreaker breaker;
+    private final SectionCache cache;
     private final ThrottleRefresh throttles;
     private final ConfigsOnChange configsOnChange;
     private final SilentBrokers silentBrokers;
@@ -81,54 +81,54 @@ final class MonitorCycle {
         this.settings = settings;
         this.time = settings.time();
         this.healthCheck = HealthCheck.with(settings.policy());
-        this.breaker = new Gate(settings.interval(), settings.time());
-        this.cache = new KeptSections(settings.ofConfigs(), settings.ofLogDirs());
+        this.breaker = new PollCircuitBreaker(settings.interval(), settings.time());
+        this.cache = new SectionCache(settings.configInterval(), settings.logDirInterval());
         this.throttles = new ThrottleRefresh(source, cache);
         this.configsOnChange = new ConfigsOnChange(source, cache);
         this.silentBrokers = new SilentBrokers(source, settings.interval());
-        this.certificates = new CertificateWatch(source::certificates);
+        this.certificates = new CertificateWatch(source::prepareCertificateRead);
         this.groupWatch = new GroupWatch(source, settings);
         this.transactions = new PartitionSurvey<>(
                 "transactions",
-                source::transactions,
+                source::readTransactions,
                 open -> open.standing() == OpenTransaction.Standing.HANGING,
                 settings);
         this.tiered =
-                new PartitionSurvey<>("uploads", source::tieredStorage, TieredPartition::blocksRetention, settings);
+                new PartitionSurvey<>("uploads", source::readTieredStorage, TieredPartition::blocksRetention, settings);
     }
 
     /** The snapshot of one poll, and the changes that the poll detected. */
-    record Look(HealthSnapshot snapshot, List<HealthEvent> events) {}
+    record PollResult(HealthSnapshot snapshot, List<HealthEvent> events) {}
 
     /** Polls the cluster once. A failure to read the cluster does not throw, but yields a snapshot of an unreachable cluster. */
-    Look look() {
+    PollResult poll() {
         pollCount++;
         Instant at = time.now();
         long startNanos = time.nanos();
-        Gate.Permission permission = breaker.ask();
+        PollCircuitBreaker.Permission permission = breaker.acquirePermission();
         ClusterState state;
         try {
-            if (permission == Gate.Permission.ONLY_IF_IT_RESPONDS && !testBootstrapToEndPause()) {
+            if (permission == PollCircuitBreaker.Permission.ONLY_IF_IT_RESPONDS && !testBootstrapToEndPause()) {
                 // The breaker is open, and the test of the bootstrap servers gave no reason to try again early.
                 skippedPolls++;
                 return reportUnreachable(at, elapsedSince(startNanos));
             }
-            if (permission != Gate.Permission.EVERYTHING) {
+            if (permission != PollCircuitBreaker.Permission.EVERYTHING) {
                 // The cluster has not been responding, so try the cheapest request before a full read.
-                source.ping();
-                breaker.answered();
+                source.pingCluster();
+                breaker.recordSuccess();
             }
-            state = silentBrokers.addTo(readCluster());
+            state = silentBrokers.pingAndAddGaps(readCluster());
             if (settings.withGroups() && refreshGroupsAndCheckIfSlow(startNanos)) {
                 // The first poll waited so long for the groups that its state is old. Read the cluster again, and date
                 // the snapshot from now.
                 at = time.now();
                 startNanos = time.nanos();
-                state = silentBrokers.addTo(readCluster());
+                state = silentBrokers.pingAndAddGaps(readCluster());
             }
-            breaker.answered();
+            breaker.recordSuccess();
         } catch (OperationInterruptedException e) {
-            breaker.givenUp();
+            breaker.releasePermission();
             throw e;
         } catch (ClusterObservationException e) {
             return finishFailedPoll(e.gap(), e, permission, at, startNanos);
@@ -160,7 +160,7 @@ final class MonitorCycle {
      * A test without a response clears {@code settingsRejected}, so that the first response after that outage does end the pause.
      */
     private boolean testBootstrapToEndPause() {
-        boolean responds = source.responds();
+        boolean responds = source.bootstrapServerResponds();
         settingsRejected &= responds;
         return responds && !settingsRejected;
     }
@@ -180,19 +180,19 @@ final class MonitorCycle {
      */
     private ClusterState readCluster() {
         Instant now = time.now();
-        Set<Section> due = cache.due(now);
+        Set<Section> due = cache.dueSections(now);
         ClusterState observed = source.observe(due, topic -> true);
-        cache.keep(observed, due);
+        cache.store(observed, due);
         boolean sparesZooKeeper = source.sparesZooKeeper();
-        cache.useTimer(!sparesZooKeeper);
+        cache.setTimerEnabled(!sparesZooKeeper);
         if (sparesZooKeeper) {
             // ConfigsOnChange alone decides which configs are read again; none of the further reads below is made.
-            configsOnChange.refresh(observed, cache.complete(observed, now));
-            return cache.complete(observed, now);
+            configsOnChange.refreshDueConfigs(observed, cache.pruneAndFillIn(observed, now));
+            return cache.pruneAndFillIn(observed, now);
         }
         // Some topic configs cannot wait for the config interval: those of new topics, and those of own topics with a
         // replica out of sync, whose readiness depends on the current min.insync.replicas.
-        Set<String> topicsNeedingConfigs = new HashSet<>(cache.newTopics(observed));
+        Set<String> topicsNeedingConfigs = new HashSet<>(cache.topicsWithUnreadConfigs(observed));
         source.ownTopics().ifPresent(own -> topicsNeedingConfigs.addAll(OwnTopics.outOfSync(own, observed)));
         if (!due.contains(Section.TOPIC_CONFIGS) && !topicsNeedingConfigs.isEmpty()) {
             ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), topicsNeedingConfigs::contains);
@@ -202,30 +202,30 @@ final class MonitorCycle {
         // requested, which may have been in this poll.
         Set<Section> brokerSections = EnumSet.of(Section.BROKER_CONFIGS, Section.LOG_DIRS);
         if (!due.containsAll(brokerSections) && cache.hasNewBrokers(observed)) {
-            cache.keep(source.observe(brokerSections, topic -> false), brokerSections);
+            cache.store(source.observe(brokerSections, topic -> false), brokerSections);
         }
-        ClusterState state = cache.complete(observed, now);
+        ClusterState state = cache.pruneAndFillIn(observed, now);
         // After a reassignment, cached replication throttles may already have been removed.
-        if (throttles.refresh(state)) {
-            state = cache.complete(observed, now);
+        if (throttles.rereadIfDue(state)) {
+            state = cache.pruneAndFillIn(observed, now);
         }
         // If an own topic has fewer replicas than its min.insync.replicas, the leader's release decides whether writes
         // succeed, and the features or broker configs reveal that release. A monitor of own topics gets these sections
         // only when the observer reads such a topic together with its configs.
-        Set<String> topicsNeedingRelease = OwnTopics.withUnknownCap(source.ownTopics().orElse(Set.of()), state);
+        Set<String> topicsNeedingRelease = OwnTopics.withUnknownMinIsrCap(source.ownTopics().orElse(Set.of()), state);
         if (topicsNeedingRelease.isEmpty()) {
             return state;
         }
         ClusterState reread = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), topicsNeedingRelease::contains);
-        cache.keep(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
-        return cache.complete(observed, now);
+        cache.store(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
+        return cache.pruneAndFillIn(observed, now);
     }
 
     /**
      * Finishes a poll that has read the cluster: judges its health, refreshes transactions, tiered storage, certificates and the probe if
      * they are due, and builds the snapshot and the events.
      */
-    private Look finishSuccessfulPoll(ClusterState state, Instant at, long startNanos) {
+    private PollResult finishSuccessfulPoll(ClusterState state, Instant at, long startNanos) {
         ClusterHealth previous = previousHealth;
         ClusterHealth health = previous == null ? healthCheck.check(state) : healthCheck.check(state, previous);
         List<HealthEvent> events = new ArrayList<>();
@@ -234,34 +234,34 @@ final class MonitorCycle {
             events.add(new HealthEvent.ClusterBack(at, outage.isNegative() ? Duration.ZERO : outage));
             lostAt = null;
         }
-        events.addAll(stateDiffer.differences(state));
+        events.addAll(stateDiffer.updateAndListChanges(state));
         Observed<Map<String, GroupHealth>> groupHealth =
-                settings.withGroups() ? groupWatch.last() : ClusterSource.notAsked("groups");
+                settings.withGroups() ? groupWatch.lastResult() : ClusterSource.notAsked("groups");
         if (settings.withGroups()) {
             // Transactions are monitored together with groups, because an open transaction can block a group.
-            transactions.refresh(state, health.status(), at);
+            transactions.refreshIfDue(state, health.status(), at);
         }
-        tiered.refresh(state, health.status(), at);
-        health = healthCheck.extend(health, transactions.last(), tiered.last());
-        health = certificates.addTo(health, state, at);
+        tiered.refreshIfDue(state, health.status(), at);
+        health = healthCheck.extend(health, transactions.lastResult(), tiered.lastResult());
+        health = certificates.refreshAndAddFindings(health, state, at);
         HealthSnapshot.Builder snapshot = HealthSnapshot.builder(health, at)
                 .number(pollCount)
                 .state(state)
-                .readAt(cache.readAt(state.observedAt()))
+                .readAt(cache.readTimesBefore(state.observedAt()))
                 .groups(groupHealth, groupWatch.readAt())
-                .transactions(transactions.last(), transactions.readAt())
-                .tieredStorage(tiered.last(), tiered.readAt());
+                .transactions(transactions.lastResult(), transactions.readAt())
+                .tieredStorage(tiered.lastResult(), tiered.readAt());
         runProbeIfDueAndAddReport(snapshot);
         recordHealthAndAddStatusEvent(health, at, events);
-        events.addAll(groupDiffer.differences(groupHealth, at));
-        return new Look(snapshot.collectedIn(elapsedSince(startNanos)).build(), events);
+        events.addAll(groupDiffer.updateAndListChanges(groupHealth, at));
+        return new PollResult(snapshot.collectedIn(elapsedSince(startNanos)).build(), events);
     }
 
     /** Runs the broker probe if the number of this poll is 1, 1 + {@code probeEvery} and so on. Adds the latest report to the snapshot. */
     private void runProbeIfDueAndAddReport(HealthSnapshot.Builder snapshot) {
         if ((pollCount - 1) % settings.probeEvery() == 0) {
             try {
-                source.probe().ifPresent(report -> lastProbeReport = report);
+                source.runProbe().ifPresent(report -> lastProbeReport = report);
             } catch (OperationInterruptedException e) {
                 throw e;
             } catch (RuntimeException | Error e) {
@@ -279,24 +279,24 @@ final class MonitorCycle {
     /**
      * Finishes a poll whose read of the cluster threw: records the failure, finds out its cause, and replaces the client if that may help.
      */
-    private Look finishFailedPoll(Gap gap, Throwable e, Gate.Permission permission, Instant at, long startNanos) {
+    private PollResult finishFailedPoll(Gap gap, Throwable e, PollCircuitBreaker.Permission permission, Instant at, long startNanos) {
         failedPolls++;
         groupWatch.reset();
-        breaker.silent(e);
-        lastFailureGap = source.explain(gap);
-        settingsRejected = source.rejectsSettings();
+        breaker.recordFailure(e);
+        lastFailureGap = source.addDiagnosis(gap);
+        settingsRejected = source.failedBecauseOfSettings();
         // A permission other than EVERYTHING means that several polls have already failed, so the client may be
         // holding on to addresses that are gone. Replace it, unless its login failed and it renews its token by
         // itself.
-        if (permission != Gate.Permission.EVERYTHING && !(FailedLogins.caused(gap) && source.awaitsToken())) {
-            source.renew();
+        if (permission != PollCircuitBreaker.Permission.EVERYTHING && !(FailedLogins.isFailedLogin(gap) && source.clientRenewsItsToken())) {
+            source.discardClients();
             newClients++;
         }
         return reportUnreachable(at, elapsedSince(startNanos));
     }
 
     /** Builds the result of a poll that failed or was skipped. Only the first such poll of an outage reports {@code ClusterLost}. */
-    private Look reportUnreachable(Instant at, Duration pollDuration) {
+    private PollResult reportUnreachable(Instant at, Duration pollDuration) {
         List<HealthEvent> events = new ArrayList<>();
         if (lostAt == null) {
             lostAt = at;
@@ -312,7 +312,7 @@ final class MonitorCycle {
         if (lastProbeReport != null) {
             snapshot.probe(lastProbeReport);
         }
-        return new Look(snapshot.build(), events);
+        return new PollResult(snapshot.build(), events);
     }
 
     /**
@@ -322,7 +322,7 @@ final class MonitorCycle {
         ClusterHealth previous = previousHealth;
         previousHealth = health;
         if (previous != null && previous.status() != health.status()) {
-            events.add(new HealthEvent.StatusChanged(at, previous.status(), health.status(), reasons(health, MAX_CAUSES_IN_EVENT)));
+            events.add(new HealthEvent.StatusChanged(at, previous.status(), health.status(), describeCauses(health, MAX_CAUSES_IN_EVENT)));
         }
     }
 
@@ -331,7 +331,7 @@ final class MonitorCycle {
     }
 
     /** Describes up to {@code maxCauses} of the causes that determine the cluster's status. Causes with another status are left out. */
-    static String reasons(ClusterHealth health, long maxCauses) {
+    static String describeCauses(ClusterHealth health, long maxCauses) {
         return health.causes().stream()
                 .filter(cause -> cause.status() == health.status())
                 .limit(maxCauses)

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisible, boolean spareZooKeeper) {
     private static final Set<Section> TOPIC_SECTIONS = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
 
-    boolean isWhole() {
+    boolean isWholeCluster() {
         return topics == null;
     }
 
@@ -30,7 +30,7 @@ record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisib
      * Configures {@code observer} to read the {@code due} sections and the {@code wantedTopics}, as far as they are in this scope. For own
      * topics, all sections but topics and topic configs are dropped, and the topics are requested by name instead of being listed.
      */
-    ClusterObserver.Builder narrow(ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wantedTopics) {
+    ClusterObserver.Builder configureObserver(ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wantedTopics) {
         observer.time(time);
         if (topics == null) {
             if (assumeVisible) {

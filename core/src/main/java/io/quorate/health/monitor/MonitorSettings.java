@@ -9,16 +9,16 @@ import java.time.Duration;
  * The settings from {@link HealthMonitorBuilder} that control a monitor's polls, and the time limits that follow from them.
  *
  * @param interval the time between the starts of two polls
- * @param ofConfigs the time between two reads of configs, features, transactions and tiered storage
- * @param ofLogDirs the time between two reads of the log dirs
+ * @param configInterval the time between two reads of configs, features, transactions and tiered storage
+ * @param logDirInterval the time between two reads of the log dirs
  * @param withGroups whether consumer groups and transactions are monitored
  * @param probeEvery the number of polls between two runs of the broker probe
  */
 record MonitorSettings(
         Duration interval,
         Duration callTimeout,
-        Duration ofConfigs,
-        Duration ofLogDirs,
+        Duration configInterval,
+        Duration logDirInterval,
         HealthPolicy policy,
         boolean withGroups,
         int probeEvery,
@@ -37,7 +37,7 @@ record MonitorSettings(
     }
 
     /** The pause between two polls if a poll has used up all or nearly all of the interval. */
-    Duration pause() {
+    Duration minPause() {
         return interval.dividedBy(10);
     }
 }

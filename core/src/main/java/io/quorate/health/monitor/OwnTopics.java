@@ -54,7 +54,7 @@ final class OwnTopics {
      * Returns the topics that have a partition with fewer replicas than {@code min.insync.replicas}, whose leader's release is unknown.
      * Since Kafka 3.7, a leader caps that setting at the number of replicas. An older leader rejects every write with {@code acks=all}.
      */
-    static Set<String> withUnknownCap(Set<String> topics, ClusterState state) {
+    static Set<String> withUnknownMinIsrCap(Set<String> topics, ClusterState state) {
         return topics.stream()
                 .filter(name ->
                         state.topic(name).flatMap(state.minIsr()::unknownCap).isPresent())
@@ -65,11 +65,11 @@ final class OwnTopics {
      * Judges the topics after a poll. If the poll reached the cluster, this method also reads the principal's permissions. The first result
      * other than {@code DOWN} ends the short pauses.
      */
-    TopicReadiness check(HealthSnapshot snapshot) {
+    TopicReadiness updateReadiness(HealthSnapshot snapshot) {
         TopicReadiness readiness = snapshot.state()
                 .map(this::readPermissionsAndJudge)
                 .orElseGet(() -> new TopicReadiness(
-                        Status.DOWN, "the cluster is unreachable: " + MonitorCycle.reasons(snapshot.health(), 1)));
+                        Status.DOWN, "the cluster is unreachable: " + MonitorCycle.describeCauses(snapshot.health(), 1)));
         if (readiness.status() != Status.DOWN) {
             earlyPollsLeft = 0;
         }
@@ -80,7 +80,7 @@ final class OwnTopics {
         Set<String> existingTopics =
                 topics.stream().filter(name -> state.topic(name).isPresent()).collect(Collectors.toSet());
         // Limited to one interval, so that this optional request does not make the snapshot stale.
-        permissions.update(source.authorizedOperations(existingTopics, interval));
+        permissions.update(source.readAuthorizedOperations(existingTopics, interval));
         TopicReadiness readiness = permissions.applyTo(TopicReadiness.of(topics, state));
         // Downgrade UP to UNKNOWN if SilentBrokers has found a listed broker that does not respond: the metadata that
         // makes the topics look usable may then be outdated.
@@ -95,7 +95,7 @@ final class OwnTopics {
      * Returns the pause before the next poll, and uses up one of the early polls, whose pauses last at most one second. An application
      * often creates its topics just after its monitor has started, and would otherwise stay unready for a whole interval.
      */
-    Duration nextPause(Duration usualPause) {
+    Duration takeNextPause(Duration usualPause) {
         if (earlyPollsLeft == 0) {
             return usualPause;
         }

@@ -59,7 +59,7 @@ final class PartitionSurvey<T> {
      *
      * @param status the cluster's status at this poll, without the findings about transactions, tiered storage and certificates
      */
-    void refresh(ClusterState state, HealthStatus status, Instant now) {
+    void refreshIfDue(ClusterState state, HealthStatus status, Instant now) {
         // HealthStatus is ordered from best to worst.
         boolean clusterImproved = troubled && status.compareTo(statusAtLastRead) < 0;
         // Skip the read while the pause lasts. A time before the last read means that the clock was set back, and ends
@@ -77,8 +77,8 @@ final class PartitionSurvey<T> {
                 || lastResult.gaps().stream()
                         .anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED);
         pause = troubled
-                ? Collections.min(List.of(backoff, settings.ofLogDirs(), settings.ofConfigs()))
-                : settings.ofConfigs();
+                ? Collections.min(List.of(backoff, settings.logDirInterval(), settings.configInterval()))
+                : settings.configInterval();
     }
 
     private Observed<List<T>> readOrGap(ClusterState state) {
@@ -91,7 +91,7 @@ final class PartitionSurvey<T> {
         }
     }
 
-    Observed<List<T>> last() {
+    Observed<List<T>> lastResult() {
         return lastResult;
     }
 

@@ -50,7 +50,7 @@ final class StateDiffer {
     private MetadataQuorum.Leadership activeController = NO_CONTROLLER;
 
     /** Returns the events that {@code state} causes, and remembers that state for the next call. */
-    List<HealthEvent> differences(ClusterState state) {
+    List<HealthEvent> updateAndListChanges(ClusterState state) {
         List<HealthEvent> events = new ArrayList<>();
         trackController(state, events);
         trackBrokers(state, events);
@@ -131,11 +131,11 @@ final class StateDiffer {
         TopicDiffer differ = new TopicDiffer(topic, at, pendingBaselines == null ? Map.of() : pendingBaselines);
         int commonPartitionCount = Math.min(previous.partitionCount(), topic.partitionCount());
         for (int index = 0; index < commonPartitionCount; index++) {
-            differ.add(previous.partition(index), topic.partition(index));
+            differ.comparePartition(previous.partition(index), topic.partition(index));
         }
         events.addAll(differ.events());
-        if (!differ.unsettled().isEmpty()) {
-            unconfirmedBaselines.put(topic.name(), differ.unsettled());
+        if (!differ.unconfirmedBaselines().isEmpty()) {
+            unconfirmedBaselines.put(topic.name(), differ.unconfirmedBaselines());
         }
     }
 }

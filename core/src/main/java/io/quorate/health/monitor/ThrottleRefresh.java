@@ -20,18 +20,18 @@ import java.util.Set;
  */
 final class ThrottleRefresh {
     private final ClusterSource source;
-    private final KeptSections cache;
+    private final SectionCache cache;
 
     /** The number of consecutive polls that showed no reassignment while a topic or broker had a cached throttle. */
     private long idleThrottledPolls;
 
-    ThrottleRefresh(ClusterSource source, KeptSections cache) {
+    ThrottleRefresh(ClusterSource source, SectionCache cache) {
         this.source = source;
         this.cache = cache;
     }
 
     /** If a read is due, updates the cached configs of the throttled topics and of all brokers. Returns whether it read them. */
-    boolean refresh(ClusterState state) {
+    boolean rereadIfDue(ClusterState state) {
         Set<String> throttledTopics = throttledResources(state.topicConfigs());
         boolean nothingIsReassigned = state.reassignments().value().filter(List::isEmpty).isPresent();
         idleThrottledPolls = nothingIsReassigned && !(throttledTopics.isEmpty() && throttledResources(state.brokerConfigs()).isEmpty()) ? idleThrottledPolls + 1 : 0;
@@ -40,7 +40,7 @@ final class ThrottleRefresh {
             return false;
         }
         ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS), throttledTopics::contains);
-        cache.keep(reread, EnumSet.of(Section.BROKER_CONFIGS));
+        cache.store(reread, EnumSet.of(Section.BROKER_CONFIGS));
         // A topic whose configs could not be read keeps its cached configs.
         Map<String, ConfigSet> answered = reread.topicConfigs().orElse(Map.of());
         cache.addTopicConfigs(state, answered.keySet(), Observed.present(answered));

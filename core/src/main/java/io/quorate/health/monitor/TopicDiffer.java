@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * or that has a change awaiting confirmation.
  *
  * <p>A single poll may show outdated metadata, so only a partition that goes offline is reported at once. Any other change is first
- * returned by {@link #unsettled()}, with the partition's state before the change: its <i>baseline</i>. The next poll compares the partition
+ * returned by {@link #unconfirmedBaselines()}, with the partition's state before the change: its <i>baseline</i>. The next poll compares the partition
  * with that baseline, and reports whatever differs then. A change that is gone by then causes no event.
  */
 final class TopicDiffer {
@@ -43,7 +43,7 @@ final class TopicDiffer {
      * @param previous the partition at the previous poll
      * @param current the partition at this poll
      */
-    void add(Partition previous, Partition current) {
+    void comparePartition(Partition previous, Partition current) {
         TopicPartition topicPartition = topic.topicPartition(current.index());
         boolean differedAtPreviousPoll = pendingBaselines.containsKey(current.index());
         Partition baseline = pendingBaselines.getOrDefault(current.index(), previous);
@@ -80,7 +80,7 @@ final class TopicDiffer {
     }
 
     /** Returns, by partition index, the baselines of the changes that the next poll must confirm. */
-    Map<Integer, Partition> unsettled() {
+    Map<Integer, Partition> unconfirmedBaselines() {
         return unconfirmedBaselines;
     }
 

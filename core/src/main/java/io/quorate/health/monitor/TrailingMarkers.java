@@ -51,7 +51,7 @@ final class TrailingMarkers {
      * Returns the groups with a lag of zero for each tail that is proved to hold only markers. A tail is checked when two reads of the
      * groups in a row have shown it. Once it has a verdict, it is not checked again.
      */
-    synchronized Map<String, ConsumerGroup> discount(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
+    synchronized Map<String, ConsumerGroup> removeMarkerLag(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
         Set<Tail> tails = new HashSet<>();
         groups.values().forEach(group -> tails.addAll(candidateTails(group)));
         // Drop the verdicts of vanished tails only when many have piled up. A read that misses a group must not
@@ -100,7 +100,7 @@ final class TrailingMarkers {
     private void checkAndStoreVerdicts(Map<TopicPartition, Tail> tailsToCheck, LeaderCalls leaders) {
         // Step 1: for a lag of n, find the time of the oldest of the n newest markers.
         Map<TopicPartition, Long> oldestMarkerTimes = new HashMap<>();
-        leaders.producers(tailsToCheck.keySet()).forEach((partition, reply) -> {
+        leaders.describeProducers(tailsToCheck.keySet()).forEach((partition, reply) -> {
             Tail tail = Objects.requireNonNull(tailsToCheck.get(partition));
             var producers = reply.observed(() -> "producers of " + partition);
             if (producers.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {

@@ -80,8 +80,8 @@ public final class BrokerProbe implements AutoCloseable {
      */
     public synchronized String prepareTopic() {
         ProbeTopic prepared = new ProbeTopic(topic, timeout);
-        String summary = prepared.prepare(admin.get());
-        awaitedPartitions = Math.max(awaitedPartitions, prepared.made());
+        String summary = prepared.prepare(admin.getOrCreate());
+        awaitedPartitions = Math.max(awaitedPartitions, prepared.requestedPartitions());
         return summary;
     }
 
@@ -152,7 +152,7 @@ public final class BrokerProbe implements AutoCloseable {
         if (answers.stream().noneMatch(BrokerAnswer.Failed.class::isInstance)) {
             return answers;
         }
-        Optional<Diagnoser.Fault> fault = Diagnoses.of(configs).fault(ClientContext.KEPT, timeout.dividedBy(2));
+        Optional<Diagnoser.Fault> fault = Diagnoses.of(configs).diagnose(ClientContext.DIAGNOSIS_MAX_AGE, timeout.dividedBy(2));
         return answers.stream()
                 .map(answer -> fault.isPresent() && answer instanceof BrokerAnswer.Failed failed
                         ? new BrokerAnswer.Failed(

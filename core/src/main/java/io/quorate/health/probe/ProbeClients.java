@@ -47,7 +47,7 @@ final class ProbeClients implements AutoCloseable {
         this.time = time;
         Map<String, Object> reading = settings.forConsumer(timeout, IsolationLevel.READ_UNCOMMITTED, FETCH_WAIT);
         reading.put("auto.offset.reset", "latest");
-        Map<String, Object> writing = settings.forProducerWithin(timeout, timeout.dividedBy(2));
+        Map<String, Object> writing = settings.forSingleRecordProducer(timeout, timeout.dividedBy(2));
         writing.put("max.block.ms", timeout.toMillis());
         // A few records in a run.
         writing.put("buffer.memory", 1L << 20);
@@ -55,9 +55,9 @@ final class ProbeClients implements AutoCloseable {
         // A rebootstrap logs a line every 50 ms of an outage. The probe replaces clients that reach no broker.
         reading.put(RECOVERY, "none");
         writing.put(RECOVERY, "none");
-        this.producer = KafkaClients.producer("probe", writing, new ByteArraySerializer());
+        this.producer = KafkaClients.createProducer("probe", writing, new ByteArraySerializer());
         try {
-            this.consumer = KafkaClients.consumer("probe", reading, new ByteArrayDeserializer());
+            this.consumer = KafkaClients.createConsumer("probe", reading, new ByteArrayDeserializer());
         } catch (RuntimeException e) {
             producer.close(Duration.ZERO);
             throw e;

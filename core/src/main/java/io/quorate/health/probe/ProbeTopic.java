@@ -4,7 +4,7 @@ package io.quorate.health.probe;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.ReplicationFactorEvidence;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -42,7 +42,7 @@ final class ProbeTopic {
     }
 
     /** Returns the partition count that {@link #prepare} requested; 0 if it did not try to create or grow the topic. */
-    int made() {
+    int requestedPartitions() {
         return requestedPartitions;
     }
 
@@ -55,12 +55,12 @@ final class ProbeTopic {
                     + " exists. The cluster does not report replicas, so only its current leaders are probed.";
         }
         int replicas = seen.map(topic -> topic.replicationFactor(0)).orElse(Math.min(REPLICAS, brokers.size()));
-        List<List<Integer>> missing = missing(brokers, seen, replicas);
+        List<List<Integer>> missing = missingAssignments(brokers, seen, replicas);
         if (missing.isEmpty()) {
             return "Topic " + name + " has a partition for each of the brokers " + brokers + ".";
         }
-        Optional<String> objection = seen.flatMap(topic -> ReplicaLists.growthObjection(
-                topic, new AdminCalls(admin, timeout).replicas().ongoing(List.of(topic))));
+        Optional<String> objection = seen.flatMap(topic -> ReplicationFactorEvidence.objectionToAddingPartitions(
+                topic, new AdminCalls(admin, timeout).replicas().observeReassignments(List.of(topic))));
         if (objection.isPresent()) {
             return "Did not add partitions to topic " + name + ": " + objection.get() + ".";
         }
@@ -82,7 +82,7 @@ final class ProbeTopic {
     }
 
     /** Returns a replica list for each broker that is not yet the preferred leader of a partition, with that broker first. */
-    static List<List<Integer>> missing(List<Integer> brokers, Optional<Topic> seen, int replicas) {
+    static List<List<Integer>> missingAssignments(List<Integer> brokers, Optional<Topic> seen, int replicas) {
         Set<Integer> served = new HashSet<>();
         seen.ifPresent(topic ->
                 topic.partitions().stream().map(Partition::preferredLeader).forEach(served::add));

@@ -42,27 +42,27 @@ public final class AccessCalls {
     }
 
     /** Reads the ACLs that match the filter. The reply is an error on a cluster without an authorizer. */
-    public Reply<Collection<AclBinding>> acls(AclBindingFilter filter) {
-        return calls.read(Call.single("DescribeAcls", timeoutMs -> admin.describeAcls(
+    public Reply<Collection<AclBinding>> describeAcls(AclBindingFilter filter) {
+        return calls.read(Call.withoutKeys("DescribeAcls", timeoutMs -> admin.describeAcls(
                                 filter, new DescribeAclsOptions().timeoutMs(timeoutMs))
                         .values())
-                .needsOnCluster(AclOperation.DESCRIBE));
+                .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
-    public Reply<Map<ClientQuotaEntity, Map<String, Double>>> quotas() {
-        return calls.read(Call.single("DescribeClientQuotas", timeoutMs -> admin.describeClientQuotas(
+    public Reply<Map<ClientQuotaEntity, Map<String, Double>>> describeQuotas() {
+        return calls.read(Call.withoutKeys("DescribeClientQuotas", timeoutMs -> admin.describeClientQuotas(
                                 ClientQuotaFilter.all(), new DescribeClientQuotasOptions().timeoutMs(timeoutMs))
                         .entities())
                 .readsZooKeeper(key -> true, (client, keys) -> probeWithQuotaRead(client))
-                .needsOnCluster(AclOperation.DESCRIBE_CONFIGS));
+                .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS));
     }
 
-    public Reply<Map<String, UserScramCredentialsDescription>> scramUsers() {
-        return calls.read(Call.single("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
+    public Reply<Map<String, UserScramCredentialsDescription>> describeScramUsers() {
+        return calls.read(Call.withoutKeys("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
                                 List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
                 .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
-                .needsOnCluster(AclOperation.DESCRIBE));
+                .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** The ZooKeeper probe for reads and writes of quotas. */
@@ -79,12 +79,12 @@ public final class AccessCalls {
     }
 
     /** Sets or deletes one credential. It takes a single change, because a request may name a user only once. */
-    public void alterScram(UserScramCredentialAlteration change) {
-        calls.write(Call.single("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
+    public void alterScramCredential(UserScramCredentialAlteration change) {
+        calls.write(Call.withoutKeys("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
                                 List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
                 .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
-                .needsOnCluster(AclOperation.ALTER));
+                .needsClusterAcl(AclOperation.ALTER));
     }
 
     /** Creates the ACLs, and returns the error of each one that failed. An ACL that exists already is not a failure. */
@@ -97,7 +97,7 @@ public final class AccessCalls {
                                         admin.createAcls(batch, new CreateAclsOptions().timeoutMs(timeoutMs))
                                                 .values()::get)
                         .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
-                        .needsOnCluster(AclOperation.ALTER));
+                        .needsClusterAcl(AclOperation.ALTER));
     }
 
     /** Deletes exactly these ACLs, and returns the error of each one that failed. An ACL that is already gone is not a failure. */
@@ -123,7 +123,7 @@ public final class AccessCalls {
                                     });
                         })
                         .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
-                        .needsOnCluster(AclOperation.ALTER));
+                        .needsClusterAcl(AclOperation.ALTER));
     }
 
     public Map<ClientQuotaEntity, KafkaException> alterQuotas(
@@ -142,6 +142,6 @@ public final class AccessCalls {
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
                         .writesZooKeeper(key -> true, (client, keys) -> probeWithQuotaRead(client))
-                        .needsOnCluster(AclOperation.ALTER_CONFIGS));
+                        .needsClusterAcl(AclOperation.ALTER_CONFIGS));
     }
 }

@@ -54,7 +54,7 @@ public final class AdminCalls {
     }
 
     private AdminCalls(Admin admin, Duration callTimeout, Duration quotaWait, boolean retriesReads, Deadline overallDeadline) {
-        ClientFeature.demandOldest();
+        ClientFeature.requireSupportedClient();
         this.admin = requireNonNull(admin, "admin");
         this.callTimeout = callTimeout;
         this.quotaWait = quotaWait;
@@ -90,7 +90,7 @@ public final class AdminCalls {
 
     /** What is left of the limit of {@link #within}; never negative, and practically infinite without a limit. */
     public Duration timeLeft() {
-        return overallDeadline.left();
+        return overallDeadline.timeLeft();
     }
 
     /** The client, to be passed to other features. */
@@ -115,7 +115,7 @@ public final class AdminCalls {
 
     /** How long a failed call waits for a diagnosis: half its timeout, at most five seconds, and not beyond the overall deadline. */
     static Duration diagnosisWait(Duration timeout, Deadline overallDeadline) {
-        return overallDeadline.cap(Collections.min(List.of(ClientContext.DIAGNOSIS, timeout.dividedBy(2))));
+        return overallDeadline.cap(Collections.min(List.of(ClientContext.DIAGNOSIS_WAIT, timeout.dividedBy(2))));
     }
 
     public ClusterCalls cluster() {
@@ -169,9 +169,9 @@ public final class AdminCalls {
             Function<List<K>, Function<K, Recheck>> read) {
         Map<K, KafkaException> failures = new LinkedHashMap<>(write.apply(List.copyOf(keys)));
         // ZooKeeperGuard has resent these keys, so their conflict may be with their own first request.
-        awaitAppliedAndClearFailures(keysWithError(failures, LateWrites::isMarked), read, failures);
+        awaitAppliedAndClearFailures(keysWithError(failures, LateWrites::isConflictAfterResend), read, failures);
         // After the overall deadline, neither a read nor another write could succeed.
-        List<K> transientlyFailed = keysWithError(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.caused(error));
+        List<K> transientlyFailed = keysWithError(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.isExceededError(error));
         List<K> toRewrite = clearAppliedAndListNotApplied(transientlyFailed, read, failures);
         if (!toRewrite.isEmpty()) {
             toRewrite.forEach(failures::remove);
@@ -179,7 +179,7 @@ public final class AdminCalls {
             failures.putAll(rewriteFailures);
             // The first write may have arrived late and made the second one fail, so any error of the second is
             // checked.
-            List<K> stillNotApplied = clearAppliedAndListNotApplied(keysWithError(rewriteFailures, error -> !Deadline.caused(error)), read, failures);
+            List<K> stillNotApplied = clearAppliedAndListNotApplied(keysWithError(rewriteFailures, error -> !Deadline.isExceededError(error)), read, failures);
             awaitAppliedAndClearFailures(keysWithError(subset(rewriteFailures, stillNotApplied), LateWrites::isConflict), read, failures);
         }
         return failures;
@@ -201,7 +201,7 @@ public final class AdminCalls {
     }
 
     /** Turns the failures of a write, which are by Kafka's key, into failures by the caller's steps. Several steps may share a key. */
-    public static <S, K> Map<S, KafkaException> byKey(
+    public static <S, K> Map<S, KafkaException> failuresByStep(
             Collection<S> steps, Function<S, K> key, Map<K, KafkaException> failures) {
         Map<S, KafkaException> failed = new LinkedHashMap<>();
         steps.forEach(
@@ -269,7 +269,7 @@ public final class AdminCalls {
     <K> Map<K, KafkaException> write(Collection<K> keys, Call<K, ?> call) {
         Map<K, KafkaException> failures = new LinkedHashMap<>();
         long start = Time.system().nanos();
-        for (List<K> batch : call.batches(List.copyOf(keys), key -> key)) {
+        for (List<K> batch : call.splitIntoBatches(List.copyOf(keys), key -> key)) {
             // If an earlier batch is still throttled or had no response, the later ones get its error without being
             // sent. A throttled connection is muted and a silent cluster stays silent, so they would only add timeouts.
             Optional<KafkaException> blockingError = failures.values().stream()
@@ -306,7 +306,7 @@ public final class AdminCalls {
                             return longestThrottleWait(failures);
                         },
                         wait -> wait.isEmpty()
-                                || wait.get().compareTo(overallDeadline.left()) >= 0
+                                || wait.get().compareTo(overallDeadline.timeLeft()) >= 0
                                 || wait.get()
                                                 .plusNanos(Time.system().nanos() - writeStartNanos)
                                                 .compareTo(quotaWait)

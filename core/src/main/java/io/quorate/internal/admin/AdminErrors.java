@@ -141,7 +141,7 @@ public final class AdminErrors {
     public static boolean isFailedLogin(Throwable error) {
         // A client whose login module gets no token or ticket cannot even be created.
         return unwrap(error) instanceof AuthenticationException
-                || ClientFailures.causes(error).anyMatch(LoginException.class::isInstance);
+                || ClientFailures.causeChain(error).anyMatch(LoginException.class::isInstance);
     }
 
     public static boolean isMissingAcl(Throwable error) {
@@ -149,18 +149,18 @@ public final class AdminErrors {
     }
 
     /**
-     * Whether this is a timeout from {@link #definite}: the client cannot connect until somebody changes a setting, for example because it
+     * Whether this is a timeout from {@link #errorForDefiniteFault}: the client cannot connect until somebody changes a setting, for example because it
      * has the wrong protocol. A failed login from that method does not have this mark.
      */
     public static boolean isDefinite(Throwable error) {
-        return ClientFailures.causes(error).anyMatch(Definite.class::isInstance);
+        return ClientFailures.causeChain(error).anyMatch(Definite.class::isInstance);
     }
 
     /**
      * The error for a call that is ended early by a definite diagnosis. It has the type that Kafka's client would have ended with: a failed
      * login, or else a timeout.
      */
-    static KafkaException definite(Diagnoser.Fault fault) {
+    static KafkaException errorForDefiniteFault(Diagnoser.Fault fault) {
         String message = fault.text().addTo("Gave up connecting.");
         return fault.error().apply(message) instanceof AuthenticationException login
                 ? login
@@ -202,7 +202,7 @@ public final class AdminErrors {
                         .map(wait -> " Retry in " + (wait.toSeconds() + 1)
                                 + " s, or raise the controller_mutation_rate quota.")
                         .orElse("");
-        return ClientFailures.causes(error).anyMatch(AdminErrors::isFailedLogin)
+        return ClientFailures.causeChain(error).anyMatch(AdminErrors::isFailedLogin)
                 ? Reasons.ofFailedLogin(Reasons.causedBy(text, error), SaslAuthenticationException::new)
                 : Reasons.causedBy(text, error);
     }
@@ -251,7 +251,7 @@ public final class AdminErrors {
      * {@code UnsupportedVersionException}. Such a cluster calls the request invalid (groups on 2.8 to 3.6, brokers on MSK Serverless),
      * omits the resource (2.1, which gives a plain {@code ApiException}), or takes it for an unknown topic (Event Hubs).
      */
-    static KafkaException ofDescribeConfigs(ConfigResource resource, KafkaException error) {
+    static KafkaException translateDescribeConfigsError(ConfigResource resource, KafkaException error) {
         boolean unsupported = resource.type() != ConfigResource.Type.TOPIC
                 && (error instanceof InvalidRequestException
                         || error instanceof UnknownTopicOrPartitionException
@@ -265,7 +265,7 @@ public final class AdminErrors {
      * Adds to each unanswered change of a group that it may still take effect, and what to do. A coordinator appends a change before it
      * waits for the replicas, so a read cannot show that the change will not apply.
      */
-    static <K> Map<K, KafkaException> ofGroupWrite(Map<K, KafkaException> failures) {
+    static <K> Map<K, KafkaException> explainGroupWriteTimeouts(Map<K, KafkaException> failures) {
         Map<K, KafkaException> explained = new LinkedHashMap<>(failures);
         explained.replaceAll((key, error) -> classify(error) == Kind.OUTCOME_UNKNOWN
                 ? new TimeoutException(
@@ -276,7 +276,7 @@ public final class AdminErrors {
                                         : " If __consumer_offsets is below min.insync.replicas, restore its replicas or lower that setting.")
                                 + " Once commits succeed again, read the group before you start its consumers.",
                         // Keeps the mark of an expired overall deadline as the direct cause.
-                        Deadline.caused(error) ? error.getCause() : error)
+                        Deadline.isExceededError(error) ? error.getCause() : error)
                 : error);
         return explained;
     }
@@ -289,9 +289,9 @@ public final class AdminErrors {
     private static boolean reachedNoCoordinator(Throwable error) {
         String message = String.valueOf(error.getMessage());
         return isDefinite(error)
-                || message.startsWith(BootstrapCheck.NONE_WORKS)
+                || message.startsWith(BootstrapCheck.NONE_WORKS_PREFIX)
                 || (message.contains("FIND_COORDINATOR")
-                        && DiagnosedGap.in(message).isPresent());
+                        && DiagnosedGap.diagnosisIn(message).isPresent());
     }
 
     /** Adds the missing ACL to an error of a consumer or producer. */

@@ -66,10 +66,10 @@ final class AppInfoGuard implements NotificationListener {
     }
 
     /** Runs the creation or closing of our client on this thread, and undoes its changes to the shared MBeans. */
-    <T> T create(Supplier<T> action) {
+    <T> T runGuarded(Supplier<T> action) {
         // Calls nest if one close() calls another, or if a reporter opens a client of its own.
         AppInfoGuard outer = GUARD_OF_THREAD.get();
-        Runnable stopWatching = watch();
+        Runnable stopWatching = startWatching();
         GUARD_OF_THREAD.set(this);
         try {
             return action.get();
@@ -83,15 +83,15 @@ final class AppInfoGuard implements NotificationListener {
         }
     }
 
-    void close(Runnable closing) {
-        var unused = create(() -> {
+    void closeGuarded(Runnable closing) {
+        var unused = runGuarded(() -> {
             closing.run();
             return true;
         });
     }
 
     /** Copies the shared MBeans that exist now, and starts listening for changes. The caller runs the result to stop listening. */
-    synchronized Runnable watch() {
+    synchronized Runnable startWatching() {
         if (!isNeeded()) {
             return () -> {};
         }

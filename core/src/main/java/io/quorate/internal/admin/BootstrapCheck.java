@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  * {@link GuardedSslEngine} inspects it, so an open port is enough.
  */
 final class BootstrapCheck {
-    /** The start of {@link #describe}, by which {@link AdminErrors} recognizes a call that was never sent. */
-    static final String NONE_WORKS = "No bootstrap server works: ";
+    /** The start of {@link #describeFailure}, by which {@link AdminErrors} recognizes a call that was never sent. */
+    static final String NONE_WORKS_PREFIX = "No bootstrap server works: ";
 
     /** The limit of a quick check. A longer check also ends this long after its start if one address is usable by then. */
-    static final Duration BRIEF = Duration.ofMillis(500);
+    static final Duration BRIEF_LIMIT = Duration.ofMillis(500);
 
     /** ApiVersions in version 0, which every release answers before a login: size, key, version, correlation id, client id. */
     private static final byte[] API_VERSIONS_REQUEST = ByteBuffer.allocate(21)
@@ -85,12 +85,12 @@ final class BootstrapCheck {
     /**
      * Tests all addresses concurrently. An address without a result in time counts as silent. An interrupt ends the wait, and stays set.
      */
-    static BootstrapCheck of(Map<String, Object> resolved, Duration limit) {
-        return of(resolved, limit, address -> new byte[0]);
+    static BootstrapCheck run(Map<String, Object> resolved, Duration limit) {
+        return run(resolved, limit, address -> new byte[0]);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the completion service hands them out
-    private static BootstrapCheck of(Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> tlsHelloFor) {
+    private static BootstrapCheck run(Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> tlsHelloFor) {
         BootstrapCheck check = new BootstrapCheck();
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "quorate-bootstrap-check");
@@ -99,16 +99,16 @@ final class BootstrapCheck {
         });
         try {
             CompletionService<Map.Entry<Endpoint, Answer>> done = new ExecutorCompletionService<>(threads);
-            for (Endpoint address : Addresses.of(resolved)) {
+            for (Endpoint address : BootstrapAddresses.validAddressesIn(resolved)) {
                 check.answers.put(address, Answer.SILENT);
                 done.submit(
                         () -> Map.entry(address, testAddress(address, usesTls(resolved) ? tlsHelloFor.apply(address) : null, limit)));
             }
             Deadline deadline = Deadline.after(limit);
-            Deadline deadlineOnceUsable = Deadline.after(deadline.cap(BRIEF));
+            Deadline deadlineOnceUsable = Deadline.after(deadline.cap(BRIEF_LIMIT));
             // Once one address is usable, the others get only the short deadline, so that a silent one costs little.
             for (int left = check.answers.size(); left > 0; left--) {
-                var next = done.poll((check.isUsable() ? deadlineOnceUsable : deadline).left().toMillis(), TimeUnit.MILLISECONDS);
+                var next = done.poll((check.isUsable() ? deadlineOnceUsable : deadline).timeLeft().toMillis(), TimeUnit.MILLISECONDS);
                 if (next != null) {
                     check.answers.put(next.get().getKey(), next.get().getValue());
                 }
@@ -131,7 +131,7 @@ final class BootstrapCheck {
     }
 
     /** Whether the first response on a connection can have this size. It is always that to ApiVersions, which has about 1 kB. */
-    static boolean isFirstResponseSize(int size) {
+    static boolean isPlausibleFirstResponseSize(int size) {
         return size >= 0 && size <= 1 << 20;
     }
 
@@ -140,25 +140,25 @@ final class BootstrapCheck {
         return answers.isEmpty() || answers.containsValue(Answer.USABLE);
     }
 
-    boolean has(Answer answer) {
+    boolean anyAnswerIs(Answer answer) {
         return answers.containsValue(answer);
     }
 
     /** Whether there is at least one address, and every address gave one of these answers. */
-    boolean isOnly(Answer... expected) {
+    boolean allAnswersAreAmong(Answer... expected) {
         return !answers.isEmpty() && List.of(expected).containsAll(answers.values());
     }
 
-    Set<Endpoint> inOtherProtocols() {
+    Set<Endpoint> addressesWithOtherProtocol() {
         return answers.keySet().stream()
                 .filter(one -> answers.get(one) == Answer.OTHER_PROTOCOL)
                 .collect(Collectors.toSet());
     }
 
-    String describe() {
-        return NONE_WORKS
+    String describeFailure() {
+        return NONE_WORKS_PREFIX
                 + Text.list(answers.entrySet().stream()
-                        .map(one -> Addresses.format(one.getKey()) + " (" + one.getValue().text + ")")
+                        .map(one -> BootstrapAddresses.format(one.getKey()) + " (" + one.getValue().text + ")")
                         .toList())
                 + ".";
     }
@@ -199,7 +199,7 @@ final class BootstrapCheck {
                 channel.socket().getOutputStream().write(API_VERSIONS_REQUEST);
                 DataInputStream in = new DataInputStream(channel.socket().getInputStream());
                 int size = in.readInt();
-                if (!isFirstResponseSize(size)) {
+                if (!isPlausibleFirstResponseSize(size)) {
                     return Answer.OTHER_PROTOCOL;
                 }
                 in.skipNBytes(size); // unread bytes would reset the connection, which brokers log
@@ -216,11 +216,11 @@ final class BootstrapCheck {
     }
 
     /**
-     * Like {@link #of}, but a TLS port must also respond to the start of a handshake. An open port does not show that a broker works: a
+     * Like {@link #run}, but a TLS port must also respond to the start of a handshake. An open port does not show that a broker works: a
      * frozen broker has one, and so has a proxy without brokers.
      */
-    static BootstrapCheck withTlsHello(Map<String, Object> resolved, Duration limit) {
-        return of(resolved, limit, BootstrapCheck::clientHello);
+    static BootstrapCheck runWithTlsHello(Map<String, Object> resolved, Duration limit) {
+        return run(resolved, limit, BootstrapCheck::clientHello);
     }
 
     private static byte[] clientHello(Endpoint address) {

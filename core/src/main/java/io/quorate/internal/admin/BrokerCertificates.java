@@ -53,7 +53,7 @@ public final class BrokerCertificates {
     /** Empty without TLS, and for an application's own client, which does not expose its protocol. */
     public static Optional<BrokerCertificates> of(Admin admin, Duration callTimeout) {
         return AdminConnection.of(admin)
-                .map(connection -> connection.resolved)
+                .map(connection -> connection.resolvedSettings)
                 .filter(BootstrapCheck::usesTls)
                 .map(settings -> new BrokerCertificates(settings, callTimeout));
     }
@@ -67,7 +67,7 @@ public final class BrokerCertificates {
         brokers.forEach(broker -> reads.add(() -> readCertificateAt(broker.endpoint())));
         Map<Integer, X509Certificate> found = new TreeMap<>();
         List<Gap> gaps = new ArrayList<>();
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, SharedWork::thread);
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, SharedWork::newDaemonThread);
         try {
             List<Future<X509Certificate>> results = threads.invokeAll(reads, timeout.toMillis(), TimeUnit.MILLISECONDS);
             for (int i = 0; i < brokers.size(); i++) {
@@ -78,7 +78,7 @@ public final class BrokerCertificates {
                     gaps.add(new Gap(
                             "certificate of broker " + broker.nodeId(),
                             Gap.Kind.FAILED,
-                            "no TLS handshake with " + Addresses.format(broker.endpoint())));
+                            "no TLS handshake with " + BootstrapAddresses.format(broker.endpoint())));
                 }
             }
         } catch (InterruptedException e) {
@@ -96,7 +96,7 @@ public final class BrokerCertificates {
         return Stream.of(addresses)
                 .map(address -> new InetSocketAddress(address, endpoint.port()))
                 .flatMap(address ->
-                        TlsGreeting.certificate(address, timeout.dividedBy(addresses.length), cipherSuites).stream())
+                        TlsGreeting.readCertificate(address, timeout.dividedBy(addresses.length), cipherSuites).stream())
                 .findFirst()
                 .orElseThrow();
     }

@@ -61,7 +61,7 @@ final class Call<K, V> {
     }
 
     /** A call without keys. {@link AdminCalls} runs it with its name as the only key. The sender gets the timeout in milliseconds. */
-    static <V> Call<String, V> single(String name, IntFunction<KafkaFuture<V>> sender) {
+    static <V> Call<String, V> withoutKeys(String name, IntFunction<KafkaFuture<V>> sender) {
         return new Call<>(name, (keys, timeoutMs) -> key -> sender.apply(timeoutMs));
     }
 
@@ -71,7 +71,7 @@ final class Call<K, V> {
     }
 
     /** Combines two futures that belong to the result of one request. It fails if either of them does. */
-    static <A, B, V> KafkaFuture<V> both(KafkaFuture<A> first, KafkaFuture<B> second, BiFunction<A, B, V> combine) {
+    static <A, B, V> KafkaFuture<V> combine(KafkaFuture<A> first, KafkaFuture<B> second, BiFunction<A, B, V> combine) {
         return KafkaFuture.allOf(first, second)
                 .thenApply(done -> combine.apply(
                         first.toCompletionStage().toCompletableFuture().join(),
@@ -79,28 +79,28 @@ final class Call<K, V> {
     }
 
     /** Declares an ACL that a key needs. It is not checked, but named in an authorization error, because Kafka's errors do not name it. */
-    Call<K, V> needs(Function<K, RequiredAcl> acl) {
+    Call<K, V> needsAcl(Function<K, RequiredAcl> acl) {
         requiredAcls.add(acl);
         return this;
     }
 
-    Call<K, V> needsOnCluster(AclOperation operation) {
-        return needs(key -> RequiredAcl.cluster(operation));
+    Call<K, V> needsClusterAcl(AclOperation operation) {
+        return needsAcl(key -> RequiredAcl.cluster(operation));
     }
 
-    Call<K, V> maxKeys(int limit) {
+    Call<K, V> maxKeysPerBatch(int limit) {
         maxKeysPerBatch = limit;
         return this;
     }
 
     /** Declares how many metadata records the controller writes for a key, by which batches are limited. The default is one. */
-    Call<K, V> records(ToIntFunction<K> count) {
+    Call<K, V> recordsPerKey(ToIntFunction<K> count) {
         recordsPerKey = count;
         return this;
     }
 
     /** Replaces an error of the client before anything classifies it. */
-    Call<K, V> translating(BiFunction<K, KafkaException, KafkaException> errors) {
+    Call<K, V> translatingErrors(BiFunction<K, KafkaException, KafkaException> errors) {
         errorTranslation = errors;
         return this;
     }
@@ -109,7 +109,7 @@ final class Call<K, V> {
      * Sets a check that runs before an attempt, with the keys of that attempt. A key for which it gives an error fails with that error, and
      * is neither sent nor repeated.
      */
-    Call<K, V> guardedBy(Function<List<K>, Function<K, Optional<KafkaException>>> check) {
+    Call<K, V> withPrecheck(Function<List<K>, Function<K, Optional<KafkaException>>> check) {
         precheck = check;
         return this;
     }
@@ -146,7 +146,7 @@ final class Call<K, V> {
         return itsOwnProbe;
     }
 
-    ZooKeeperProbe.Request probe(List<K> keys) {
+    ZooKeeperProbe.Request probeFor(List<K> keys) {
         var request = requireNonNull(probe);
         return client -> request.apply(client, keys);
     }
@@ -166,10 +166,10 @@ final class Call<K, V> {
     }
 
     /**
-     * Adds a first attempt with this short timeout, so that the {@linkplain #guardedBy precheck} soon runs again, for example to notice a
+     * Adds a first attempt with this short timeout, so that the {@linkplain #withPrecheck precheck} soon runs again, for example to notice a
      * lost leader. The attempt is not shortened if retries are off.
      */
-    Call<K, V> withTrial(Duration timeout) {
+    Call<K, V> withShortFirstAttempt(Duration timeout) {
         shortFirstTimeout = Optional.of(timeout);
         return this;
     }
@@ -197,7 +197,7 @@ final class Call<K, V> {
         return splittable;
     }
 
-    Optional<Duration> trial() {
+    Optional<Duration> shortFirstTimeout() {
         return shortFirstTimeout;
     }
 
@@ -213,7 +213,7 @@ final class Call<K, V> {
         return bootstraps;
     }
 
-    Function<K, Optional<KafkaException>> guard(List<K> keys) {
+    Function<K, Optional<KafkaException>> runPrecheck(List<K> keys) {
         return precheck.apply(keys);
     }
 
@@ -224,7 +224,7 @@ final class Call<K, V> {
     }
 
     /** Translates the error, and adds the missing ACL if it is an authorization error. */
-    KafkaException explain(K key, KafkaException error) {
+    KafkaException explainError(K key, KafkaException error) {
         return AdminErrors.withMissingAcl(
                 errorTranslation.apply(key, error),
                 requiredAcls.stream().map(acl -> acl.apply(key)).toList());
@@ -234,7 +234,7 @@ final class Call<K, V> {
      * Cuts the items, in their order, into batches within the limits of keys and of metadata records. An item that exceeds the limit of
      * records by itself gets a batch of its own.
      */
-    <T> List<List<T>> batches(List<T> items, Function<T, K> keyOf) {
+    <T> List<List<T>> splitIntoBatches(List<T> items, Function<T, K> keyOf) {
         List<List<T>> batches = new ArrayList<>();
         int from = 0;
         long batchRecords = 0;

@@ -28,9 +28,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  */
 public final class ClientContext {
     /** The age up to which a diagnosis is reused to explain further failures. */
-    public static final Duration KEPT = Duration.ofSeconds(10);
+    public static final Duration DIAGNOSIS_MAX_AGE = Duration.ofSeconds(10);
     /** How long a call that has failed waits for a diagnosis: enough for one silent address. */
-    public static final Duration DIAGNOSIS = Duration.ofSeconds(5);
+    public static final Duration DIAGNOSIS_WAIT = Duration.ofSeconds(5);
 
     private static final String SETTINGS_KEY = ClientContext.class.getName();
 
@@ -92,7 +92,7 @@ public final class ClientContext {
     }
 
     /** Replaces the addresses to leave out by those that answered in another protocol in the latest {@link BootstrapCheck}. */
-    void avoid(Set<Endpoint> addresses) {
+    void setAvoidedAddresses(Set<Endpoint> addresses) {
         avoidedAddresses.addAll(addresses);
         avoidedAddresses.retainAll(addresses);
     }
@@ -101,15 +101,15 @@ public final class ClientContext {
      * Prepares the settings of a new client in place: removes the entry of this context, and removes the bootstrap addresses with another
      * protocol, unless no address would remain.
      */
-    void applyTo(Map<String, Object> clientSettings, Map<String, Object> resolved) {
+    void removeContextAndAvoidedAddresses(Map<String, Object> clientSettings, Map<String, Object> resolved) {
         clientSettings.remove(SETTINGS_KEY);
-        List<Endpoint> all = Addresses.of(resolved);
+        List<Endpoint> all = BootstrapAddresses.validAddressesIn(resolved);
         List<String> kept = all.stream()
                 .filter(one -> !avoidedAddresses.contains(one))
-                .map(Addresses::format)
+                .map(BootstrapAddresses::format)
                 .toList();
         if (!kept.isEmpty() && kept.size() < all.size()) {
-            clientSettings.put(Addresses.key(resolved), String.join(",", kept));
+            clientSettings.put(BootstrapAddresses.bootstrapKey(resolved), String.join(",", kept));
         }
     }
 
@@ -119,7 +119,7 @@ public final class ClientContext {
      * already has a diagnosis.
      */
     public KafkaException explain(KafkaException error) {
-        return explain(error, DIAGNOSIS);
+        return explain(error, DIAGNOSIS_WAIT);
     }
 
     KafkaException explain(KafkaException error, Duration wait) {
@@ -130,11 +130,11 @@ public final class ClientContext {
                 || error instanceof UnsupportedSaslMechanismException
                 // Only the listener of a controller lacks the Metadata API.
                 || (error instanceof UnsupportedVersionException && message.endsWith("support METADATA"));
-        if (!reachedNoBroker || DiagnosedGap.in(message).isPresent()) {
+        if (!reachedNoBroker || DiagnosedGap.diagnosisIn(message).isPresent()) {
             return error;
         }
         return diagnoser
-                .fault(KEPT, wait)
+                .diagnose(DIAGNOSIS_MAX_AGE, wait)
                 .map(fault -> withMessage(error, fault.text().addTo(message)))
                 .orElse(error);
     }

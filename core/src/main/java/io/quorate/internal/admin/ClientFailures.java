@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why a Kafka client could not be created, and removes secrets from the explanation. {@link KafkaClients} runs every creation
- * through {@link #explained}; the connection diagnosis and the client audit use the parts. Without this class, the message would only say
+ * through {@link #runAndExplainFailure}; the connection diagnosis and the client audit use the parts. Without this class, the message would only say
  * "Failed to construct", and its causes could put passwords into logs, because Kafka and its plug-ins quote settings.
  */
 public final class ClientFailures {
-    /** The text that follows the key from {@link #contentInsteadOfPath} in a message. */
+    /** The text that follows the key from {@link #keyWithContentInsteadOfPath} in a message. */
     public static final String NOT_A_PATH = " holds a key or certificate instead of a path, so it is not shown.";
     /** The remedy for a store location that holds a key or certificate. */
     public static final String GIVE_A_PATH = "Give the path of a file. PEM text belongs in ssl.keystore.key,"
@@ -66,11 +66,11 @@ public final class ClientFailures {
      * with the reason among the causes. So a failure is thrown anew, with the messages of all causes in its own message and without secrets
      * anywhere in the chain. A {@code ConfigException} keeps its type, and any other becomes a {@code KafkaException}.
      */
-    static <T> T explained(Map<String, ?> settings, Supplier<T> creation) {
+    static <T> T runAndExplainFailure(Map<String, ?> settings, Supplier<T> creation) {
         try {
             return ClientContext.of(settings).withClassLoader(creation);
         } catch (RuntimeException e) {
-            List<Throwable> chain = causes(e).toList();
+            List<Throwable> chain = causeChain(e).toList();
             List<String> reasons = new ArrayList<>();
             Throwable safeChain = null;
             // Rebuilds the chain from its root cause outwards, because a wrapper often repeats the message of its
@@ -81,7 +81,7 @@ public final class ClientFailures {
                 // The JAAS parser may quote any part of a password, so its message is replaced as a whole, and so is
                 // that of a wrapper that repeats it.
                 String reason = isFromJaasParser(link) || (safeChain != null && isFromJaasParser(safeChain) && repeatsCause(link))
-                        ? invalidJaas(link) + " Expected: LoginModuleClass required name=\"value\" ...;"
+                        ? describeInvalidJaas(link) + " Expected: LoginModuleClass required name=\"value\" ...;"
                         : withoutSecrets(settings, originalMessage);
                 // The original exception is kept only if its message needed no change, it has no suppressed exceptions
                 // (which are not inspected), and its cause was kept too.
@@ -106,7 +106,7 @@ public final class ClientFailures {
     /** A sentence to append for two reasons of Kafka that leave out the likely mistake; empty for any other reason. */
     private static String hintFor(Map<String, ?> settings, String reason) {
         if (reason.contains("No resolvable bootstrap")) {
-            return ". No host of " + settings.get(Addresses.key(new HashMap<>(settings)))
+            return ". No host of " + settings.get(BootstrapAddresses.bootstrapKey(new HashMap<>(settings)))
                     + " is known here. The name of a container"
                     + " or of a Kubernetes service resolves only inside its network.";
         }
@@ -116,8 +116,8 @@ public final class ClientFailures {
     }
 
     /** A sentence about an error of the JAAS parser, with Kafka's reason unless that may quote a password. */
-    public static String invalidJaas(Throwable error) {
-        return causes(error)
+    public static String describeInvalidJaas(Throwable error) {
+        return causeChain(error)
                 .map(cause -> String.valueOf(cause.getMessage()))
                 .filter(HARMLESS_JAAS_ERROR.asMatchPredicate())
                 .map(reason -> ": " + reason)
@@ -140,7 +140,7 @@ public final class ClientFailures {
     }
 
     /** The error and its causes, from the outermost. Their number is limited, because causes may form a cycle. */
-    public static Stream<Throwable> causes(Throwable error) {
+    public static Stream<Throwable> causeChain(Throwable error) {
         return Stream.iterate(error, link -> link != null, Throwable::getCause).limit(MAX_CAUSES);
     }
 
@@ -160,7 +160,7 @@ public final class ClientFailures {
      * The key of a store location whose value is the store's content instead of a path. Kafka would log that value, and then fail to open
      * it. Empty without TLS, and if the settings name their own SSL engine factory.
      */
-    public static Optional<String> contentInsteadOfPath(Map<String, ?> settings) {
+    public static Optional<String> keyWithContentInsteadOfPath(Map<String, ?> settings) {
         return Stream.of("ssl.keystore.location", "ssl.truststore.location")
                 .filter(key -> BootstrapCheck.usesTls(settings) && !settings.containsKey("ssl.engine.factory.class"))
                 .filter(key -> STORE_CONTENT.matcher(String.valueOf(settings.get(key)).strip())
@@ -189,11 +189,11 @@ public final class ClientFailures {
     private static List<String> secretsIn(Map<String, ?> settings) {
         List<String> secrets = new ArrayList<>();
         settings.forEach((key, value) -> {
-            if (value instanceof Password || (SecretKeys.isSecret(key) && !SecretKeys.isAboutASecret(key))) {
+            if (value instanceof Password || (SecretKeys.keySuggestsSecret(key) && !SecretKeys.isAboutASecret(key))) {
                 String text = value instanceof Password password ? password.value() : String.valueOf(value);
                 secrets.add(text.strip());
                 for (Matcher option = JAAS_OPTION.matcher(text); option.find(); ) {
-                    if (SecretKeys.isSecret(option.group(1))
+                    if (SecretKeys.keySuggestsSecret(option.group(1))
                             || (key.endsWith("jaas.config")
                                     && !READABLE_OPTION.matcher(option.group()).matches())) {
                         Stream.of(option.group(2), option.group(3), option.group(4))

@@ -50,9 +50,9 @@ public final class ClientSettings {
      * no {@code bootstrap.servers}, or cannot be resolved.
      */
     public ClientSettings(Map<String, ?> settings) {
-        given = KafkaClients.shareable(settings);
+        given = KafkaClients.withoutApplicationKeys(settings);
         given.remove("bootstrap.controllers");
-        resolved = create(() -> KafkaClients.resolved(given));
+        resolved = createOrThrowIllegalArgument(() -> KafkaClients.resolveAndCheck(given));
         Object address = resolved.getOrDefault(BOOTSTRAP, "");
         if (address.toString().isBlank() || (address instanceof Collection<?> list && list.isEmpty())) {
             throw new IllegalArgumentException(
@@ -70,8 +70,8 @@ public final class ClientSettings {
      * {@code KafkaException} if the settings cannot be resolved.
      */
     public static ClientSettings of(Map<String, ?> settings) {
-        Map<String, Object> given = KafkaClients.shareable(settings);
-        return new ClientSettings(given, KafkaClients.resolved(given));
+        Map<String, Object> given = KafkaClients.withoutApplicationKeys(settings);
+        return new ClientSettings(given, KafkaClients.resolveAndCheck(given));
     }
 
     /** The stated {@code default.api.timeout.ms}. Without one, it is the default, or twice the stated request timeout if that is longer. */
@@ -86,13 +86,13 @@ public final class ClientSettings {
      * How long reading or writing records may make no progress: three call timeouts, which is enough for a broker to be fenced and its
      * leaders to move.
      */
-    public static Duration patience(Duration callTimeout) {
+    public static Duration stallTimeout(Duration callTimeout) {
         return Duration.ofMillis(Math.min(Integer.MAX_VALUE, 3 * clampedMillis(callTimeout)));
     }
 
     /** Creates the Admin, which the caller closes. */
-    public Admin admin(String purpose, Duration callTimeout) {
-        return KafkaClients.admin(purpose, forAdmin(callTimeout));
+    public Admin createAdmin(String purpose, Duration callTimeout) {
+        return KafkaClients.createAdmin(purpose, forAdmin(callTimeout));
     }
 
     /** For an {@code Admin}, with timeouts that fit together. A stated request timeout is kept; otherwise it is half the call timeout. */
@@ -115,7 +115,7 @@ public final class ClientSettings {
 
     /** The bootstrap addresses, of brokers or else of controllers. */
     List<Optional<Endpoint>> addresses() {
-        return Addresses.parse(resolved.getOrDefault(BOOTSTRAP, resolved.getOrDefault("bootstrap.controllers", "")));
+        return BootstrapAddresses.parse(resolved.getOrDefault(BOOTSTRAP, resolved.getOrDefault("bootstrap.controllers", "")));
     }
 
     /**
@@ -123,14 +123,14 @@ public final class ClientSettings {
      * every time. So after an odd number of failures, the client gets only one server, each in turn, unless that server's host is unknown.
      * After an even number it gets all servers, because a client skips a dead one at once.
      */
-    public ClientSettings afterFailures(int failures) {
+    public ClientSettings withBootstrapAfterFailures(int failures) {
         List<String> servers =
-                Addresses.of(resolved).stream().map(Addresses::format).toList();
+                BootstrapAddresses.validAddressesIn(resolved).stream().map(BootstrapAddresses::format).toList();
         if (failures % 2 == 0 || servers.size() < 2) {
             return this;
         }
         Map<String, Object> derived = new HashMap<>(given);
-        derived.put(Addresses.key(resolved), servers.get((failures / 2) % servers.size()));
+        derived.put(BootstrapAddresses.bootstrapKey(resolved), servers.get((failures / 2) % servers.size()));
         ClientSettings single = of(derived);
         return single.hasOnlyUnknownHosts() ? this : single;
     }
@@ -182,14 +182,14 @@ public final class ClientSettings {
 
     /** For a producer of bytes whose acknowledgement means that all in-sync replicas have the record. */
     public Map<String, Object> forProducer(Duration callTimeout) {
-        return forProducer(patience(callTimeout).toMillis(), clampedMillis(callTimeout), 5);
+        return forProducer(stallTimeout(callTimeout).toMillis(), clampedMillis(callTimeout), 5);
     }
 
     /**
      * Like {@link #forProducer(Duration)}, but for single records, which are sent without lingering. The timeouts apply where none is
      * stated.
      */
-    public Map<String, Object> forProducerWithin(Duration deliveryTimeout, Duration requestTimeout) {
+    public Map<String, Object> forSingleRecordProducer(Duration deliveryTimeout, Duration requestTimeout) {
         return forProducer(clampedMillis(deliveryTimeout), clampedMillis(requestTimeout), 0);
     }
 
@@ -221,7 +221,7 @@ public final class ClientSettings {
     private Map<String, Object> withRequestTimeout(Map<String, ?> settings, long millis) {
         Map<String, Object> derived = new HashMap<>(settings);
         derived.put(REQUEST_TIMEOUT, (int) millis);
-        derived = AdminClients.leavingFrozenBrokers(derived);
+        derived = AdminClients.withRebootstrapTrigger(derived);
         if (given.containsKey(REBOOTSTRAP_TRIGGER)) {
             derived.put(REBOOTSTRAP_TRIGGER, given.get(REBOOTSTRAP_TRIGGER));
         }
@@ -256,7 +256,7 @@ public final class ClientSettings {
      * Runs the creation of a client, for those public methods that report a refused setting as an {@code IllegalArgumentException} instead
      * of a {@code KafkaException}.
      */
-    public static <T> T create(Supplier<T> client) {
+    public static <T> T createOrThrowIllegalArgument(Supplier<T> client) {
         try {
             return client.get();
         } catch (KafkaException e) {

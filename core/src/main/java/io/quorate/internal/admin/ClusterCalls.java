@@ -57,10 +57,10 @@ public final class ClusterCalls {
     }
 
     private Reply<Description> describe(Supplier<DescribeClusterOptions> options) {
-        return calls.read(Call.single("DescribeCluster", timeoutMs -> {
+        return calls.read(Call.withoutKeys("DescribeCluster", timeoutMs -> {
                     DescribeClusterResult result =
                             admin.describeCluster(options.get().timeoutMs(timeoutMs));
-                    return Call.both(result.clusterId(), result.nodes(), Description::new);
+                    return Call.combine(result.clusterId(), result.nodes(), Description::new);
                 })
                 .bootstrapping());
     }
@@ -69,8 +69,8 @@ public final class ClusterCalls {
      * Reads the id of the node that the cluster reports as its controller. With ZooKeeper that is the active controller, but with KRaft it
      * is a random broker.
      */
-    public Reply<Optional<Integer>> controller() {
-        return calls.read(Call.single(
+    public Reply<Optional<Integer>> readControllerId() {
+        return calls.read(Call.withoutKeys(
                 "DescribeCluster", timeoutMs -> admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
                         .controller()
                         .thenApply(node -> Optional.ofNullable(node).map(Node::id))));
@@ -83,7 +83,7 @@ public final class ClusterCalls {
      */
     public boolean isControllerEndpoint() {
         TopicCollection madeUpTopic = TopicCollection.ofTopicIds(List.of(new Uuid(1, 1)));
-        Optional<KafkaException> error = calls.read(Call.single("Metadata", timeoutMs -> admin.describeTopics(
+        Optional<KafkaException> error = calls.read(Call.withoutKeys("Metadata", timeoutMs -> admin.describeTopics(
                                         madeUpTopic, new DescribeTopicsOptions().timeoutMs(timeoutMs))
                                 .allTopicIds())
                         .bootstrapping())
@@ -95,31 +95,31 @@ public final class ClusterCalls {
     }
 
     /** Reads what the principal may do on the cluster resource. The set is empty before Kafka 2.3, which does not report that. */
-    public Reply<Set<AclOperation>> authorizedOperations() {
-        return calls.read(Call.single("DescribeCluster", timeoutMs -> admin.describeCluster(
+    public Reply<Set<AclOperation>> readAuthorizedOperations() {
+        return calls.read(Call.withoutKeys("DescribeCluster", timeoutMs -> admin.describeCluster(
                         new DescribeClusterOptions().timeoutMs(timeoutMs).includeAuthorizedOperations(true))
                 .authorizedOperations()
                 .thenApply(allowed -> allowed == null ? Set.of() : allowed)));
     }
 
-    public Reply<QuorumInfo> quorum() {
-        return calls.read(Call.single("DescribeQuorum", timeoutMs -> admin.describeMetadataQuorum(
+    public Reply<QuorumInfo> describeQuorum() {
+        return calls.read(Call.withoutKeys("DescribeQuorum", timeoutMs -> admin.describeMetadataQuorum(
                                 new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
                         .quorumInfo())
-                .needsOnCluster(AclOperation.DESCRIBE));
+                .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** Reads the supported and finalized features from a node that the client chooses. */
-    public Reply<FeatureMetadata> features() {
-        return calls.read(Call.single(
+    public Reply<FeatureMetadata> describeFeatures() {
+        return calls.read(Call.withoutKeys(
                 "ApiVersions", timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs))
                         .featureMetadata()));
     }
 
     /** Reads the supported and finalized features from one node. Throws if kafka-clients is older than 4.2. */
-    public Reply<FeatureMetadata> features(int nodeId) {
+    public Reply<FeatureMetadata> describeFeatures(int nodeId) {
         ClientFeature.NODE_FEATURES.require();
-        return calls.read(Call.single("ApiVersions", timeoutMs -> admin.describeFeatures(
+        return calls.read(Call.withoutKeys("ApiVersions", timeoutMs -> admin.describeFeatures(
                         new DescribeFeaturesOptions().timeoutMs(timeoutMs).nodeId(nodeId))
                 .featureMetadata()));
     }
@@ -130,45 +130,45 @@ public final class ClusterCalls {
      */
     Reply<?> ping(int brokerId) {
         return ClientFeature.NODE_FEATURES.isAvailable()
-                ? features(brokerId)
-                : calls.configs().describe(ConfigCalls.broker(brokerId));
+                ? describeFeatures(brokerId)
+                : calls.configs().describe(ConfigCalls.brokerResource(brokerId));
     }
 
     public void updateFeature(String feature, FeatureUpdate update, WriteMode mode) {
-        calls.write(Call.single("UpdateFeatures", timeoutMs -> admin.updateFeatures(
+        calls.write(Call.withoutKeys("UpdateFeatures", timeoutMs -> admin.updateFeatures(
                                 Map.of(feature, update),
                                 new UpdateFeaturesOptions()
                                         .timeoutMs(timeoutMs)
                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                         .all())
-                .needsOnCluster(AclOperation.ALTER));
+                .needsClusterAcl(AclOperation.ALTER));
     }
 
     public void addVoter(String clusterId, int nodeId, Uuid directoryId, Set<RaftVoterEndpoint> endpoints) {
-        calls.write(Call.single("AddRaftVoter", timeoutMs -> admin.addRaftVoter(
+        calls.write(Call.withoutKeys("AddRaftVoter", timeoutMs -> admin.addRaftVoter(
                                 nodeId,
                                 directoryId,
                                 endpoints,
                                 new AddRaftVoterOptions().timeoutMs(timeoutMs).setClusterId(Optional.of(clusterId)))
                         .all())
-                .needsOnCluster(AclOperation.ALTER));
+                .needsClusterAcl(AclOperation.ALTER));
     }
 
     public void removeVoter(String clusterId, int nodeId, Uuid directoryId) {
-        calls.write(Call.single("RemoveRaftVoter", timeoutMs -> admin.removeRaftVoter(
+        calls.write(Call.withoutKeys("RemoveRaftVoter", timeoutMs -> admin.removeRaftVoter(
                                 nodeId,
                                 directoryId,
                                 new RemoveRaftVoterOptions()
                                         .timeoutMs(timeoutMs)
                                         .setClusterId(Optional.of(clusterId)))
                         .all())
-                .needsOnCluster(AclOperation.ALTER));
+                .needsClusterAcl(AclOperation.ALTER));
     }
 
-    public void unregister(int brokerId) {
-        calls.write(Call.single("UnregisterBroker", timeoutMs -> admin.unregisterBroker(
+    public void unregisterBroker(int brokerId) {
+        calls.write(Call.withoutKeys("UnregisterBroker", timeoutMs -> admin.unregisterBroker(
                                 brokerId, new UnregisterBrokerOptions().timeoutMs(timeoutMs))
                         .all())
-                .needsOnCluster(AclOperation.ALTER));
+                .needsClusterAcl(AclOperation.ALTER));
     }
 }

@@ -55,15 +55,15 @@ public final class ConfigCalls {
         this.admin = calls.admin();
     }
 
-    public static ConfigResource topic(String name) {
+    public static ConfigResource topicResource(String name) {
         return new ConfigResource(ConfigResource.Type.TOPIC, name);
     }
 
-    public static ConfigResource broker(int nodeId) {
+    public static ConfigResource brokerResource(int nodeId) {
         return new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(nodeId));
     }
 
-    public static ConfigValue.Source source(ConfigEntry.ConfigSource source) {
+    public static ConfigValue.Source toValueSource(ConfigEntry.ConfigSource source) {
         return switch (source) {
             case DYNAMIC_TOPIC_CONFIG -> ConfigValue.Source.DYNAMIC_TOPIC;
             case DYNAMIC_BROKER_CONFIG -> ConfigValue.Source.DYNAMIC_BROKER;
@@ -94,7 +94,7 @@ public final class ConfigCalls {
             Supplier<DescribeConfigsOptions> options) {
         // The guard below fails a key without sending it if the brokers are too old for its type of resource. This map
         // caches that verdict for each type, because it takes requests of its own.
-        Map<ConfigSupport, Optional<KafkaException>> unsupportedErrors = new HashMap<>();
+        Map<ConfigTypeSupport, Optional<KafkaException>> unsupportedErrors = new HashMap<>();
         return calls.read(
                 keys,
                 new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
@@ -105,17 +105,17 @@ public final class ConfigCalls {
                             return key -> requireNonNull(futures.get(resource.apply(key)))
                                     .thenApply(config -> convert.apply(key, config));
                         })
-                        .guardedBy(batch -> key -> Optional.ofNullable(ConfigSupport.BY_TYPE.get(
+                        .withPrecheck(batch -> key -> Optional.ofNullable(ConfigTypeSupport.BY_TYPE_NAME.get(
                                         resource.apply(key).type().name()))
                                 .flatMap(support ->
-                                        unsupportedErrors.computeIfAbsent(support, any -> support.obstacle(calls.withoutRetries()))))
+                                        unsupportedErrors.computeIfAbsent(support, any -> support.errorIfUnsupported(calls.withoutRetries()))))
                         .readsZooKeeper(
                                 key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
                                 (client, batch) -> client.describeConfigs(
                                                 batch.stream().map(resource).toList())
                                         .all())
-                        .translating((key, error) -> AdminErrors.ofDescribeConfigs(resource.apply(key), error))
-                        .needs(key -> requiredAcl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
+                        .translatingErrors((key, error) -> AdminErrors.translateDescribeConfigsError(resource.apply(key), error))
+                        .needsAcl(key -> requiredAcl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
     }
 
     /**
@@ -141,7 +141,7 @@ public final class ConfigCalls {
     public <T> Replies<Integer, T> describeBrokersWithSynonyms(
             Collection<Integer> nodeIds, Function<Config, T> convert) {
         return describe(
-                nodeIds, ConfigCalls::broker, (key, config) -> convert.apply(config), () -> new DescribeConfigsOptions()
+                nodeIds, ConfigCalls::brokerResource, (key, config) -> convert.apply(config), () -> new DescribeConfigsOptions()
                         .includeSynonyms(true));
     }
 
@@ -151,7 +151,7 @@ public final class ConfigCalls {
      */
     public Map<ConfigResource, KafkaException> alter(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
-        return mode == WriteMode.APPLY ? new LogDefaultWrites(calls).apply(changes) : send(changes, mode);
+        return mode == WriteMode.APPLY ? new LogDefaultWrites(calls).applyAndPinIfNeeded(changes) : alterWithoutPins(changes, mode);
     }
 
     /**
@@ -160,11 +160,11 @@ public final class ConfigCalls {
      */
     public Optional<KafkaException> alter(
             ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
-        return new LogDefaultWrites(calls).apply(resource, edits, pins);
+        return new LogDefaultWrites(calls).applyWithPins(resource, edits, pins);
     }
 
     /** Converts edits to Kafka's operations: a present value sets its key, and an empty {@code Optional} deletes it. */
-    public static List<AlterConfigOp> operations(Map<String, Optional<String>> edits) {
+    public static List<AlterConfigOp> toAlterOperations(Map<String, Optional<String>> edits) {
         return edits.entrySet().stream()
                 .map(edit -> new AlterConfigOp(
                         new ConfigEntry(edit.getKey(), edit.getValue().orElse("")),
@@ -173,7 +173,7 @@ public final class ConfigCalls {
     }
 
     /** Sends exactly these changes, without adding retention pins, and returns the error of each resource that failed. */
-    Map<ConfigResource, KafkaException> send(
+    Map<ConfigResource, KafkaException> alterWithoutPins(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
         return calls.write(
                 changes.keySet(),
@@ -189,10 +189,10 @@ public final class ConfigCalls {
                                 resource -> resource.type() == ConfigResource.Type.TOPIC
                                         || resource.type() == ConfigResource.Type.BROKER,
                                 ConfigCalls::probeWithEmptyChange)
-                        .records(resource -> requireNonNull(changes.get(resource)).stream()
+                        .recordsPerKey(resource -> requireNonNull(changes.get(resource)).stream()
                                 .mapToInt(ConfigCalls::estimateMetadataRecords)
                                 .sum())
-                        .needs(resource -> requiredAcl(AclOperation.ALTER_CONFIGS, resource)));
+                        .needsAcl(resource -> requiredAcl(AclOperation.ALTER_CONFIGS, resource)));
     }
 
     /**
@@ -216,69 +216,69 @@ public final class ConfigCalls {
     }
 
     /** Lists the names of the resources of this type that have configs. */
-    public Reply<List<String>> names(ConfigResource.Type type) {
+    public Reply<List<String>> listResourceNames(ConfigResource.Type type) {
         ClientFeature.CONFIG_RESOURCES.require();
-        return calls.read(Call.single("ListConfigResources", timeoutMs -> admin.listConfigResources(
+        return calls.read(Call.withoutKeys("ListConfigResources", timeoutMs -> admin.listConfigResources(
                                         Set.of(type), new ListConfigResourcesOptions().timeoutMs(timeoutMs))
                                 .all())
-                        .needsOnCluster(AclOperation.DESCRIBE_CONFIGS))
+                        .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS))
                 .map(resources -> resources.stream().map(ConfigResource::name).toList());
     }
 
     @SuppressWarnings({"deprecation", "removal"}) // the only listing before 4.1
-    public Reply<List<String>> metricsSubscriptions() {
+    public Reply<List<String>> listMetricsSubscriptions() {
         if (ClientFeature.CONFIG_RESOURCES.isAvailable()) {
-            return names(ConfigResource.Type.CLIENT_METRICS);
+            return listResourceNames(ConfigResource.Type.CLIENT_METRICS);
         }
-        return calls.read(Call.single("ListClientMetricsResources", timeoutMs -> admin.listClientMetricsResources(
+        return calls.read(Call.withoutKeys("ListClientMetricsResources", timeoutMs -> admin.listClientMetricsResources(
                                         new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
                                 .all())
-                        .needsOnCluster(AclOperation.DESCRIBE_CONFIGS))
+                        .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS))
                 .map(subscriptions -> subscriptions.stream().map(ClientMetricsResourceListing::name).toList());
     }
 
     /**
      * Reads the effective values of the matching keys from each online broker, and returns a copy of the state with these broker configs.
      */
-    public ClusterState withBrokerValues(ClusterState state, Predicate<String> isWantedKey) {
+    public ClusterState readBrokerValuesInto(ClusterState state, Predicate<String> isWantedKey) {
         Replies<Integer, ConfigSet> replies =
-                describeBrokersWithSynonyms(state.onlineBrokers(), config -> inUse(config, isWantedKey));
+                describeBrokersWithSynonyms(state.onlineBrokers(), config -> valuesInUse(config, isWantedKey));
         return state.toBuilder()
                 .brokerConfigs(replies.observed(nodeId -> "configs of broker " + nodeId))
                 .build();
     }
 
     /**
-     * Returns the values with which a broker runs, for the matching keys. Unlike {@link #bySource}, it lacks the dynamic values that the
+     * Returns the values with which a broker runs, for the matching keys. Unlike {@link #valuesByPrecedence}, it lacks the dynamic values that the
      * broker has rejected.
      */
-    public static ConfigSet inUse(Config config, Predicate<String> isWantedKey) {
+    public static ConfigSet valuesInUse(Config config, Predicate<String> isWantedKey) {
         Map<String, ConfigValue> values = new HashMap<>();
         for (ConfigEntry entry : config.entries()) {
             String value = configuredValue(entry);
             if (value != null && isWantedKey.test(entry.name())) {
-                values.put(entry.name(), new ConfigValue(value, source(entry.source())));
+                values.put(entry.name(), new ConfigValue(value, toValueSource(entry.source())));
             } else if (entry.name().equals(FirstAcls.OPEN_WITHOUT_ACLS) && isWantedKey.test(entry.name())) {
                 // Brokers hide the value of allow.everyone.if.no.acl.found. FirstAcls needs to know that it is set.
-                values.put(entry.name(), ConfigValue.hidden(source(entry.source())));
+                values.put(entry.name(), ConfigValue.hidden(toValueSource(entry.source())));
             }
         }
-        return brokerSet(config, values);
+        return withReleaseKeys(config, values);
     }
 
     /**
      * Returns the selected values of a broker, plus the keys by which {@link BrokerRelease} recognizes its release. Those keys are added
      * only for a broker that has {@code inter.broker.protocol.version}, which Kafka 4.0 removed.
      */
-    public static ConfigSet brokerSet(Config broker, Map<String, ConfigValue> selected) {
+    public static ConfigSet withReleaseKeys(Config broker, Map<String, ConfigValue> selected) {
         Map<String, ConfigValue> values = new HashMap<>(selected);
-        if (broker.get(BrokerRelease.PROTOCOL) != null) {
-            BrokerRelease.KEYS.stream()
+        if (broker.get(BrokerRelease.PROTOCOL_VERSION_KEY) != null) {
+            BrokerRelease.IDENTIFYING_KEYS.stream()
                     .map(broker::get)
                     .filter(entry -> entry != null && !entry.isSensitive())
                     .forEach(entry -> values.put(
                             entry.name(),
-                            new ConfigValue(Objects.toString(entry.value(), ""), source(entry.source()))));
+                            new ConfigValue(Objects.toString(entry.value(), ""), toValueSource(entry.source()))));
         }
         return new ConfigSet(values);
     }
@@ -302,12 +302,12 @@ public final class ConfigCalls {
      * Converts the value of an entry, or of one of its synonyms; empty if there is no value. A sensitive config becomes a hidden value,
      * unless its source is Kafka's default: brokers mark a config as sensitive even if nobody has set it.
      */
-    public static Optional<ConfigValue> value(
+    public static Optional<ConfigValue> toConfigValue(
             ConfigEntry entry, @Nullable String value, ConfigEntry.ConfigSource source) {
         if (entry.isSensitive() && source != ConfigEntry.ConfigSource.DEFAULT_CONFIG) {
-            return Optional.of(ConfigValue.hidden(source(source)));
+            return Optional.of(ConfigValue.hidden(toValueSource(source)));
         }
-        return Optional.ofNullable(value).map(text -> new ConfigValue(text, source(source)));
+        return Optional.ofNullable(value).map(text -> new ConfigValue(text, toValueSource(source)));
     }
 
     /**
@@ -315,14 +315,14 @@ public final class ConfigCalls {
      * entry has any: while {@code log.retention.ms} is set dynamically, the entry of {@code log.retention.hours} shows Kafka's default
      * instead of the value in the broker's file.
      */
-    public static Map<String, List<ConfigValue>> bySource(Config broker) {
+    public static Map<String, List<ConfigValue>> valuesByPrecedence(Config broker) {
         Map<String, List<ConfigValue>> values = new HashMap<>();
         for (ConfigEntry entry : broker.entries()) {
             Stream<Optional<ConfigValue>> valuesOfKey = entry.synonyms().isEmpty()
-                    ? Stream.of(value(entry, entry.value(), entry.source()))
+                    ? Stream.of(toConfigValue(entry, entry.value(), entry.source()))
                     : entry.synonyms().stream()
                             .filter(synonym -> synonym.name().equals(entry.name()))
-                            .map(synonym -> value(entry, synonym.value(), synonym.source()));
+                            .map(synonym -> toConfigValue(entry, synonym.value(), synonym.source()));
             values.put(
                     entry.name(),
                     valuesOfKey.flatMap(Optional::stream)

@@ -26,9 +26,9 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  */
 public record CreationPreview(Optional<KafkaException> error, OptionalInt replicationFactor, Optional<Config> configs) {
     /** Validates the creation of a topic with one partition, and waits for the answer. A factor of -1 asks for the cluster's default. */
-    public static CreationPreview of(AdminCalls calls, String topic, int replicationFactor) {
+    public static CreationPreview askController(AdminCalls calls, String topic, int replicationFactor) {
         AtomicReference<CreateTopicsResult> lastResult = new AtomicReference<>();
-        Call<String, Void> call = Call.single("CreateTopics", timeoutMs -> {
+        Call<String, Void> call = Call.withoutKeys("CreateTopics", timeoutMs -> {
                     CreateTopicsResult result = calls.admin()
                             .createTopics(
                                     List.of(new NewTopic(topic, 1, (short) replicationFactor)),
@@ -39,7 +39,7 @@ public record CreationPreview(Optional<KafkaException> error, OptionalInt replic
                     lastResult.set(result);
                     return result.all();
                 })
-                .needs(key -> RequiredAcl.topic(AclOperation.CREATE, topic));
+                .needsAcl(key -> RequiredAcl.topic(AclOperation.CREATE, topic));
         Optional<KafkaException> error =
                 calls.write(List.of(topic), call).values().stream().findFirst();
         CreateTopicsResult result = lastResult.get();

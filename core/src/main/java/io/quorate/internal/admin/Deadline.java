@@ -22,28 +22,28 @@ record Deadline(Time time, long start, Duration limit) {
     }
 
     /** Whole milliseconds, which is what the client takes; never negative. */
-    Duration left() {
+    Duration timeLeft() {
         Duration left = limit.minusNanos(time.nanos() - start);
         return left.isNegative() ? Duration.ZERO : left.truncatedTo(ChronoUnit.MILLIS);
     }
 
     boolean hasPassed() {
-        return left().isZero();
+        return timeLeft().isZero();
     }
 
     /** The wait, or the time that is left if that is shorter. */
     Duration cap(Duration wait) {
-        Duration left = left();
+        Duration left = timeLeft();
         return wait.compareTo(left) < 0 ? wait : left;
     }
 
-    /** The error of a call that the overall deadline has ended. Its cause is the mark that {@link #caused} looks for. */
-    TimeoutException exceeded(String what) {
+    /** The error of a call that the overall deadline has ended. Its cause is the mark that {@link #isExceededError} looks for. */
+    TimeoutException exceededError(String what) {
         return new TimeoutException(what + " within the remaining " + limit.toMillis() + " ms.", new Exceeded());
     }
 
-    /** Whether an error is one of {@link #exceeded}, after which neither a read nor a write can succeed. */
-    static boolean caused(Throwable error) {
+    /** Whether an error is one of {@link #exceededError}, after which neither a read nor a write can succeed. */
+    static boolean isExceededError(Throwable error) {
         return error.getCause() instanceof Exceeded;
     }
 

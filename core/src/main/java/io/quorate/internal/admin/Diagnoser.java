@@ -30,5 +30,5 @@ public interface Diagnoser {
      * Empty if the diagnosis finds nothing, or does not end within the wait.
      */
     @CanIgnoreReturnValue
-    Optional<Fault> fault(Duration maxAge, Duration wait);
+    Optional<Fault> diagnose(Duration maxAge, Duration wait);
 }

@@ -51,7 +51,7 @@ import org.apache.kafka.common.acl.AclOperation;
  *
  * <p>For a group whose coordinator is offline, {@code Admin} repeats its lookup without a pause until the call times out. Most writes here
  * check for that first. Reads do not, and neither do the writes whose caller has just read the group. So before reading a group that no
- * broker has listed, use {@link #offlineCoordinator} or {@link #mayHaveCoordinator}.
+ * broker has listed, use {@link #errorIfCoordinatorOffline} or {@link #mayHaveCoordinator}.
  */
 public final class GroupCalls {
     /** Without batching, each group costs two round trips. This many groups fit into one call timeout even on a slow link. */
@@ -87,7 +87,7 @@ public final class GroupCalls {
                 listedTypes.size() <= 1
                         || !listedTypes.contains(GroupType.UNKNOWN)
                         || calls.cluster()
-                                .features()
+                                .describeFeatures()
                                 .map(features -> features.finalizedFeatures().containsKey("metadata.version"))
                                 .observed("features")
                                 .orElse(false));
@@ -100,7 +100,7 @@ public final class GroupCalls {
         ClientFeature.GROUPS_OF_EVERY_TYPE.require();
         return listAndRepeatIfSlow(timeoutMs -> {
             ListGroupsResult result = admin.listGroups(new ListGroupsOptions().timeoutMs(timeoutMs));
-            return Call.both(result.valid(), result.errors(), Listing::new);
+            return Call.combine(result.valid(), result.errors(), Listing::new);
         });
     }
 
@@ -109,7 +109,7 @@ public final class GroupCalls {
         return listAndRepeatIfSlow(timeoutMs -> {
             ListConsumerGroupsResult result =
                     admin.listConsumerGroups(new ListConsumerGroupsOptions().timeoutMs(timeoutMs));
-            return Call.both(result.valid(), result.errors(), Listing::new);
+            return Call.combine(result.valid(), result.errors(), Listing::new);
         });
     }
 
@@ -135,7 +135,7 @@ public final class GroupCalls {
      */
     private <L> Listing<L> listOnce(IntFunction<KafkaFuture<Listing<L>>> send) {
         AtomicReference<Listing<L>> lastListing = new AtomicReference<>();
-        Optional<KafkaException> error = calls.read(Call.single(
+        Optional<KafkaException> error = calls.read(Call.withoutKeys(
                                 "ListGroups", timeoutMs -> send.apply(timeoutMs).thenApply(listing -> {
                                     lastListing.set(listing);
                                     for (Throwable failure : listing.errors()) {
@@ -154,8 +154,8 @@ public final class GroupCalls {
      * Returns an error if the group's coordinator is known to be offline, in which case no request for the group should be sent. Each call
      * describes {@code __consumer_offsets}.
      */
-    public Optional<KafkaException> offlineCoordinator(String groupId) {
-        return Coordinators.ofGroups(calls).apply(groupId);
+    public Optional<KafkaException> errorIfCoordinatorOffline(String groupId) {
+        return OfflineCoordinators.errorsForGroups(calls).apply(groupId);
     }
 
     /**
@@ -164,7 +164,7 @@ public final class GroupCalls {
      * it is missing. Old brokers, such as 2.6, create the topic even when it is only described.
      */
     public Predicate<String> mayHaveCoordinator() {
-        return Coordinators.mayExist(calls);
+        return OfflineCoordinators.safeToLookUp(calls);
     }
 
     public <T> Replies<String, T> describeConsumerGroups(
@@ -215,19 +215,19 @@ public final class GroupCalls {
     }
 
     /** Reads all committed offsets of each group. */
-    public Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids) {
-        return offsets(ids, false);
+    public Replies<String, Map<TopicPartition, OffsetAndMetadata>> fetchOffsets(Collection<String> ids) {
+        return fetchOffsets(ids, false);
     }
 
     /**
      * Reads the committed offsets of each group, except in partitions that have a pending transactional commit. Brokers before 2.5 return
      * those too.
      */
-    public Replies<String, Map<TopicPartition, OffsetAndMetadata>> stableOffsets(Collection<String> ids) {
-        return offsets(ids, true);
+    public Replies<String, Map<TopicPartition, OffsetAndMetadata>> fetchStableOffsets(Collection<String> ids) {
+        return fetchOffsets(ids, true);
     }
 
-    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> offsets(Collection<String> ids, boolean requireStable) {
+    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> fetchOffsets(Collection<String> ids, boolean requireStable) {
         return readGroups(
                 ids,
                 "OffsetFetch",
@@ -252,14 +252,14 @@ public final class GroupCalls {
      */
     private <T> Replies<String, T> readGroups(Collection<String> ids, String requestName, Call.Sender<String, T> sender) {
         Call<String, T> call = new Call<>(requestName, sender)
-                .needs(id -> RequiredAcl.group(AclOperation.DESCRIBE, id))
+                .needsAcl(id -> RequiredAcl.group(AclOperation.DESCRIBE, id))
                 .splittable()
-                .translating((id, error) -> AdminErrors.isUnparsable(error)
+                .translatingErrors((id, error) -> AdminErrors.isUnparsable(error)
                         ? new KafkaException(
                                 "A member's assignment cannot be parsed; fix or stop its client. " + error.getMessage(),
                                 error)
                         : error);
-        return calls.read(ids, batchesReads ? call : call.maxKeys(MAX_UNBATCHED_GROUPS).sequential());
+        return calls.read(ids, batchesReads ? call : call.maxKeysPerBatch(MAX_UNBATCHED_GROUPS).sequential());
     }
 
     /**
@@ -267,9 +267,9 @@ public final class GroupCalls {
      * coordinator, so the caller must have just read the group.
      */
     public Map<TopicPartition, KafkaException> commit(String groupId, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        return AdminErrors.ofGroupWrite(calls.write(
+        return AdminErrors.explainGroupWriteTimeouts(calls.write(
                 offsets.keySet(),
-                ofPartitions(
+                asSingleOffsetsRequest(
                         groupId,
                         AclOperation.READ,
                         new Call<>(
@@ -292,8 +292,8 @@ public final class GroupCalls {
                                                 offsets.get(id),
                                                 new AlterConsumerGroupOffsetsOptions().timeoutMs(timeoutMs))
                                         .all())
-                        .needs(id -> RequiredAcl.group(AclOperation.READ, id))
-                        .needs(id -> RequiredAcl.topic(
+                        .needsAcl(id -> RequiredAcl.group(AclOperation.READ, id))
+                        .needsAcl(id -> RequiredAcl.topic(
                                 AclOperation.READ,
                                 requireNonNull(offsets.get(id)).keySet().stream()
                                         .map(TopicPartition::topic)
@@ -310,7 +310,7 @@ public final class GroupCalls {
                                 (batch, timeoutMs) -> admin.deleteConsumerGroups(
                                                 batch, new DeleteConsumerGroupsOptions().timeoutMs(timeoutMs))
                                         .deletedGroups()::get)
-                        .needs(id -> RequiredAcl.group(AclOperation.DELETE, id)));
+                        .needsAcl(id -> RequiredAcl.group(AclOperation.DELETE, id)));
     }
 
     /** Sends a write whose keys are group ids. A group whose coordinator is offline fails without being sent. */
@@ -318,16 +318,16 @@ public final class GroupCalls {
         if (ids.isEmpty()) {
             return Map.of();
         }
-        Function<String, Optional<KafkaException>> offlineError = Coordinators.ofGroups(calls);
-        return AdminErrors.ofGroupWrite(
-                calls.write(ids, call.maxKeys(MAX_UNBATCHED_GROUPS).guardedBy(keys -> offlineError)));
+        Function<String, Optional<KafkaException>> offlineError = OfflineCoordinators.errorsForGroups(calls);
+        return AdminErrors.explainGroupWriteTimeouts(
+                calls.write(ids, call.maxKeysPerBatch(MAX_UNBATCHED_GROUPS).withPrecheck(keys -> offlineError)));
     }
 
     public Map<TopicPartition, KafkaException> deleteOffsets(String groupId, Collection<TopicPartition> partitions) {
         return writeToOneGroup(
                 groupId,
                 partitions,
-                ofPartitions(
+                asSingleOffsetsRequest(
                         groupId,
                         AclOperation.DELETE,
                         new Call<>(
@@ -351,25 +351,25 @@ public final class GroupCalls {
                             var result = admin.removeMembersFromConsumerGroup(groupId, options.timeoutMs(timeoutMs));
                             return id -> result.memberResult(new MemberToRemove(id));
                         })
-                        .needs(id -> RequiredAcl.group(AclOperation.READ, groupId)));
+                        .needsAcl(id -> RequiredAcl.group(AclOperation.READ, groupId)));
     }
 
     /** Removes every member of the group. The caller must have just read the group, and found that it has members. */
     public void removeAllMembers(String groupId, String reason) {
-        var call = Call.single("LeaveGroup", timeoutMs -> {
+        var call = Call.withoutKeys("LeaveGroup", timeoutMs -> {
                     var options = new RemoveMembersFromConsumerGroupOptions().timeoutMs(timeoutMs);
                     options.reason(reason);
                     return admin.removeMembersFromConsumerGroup(groupId, options)
                             .all();
                 })
-                .needs(key -> RequiredAcl.group(AclOperation.READ, groupId));
-        AdminErrors.throwFirst(AdminErrors.ofGroupWrite(calls.write(List.of(call.name()), call)));
+                .needsAcl(key -> RequiredAcl.group(AclOperation.READ, groupId));
+        AdminErrors.throwFirst(AdminErrors.explainGroupWriteTimeouts(calls.write(List.of(call.name()), call)));
     }
 
     /** Sends a write whose keys are partitions or members of one group. If its coordinator is offline, all keys fail without being sent. */
     private <K> Map<K, KafkaException> writeToOneGroup(String groupId, Collection<K> keys, Call<K, Void> call) {
-        return AdminErrors.ofGroupWrite(calls.write(keys, call.guardedBy(batch -> {
-            Optional<KafkaException> offlineError = offlineCoordinator(groupId);
+        return AdminErrors.explainGroupWriteTimeouts(calls.write(keys, call.withPrecheck(batch -> {
+            Optional<KafkaException> offlineError = errorIfCoordinatorOffline(groupId);
             return key -> offlineError;
         })));
     }
@@ -378,11 +378,11 @@ public final class GroupCalls {
      * Lifts the batch limits of a change to one group's offsets, so that it is one request and no member can join in the middle of it. Also
      * declares the ACLs that the change needs: the given operation on the group, and READ on each topic.
      */
-    static Call<TopicPartition, Void> ofPartitions(
+    static Call<TopicPartition, Void> asSingleOffsetsRequest(
             String groupId, AclOperation groupOperation, Call<TopicPartition, Void> call) {
-        return call.maxKeys(Integer.MAX_VALUE)
-                .records(partition -> 0)
-                .needs(partition -> RequiredAcl.group(groupOperation, groupId))
-                .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic()));
+        return call.maxKeysPerBatch(Integer.MAX_VALUE)
+                .recordsPerKey(partition -> 0)
+                .needsAcl(partition -> RequiredAcl.group(groupOperation, groupId))
+                .needsAcl(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic()));
     }
 }

@@ -31,7 +31,7 @@ final class GuardedSslEngine extends SSLEngine {
         for (int at = start; at < target.position() && firstResponseSize.hasRemaining(); at++) {
             firstResponseSize.put(target.get(at));
         }
-        if (!BootstrapCheck.isFirstResponseSize(firstResponseSize.getInt(0))) {
+        if (!BootstrapCheck.isPlausibleFirstResponseSize(firstResponseSize.getInt(0))) {
             // Discards the bytes, because the client still reads what a closing connection has decrypted.
             target.position(start);
             throw new SSLException("The service at " + getPeerHost() + ":" + getPeerPort() + " is not Kafka.");

@@ -61,43 +61,43 @@ public final class KafkaClients {
     private KafkaClients() {}
 
     /** Returns the proxy of a new {@link AdminConnection}, which creates Kafka's clients as it needs them. The caller closes it. */
-    public static Admin admin(String purpose, Map<String, ?> settings) {
+    public static Admin createAdmin(String purpose, Map<String, ?> settings) {
         ClientContext context = ClientContext.of(settings);
-        Map<String, Object> given = context.addTo(shareable(settings));
-        return new AdminConnection(context, () -> resolved(given), overrides -> {
+        Map<String, Object> given = context.addTo(withoutApplicationKeys(settings));
+        return new AdminConnection(context, () -> resolveAndCheck(given), overrides -> {
                     Map<String, Object> clientSettings = new HashMap<>(given);
                     clientSettings.putAll(overrides);
-                    return create(purpose, clientSettings, Owned::new);
+                    return create(purpose, clientSettings, AppInfoGuardedAdmin::new);
                 })
                 .asAdmin();
     }
 
-    public static <T> Consumer<T, T> consumer(String purpose, Map<String, ?> settings, Deserializer<T> format) {
+    public static <T> Consumer<T, T> createConsumer(String purpose, Map<String, ?> settings, Deserializer<T> format) {
         return create(purpose, settings, (clientSettings, guard) -> new KafkaConsumer<T, T>(clientSettings, format, format) {
             @Override
             public void close() {
-                guard.close(super::close);
+                guard.closeGuarded(super::close);
             }
 
             @Override
             public void close(CloseOptions options) {
                 ClientFeature.CLOSE_OPTIONS.require();
-                guard.close(() -> super.close(options));
+                guard.closeGuarded(() -> super.close(options));
             }
 
             @Override
             @SuppressWarnings("deprecation") // clients before 4.1 have no CloseOptions
             public void close(Duration timeout) {
-                guard.close(() -> super.close(timeout));
+                guard.closeGuarded(() -> super.close(timeout));
             }
         });
     }
 
-    public static <T> Producer<T, T> producer(String purpose, Map<String, ?> settings, Serializer<T> format) {
+    public static <T> Producer<T, T> createProducer(String purpose, Map<String, ?> settings, Serializer<T> format) {
         return create(purpose, settings, (clientSettings, guard) -> guardedProducer(clientSettings, format, guard));
     }
 
-    public static <T> Producer<T, T> transactionalProducer(
+    public static <T> Producer<T, T> createTransactionalProducer(
             String purpose, Map<String, ?> settings, Serializer<T> format, String transactionalId) {
         return create(purpose, settings, (clientSettings, guard) -> {
             clientSettings.put(TRANSACTIONAL_ID, transactionalId);
@@ -111,18 +111,18 @@ public final class KafkaClients {
         return new KafkaProducer<>(clientSettings, format, format) {
             @Override
             public void close(Duration timeout) {
-                guard.close(() -> super.close(timeout));
+                guard.closeGuarded(() -> super.close(timeout));
             }
         };
     }
 
     /** Runs other code that hands the settings to Kafka, so that it fails as the creation of a client does. */
-    public static <T> T explained(Map<String, ?> settings, Supplier<T> use) {
-        return ClientFailures.explained(resolved(shareable(settings)), use);
+    public static <T> T runAndExplainFailure(Map<String, ?> settings, Supplier<T> use) {
+        return ClientFailures.runAndExplainFailure(resolveAndCheck(withoutApplicationKeys(settings)), use);
     }
 
     /** A copy without the keys that only the application's clients may have, and without null values. */
-    static Map<String, Object> shareable(Map<String, ?> settings) {
+    static Map<String, Object> withoutApplicationKeys(Map<String, ?> settings) {
         Map<String, Object> clientSettings = new HashMap<>(settings);
         clientSettings.entrySet().removeIf(entry -> entry.getValue() == null || APPLICATION_ONLY_KEYS.contains(entry.getKey()));
         return clientSettings;
@@ -132,11 +132,11 @@ public final class KafkaClients {
      * Asks the config providers, and returns the settings with their variables filled in. Throws if a provider fails, or if an address or a
      * store location may hold a secret, which Kafka would log.
      */
-    static Map<String, Object> resolved(Map<String, Object> settings) {
-        Map<String, Object> resolved = ClientFailures.explained(
+    static Map<String, Object> resolveAndCheck(Map<String, Object> settings) {
+        Map<String, Object> resolved = ClientFailures.runAndExplainFailure(
                 settings, () -> new AbstractConfig(new ConfigDef(), settings, false).originals());
         ClientFailures.refuseCredentialsInAddresses(resolved);
-        ClientFailures.contentInsteadOfPath(resolved).ifPresent(key -> {
+        ClientFailures.keyWithContentInsteadOfPath(resolved).ifPresent(key -> {
             throw new ConfigException(
                     "Cannot connect: " + key + ClientFailures.NOT_A_PATH + " " + ClientFailures.GIVE_A_PATH);
         });
@@ -149,13 +149,13 @@ public final class KafkaClients {
      */
     private static <T> T create(
             String purpose, Map<String, ?> settings, BiFunction<Map<String, Object>, AppInfoGuard, T> constructor) {
-        Map<String, Object> clientSettings = shareable(settings);
-        Map<String, Object> resolved = resolved(clientSettings);
+        Map<String, Object> clientSettings = withoutApplicationKeys(settings);
+        Map<String, Object> resolved = resolveAndCheck(clientSettings);
         String statedClientId = resolved.getOrDefault(CLIENT_ID, "").toString().trim();
         clientSettings.put(CLIENT_ID, statedClientId.isEmpty() ? "quorate-" + purpose + "-" + CLIENT_COUNTER.incrementAndGet() : statedClientId);
-        ClientContext.of(clientSettings).applyTo(clientSettings, resolved);
+        ClientContext.of(clientSettings).removeContextAndAvoidedAddresses(clientSettings, resolved);
         AppInfoGuard guard = new AppInfoGuard(statedClientId);
-        return ClientFailures.explained(resolved, () -> {
+        return ClientFailures.runAndExplainFailure(resolved, () -> {
             if (!statedClientId.isEmpty()) {
                 clientSettings.put(REPORTERS, withoutJmx(resolved.getOrDefault(REPORTERS, "")));
                 // Clients before 4.0 add the reporter by themselves.
@@ -164,7 +164,7 @@ public final class KafkaClients {
             if (BootstrapCheck.usesTls(resolved)) {
                 GuardedSslEngineFactory.install(clientSettings, resolved);
             }
-            return guard.create(() -> constructor.apply(clientSettings, guard));
+            return guard.runGuarded(() -> constructor.apply(clientSettings, guard));
         });
     }
 
@@ -178,17 +178,17 @@ public final class KafkaClients {
      * Kafka's {@code Admin} with a guarded {@code close}. An {@code Admin} removes the app-info MBean on its own thread, so the
      * {@link AppInfoGuard} must watch until that thread has ended, which may be after {@code close} has returned.
      */
-    private static final class Owned extends ForwardingAdmin {
+    private static final class AppInfoGuardedAdmin extends ForwardingAdmin {
         private final AppInfoGuard guard;
 
-        Owned(Map<String, Object> configs, AppInfoGuard guard) {
+        AppInfoGuardedAdmin(Map<String, Object> configs, AppInfoGuard guard) {
             super(configs);
             this.guard = guard;
         }
 
         @Override
         public void close(Duration timeout) {
-            Runnable stopWatching = guard.watch();
+            Runnable stopWatching = guard.startWatching();
             long start = Time.system().nanos();
             super.close(timeout);
             // With a timeout of zero, Admin waits for its thread without a limit.

@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * and {@link AdminCalls} then reads the state. Without that, a write that succeeded would be reported as failed.
  */
 final class LateWrites {
-    /** The exact types of those errors, each with its constructor for {@link #mark}. */
+    /** The exact types of those errors, each with its constructor for {@link #markIfConflict}. */
     private static final Map<Class<?>, Function<String, KafkaException>> CONFLICTS = Map.of(
             TopicExistsException.class,
             TopicExistsException::new,
@@ -40,7 +40,7 @@ final class LateWrites {
      * Marks a conflict as the response to a resent write, and returns any other error as it is. It marks a copy, because Kafka's client
      * shares its exceptions.
      */
-    static Throwable mark(Throwable thrown) {
+    static Throwable markIfConflict(Throwable thrown) {
         Throwable cause = thrown.getCause();
         Throwable error = thrown instanceof CompletionException && cause != null ? cause : thrown;
         var constructor = CONFLICTS.get(error.getClass());
@@ -49,7 +49,7 @@ final class LateWrites {
                 : constructor.apply(String.valueOf(error.getMessage())).initCause(new Resent());
     }
 
-    static boolean isMarked(Throwable error) {
+    static boolean isConflictAfterResend(Throwable error) {
         return error.getCause() instanceof Resent;
     }
 

@@ -65,23 +65,23 @@ public final class LeaderCalls {
 
     private final AdminCalls calls;
     /** For each topic name, its leaders as the caller observed them or as they were described here, or the error of that description. */
-    private final Map<String, Reply<Layout>> leadersByTopic = new HashMap<>();
+    private final Map<String, Reply<TopicLeaders>> leadersByTopic = new HashMap<>();
 
     /** By broker id. Each broker is pinged at most once by this instance. */
     private final Map<Integer, Reply<?>> pings = new HashMap<>();
 
     /** A topic's partition count, and functions from a partition's number to its leader's id and to the size of its ISR. */
-    private record Layout(int partitions, IntUnaryOperator leader, IntUnaryOperator isrSize) {}
+    private record TopicLeaders(int partitions, IntUnaryOperator leader, IntUnaryOperator isrSize) {}
 
     LeaderCalls(AdminCalls calls, Collection<Topic> observed) {
         this.calls = calls;
         for (Topic topic : observed) {
-            Layout topicLeaders = new Layout(topic.partitionCount(), topic::leader, topic::inSyncCount);
+            TopicLeaders topicLeaders = new TopicLeaders(topic.partitionCount(), topic::leader, topic::inSyncCount);
             leadersByTopic.put(topic.name(), () -> topicLeaders);
         }
     }
 
-    public <T> Replies<TopicPartition, T> offsets(
+    public <T> Replies<TopicPartition, T> listOffsets(
             OffsetQuery query,
             Collection<TopicPartition> partitions,
             Function<ListOffsetsResult.ListOffsetsResultInfo, T> convert) {
@@ -96,9 +96,9 @@ public final class LeaderCalls {
                     var options = new ListOffsetsOptions(query.isolation()).timeoutMs(timeoutMs);
                     return Call.converted(calls.admin().listOffsets(specs, options)::partitionResult, convert);
                 })
-                .maxKeys(MAX_PARTITIONS)
+                .maxKeysPerBatch(MAX_PARTITIONS)
                 .mayOverflowAbove(MAX_REMOTE_LOOKUPS)
-                .needs(partition -> RequiredAcl.topic(AclOperation.DESCRIBE, partition.topic()));
+                .needsAcl(partition -> RequiredAcl.topic(AclOperation.DESCRIBE, partition.topic()));
     }
 
     /**
@@ -106,9 +106,9 @@ public final class LeaderCalls {
      * older. The result is partial if records from that offset on may have no timestamp. Its gap is {@code UNSUPPORTED} if no record with
      * a timestamp was found at all. {@link TimeLookup} explains the search.
      */
-    public Map<TopicPartition, Observed<Long>> firstNotOlder(
+    public Map<TopicPartition, Observed<Long>> findFirstOffsetsNotOlderThan(
             Collection<TopicPartition> partitions, Function<TopicPartition, Long> millis) {
-        return firstNotOlder(partitions, millis, offsets -> Map.of());
+        return findFirstOffsetsNotOlderThan(partitions, millis, offsets -> Map.of());
     }
 
     /**
@@ -117,18 +117,18 @@ public final class LeaderCalls {
      *
      * @param readPrecedingTimestamps reads the timestamp of the last record before each of the offsets that it is given
      */
-    public Map<TopicPartition, Observed<Long>> firstNotOlder(
+    public Map<TopicPartition, Observed<Long>> findFirstOffsetsNotOlderThan(
             Collection<TopicPartition> partitions,
             Function<TopicPartition, Long> millis,
             Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> readPrecedingTimestamps) {
-        return new TimeLookup(this, partitions.stream().collect(Collectors.toMap(partition -> partition, millis))).run(readPrecedingTimestamps);
+        return new TimeLookup(this, partitions.stream().collect(Collectors.toMap(partition -> partition, millis))).findOffsets(readPrecedingTimestamps);
     }
 
-    public Replies<TopicPartition, Long> offsets(OffsetQuery query, Collection<TopicPartition> partitions) {
-        return offsets(query, partitions, ListOffsetsResult.ListOffsetsResultInfo::offset);
+    public Replies<TopicPartition, Long> listOffsets(OffsetQuery query, Collection<TopicPartition> partitions) {
+        return listOffsets(query, partitions, ListOffsetsResult.ListOffsetsResultInfo::offset);
     }
 
-    public Replies<TopicPartition, DescribeProducersResult.PartitionProducerState> producers(
+    public Replies<TopicPartition, DescribeProducersResult.PartitionProducerState> describeProducers(
             Collection<TopicPartition> partitions) {
         return readFromLeaders(
                 partitions,
@@ -138,7 +138,7 @@ public final class LeaderCalls {
                                                 .describeProducers(
                                                         batch, new DescribeProducersOptions().timeoutMs(timeoutMs))
                                         ::partitionResult)
-                        .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())),
+                        .needsAcl(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())),
                 false);
     }
 
@@ -158,16 +158,16 @@ public final class LeaderCalls {
                                     .deleteRecords(records, new DeleteRecordsOptions().timeoutMs(timeoutMs))
                                     .lowWatermarks()::get;
                         })
-                        .maxKeys(MAX_PARTITIONS)
-                        .guardedBy(keys -> this::obstacle)
-                        .needs(partition -> RequiredAcl.topic(AclOperation.DELETE, partition.topic())));
+                        .maxKeysPerBatch(MAX_PARTITIONS)
+                        .withPrecheck(keys -> this::errorIfNoLeader)
+                        .needsAcl(partition -> RequiredAcl.topic(AclOperation.DELETE, partition.topic())));
     }
 
     /** Returns the numbers of the topic's partitions that have no leader. The list is empty if the topic cannot be described. */
     public List<Integer> offlinePartitions(String topic) {
         int count = partitionCounts(Set.of(topic)).orElse(Map.of()).getOrDefault(topic, 0);
         return IntStream.range(0, count)
-                .filter(index -> obstacle(new TopicPartition(topic, index)).isPresent())
+                .filter(index -> errorIfNoLeader(new TopicPartition(topic, index)).isPresent())
                 .boxed()
                 .toList();
     }
@@ -178,7 +178,7 @@ public final class LeaderCalls {
         Map<String, Integer> counts = new HashMap<>();
         List<Gap> gaps = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {
-            Observed<Layout> topicLeaders = requireNonNull(leadersByTopic.get(name)).observed(() -> Gap.topicSubject(name));
+            Observed<TopicLeaders> topicLeaders = requireNonNull(leadersByTopic.get(name)).observed(() -> Gap.topicSubject(name));
             topicLeaders.value().ifPresent(found -> counts.put(name, found.partitions()));
             gaps.addAll(topicLeaders.gaps());
         }
@@ -200,9 +200,9 @@ public final class LeaderCalls {
         AtomicInteger attempts = new AtomicInteger();
         return calls.read(
                 groupedByTopic.values(),
-                call.maxKeys(MAX_PARTITIONS)
-                        .withTrial(Duration.ofSeconds(1).plusMillis(partitions.size() / 5))
-                        .guardedBy(keys -> {
+                call.maxKeysPerBatch(MAX_PARTITIONS)
+                        .withShortFirstAttempt(Duration.ofSeconds(1).plusMillis(partitions.size() / 5))
+                        .withPrecheck(keys -> {
                             Set<String> names =
                                     keys.stream().map(TopicPartition::topic).collect(Collectors.toSet());
                             int attempt = attempts.incrementAndGet();
@@ -214,7 +214,7 @@ public final class LeaderCalls {
                             // Send all pings before waiting for any of them.
                             keys.forEach(partition -> leaderIfAloneInIsr(partition)
                                     .ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
-                            Function<TopicPartition, Optional<KafkaException>> leaderError = partition -> obstacle(partition)
+                            Function<TopicPartition, Optional<KafkaException>> leaderError = partition -> errorIfNoLeader(partition)
                                     .or(() -> leaderIfAloneInIsr(partition).flatMap(leader -> errorIfPingFailed(leader, partition)));
                             // On a retry, test whether a reachable leader cannot report the end of its log. A leader
                             // that is alone in the ISR is tested before the second attempt. Other leaders usually know
@@ -249,10 +249,10 @@ public final class LeaderCalls {
 
     /** Returns the id of the partition's leader, if the ISR has no other replica. */
     private Optional<Integer> leaderIfAloneInIsr(TopicPartition partition) {
-        if (obstacle(partition).isPresent()) {
+        if (errorIfNoLeader(partition).isPresent()) {
             return Optional.empty();
         }
-        Layout topicLeaders = requireNonNull(leadersByTopic.get(partition.topic())).get();
+        TopicLeaders topicLeaders = requireNonNull(leadersByTopic.get(partition.topic())).get();
         return topicLeaders.isrSize().applyAsInt(partition.partition()) == 1
                 ? Optional.of(topicLeaders.leader().applyAsInt(partition.partition()))
                 : Optional.empty();
@@ -270,7 +270,7 @@ public final class LeaderCalls {
                     String message = "Broker " + leader + ", the leader and only in-sync replica of " + partition
                             + ", does not respond.";
                     return new LeaderNotAvailableException(
-                            DiagnosedGap.in(String.valueOf(calls.explain(error).getMessage()))
+                            DiagnosedGap.diagnosisIn(String.valueOf(calls.explain(error).getMessage()))
                                     .map(diagnosis -> diagnosis.addTo(message))
                                     .orElse(message),
                             error);
@@ -289,7 +289,7 @@ public final class LeaderCalls {
                 .forEach(leadersByTopic::put);
     }
 
-    private static Layout toTopicLeaders(TopicDescription topic) {
+    private static TopicLeaders toTopicLeaders(TopicDescription topic) {
         int[] leaders = new int[topic.partitions().size()];
         int[] isrSizes = new int[leaders.length];
         for (TopicPartitionInfo info : topic.partitions()) {
@@ -298,15 +298,15 @@ public final class LeaderCalls {
                     : info.leader().id();
             isrSizes[info.partition()] = info.isr().size();
         }
-        return new Layout(leaders.length, index -> leaders[index], index -> isrSizes[index]);
+        return new TopicLeaders(leaders.length, index -> leaders[index], index -> isrSizes[index]);
     }
 
     /**
      * Returns why no request for the partition may be sent: its topic could not be described, it does not exist, or it has no leader. The
      * topic must already be in the cache, for example through {@link #partitionCounts}.
      */
-    Optional<KafkaException> obstacle(TopicPartition partition) {
-        Layout topicLeaders;
+    Optional<KafkaException> errorIfNoLeader(TopicPartition partition) {
+        TopicLeaders topicLeaders;
         try {
             topicLeaders = requireNonNull(leadersByTopic.get(partition.topic())).get();
         } catch (KafkaException e) {
@@ -323,7 +323,7 @@ public final class LeaderCalls {
                                 + " If no in-sync replica returns, run an unclean election."));
     }
 
-    public static List<TopicPartition> partitions(Collection<Topic> topics) {
+    public static List<TopicPartition> allPartitionsOf(Collection<Topic> topics) {
         return topics.stream()
                 .flatMap(topic -> IntStream.range(0, topic.partitionCount()).mapToObj(topic::topicPartition))
                 .toList();

@@ -42,7 +42,7 @@ final class LogDefaultWrites {
      * Applies changes of any resources, and returns the error of each resource that failed. It reads the brokers only if a log default
      * changes.
      */
-    Map<ConfigResource, KafkaException> apply(Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes) {
+    Map<ConfigResource, KafkaException> applyAndPinIfNeeded(Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes) {
         // Sorting by name puts the cluster's defaults (the empty name) first, because a pin there makes a pin on a
         // single broker unnecessary.
         Map<ConfigResource, Map<String, Optional<String>>> logDefaultEdits =
@@ -63,18 +63,18 @@ final class LogDefaultWrites {
         Optional<KafkaException> error = logDefaultEdits.isEmpty() ? Optional.empty() : readBrokerSettings(logDefaultEdits.keySet(), brokers);
         // No log default changes, or no broker can have the bug: no pins are needed.
         if (error.isEmpty() && !anyMayResetRetention(brokers)) {
-            return calls.configs().send(changes, WriteMode.APPLY);
+            return calls.configs().alterWithoutPins(changes, WriteMode.APPLY);
         }
-        failures.putAll(calls.configs().send(otherChanges, WriteMode.APPLY));
+        failures.putAll(calls.configs().alterWithoutPins(otherChanges, WriteMode.APPLY));
         for (var change : logDefaultEdits.entrySet()) {
             // After a failed read or write the brokers' settings are unknown, so no pins can be computed. The
             // remaining changes of log defaults are not sent, and fail with the same error.
             if (error.isEmpty()) {
                 RetentionPins pins =
                         RetentionPins.of(brokers, Map.of(change.getKey().name(), change.getValue()));
-                error = apply(change.getKey(), change.getValue(), pins);
+                error = applyWithPins(change.getKey(), change.getValue(), pins);
                 // The pins of the next resource must take this write into account.
-                brokers.putAll(pins.after());
+                brokers.putAll(pins.settingsAfter());
             }
             error.ifPresent(cause -> failures.put(change.getKey(), cause));
         }
@@ -85,21 +85,21 @@ final class LogDefaultWrites {
      * Writes the pins of all other resources, and then the edits and the pins of this resource in one request. Returns the first error. If
      * a pin of another resource fails, the edits are not sent.
      */
-    Optional<KafkaException> apply(ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
-        if (!pins.values().isEmpty()) {
+    Optional<KafkaException> applyWithPins(ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
+        if (!pins.byResource().isEmpty()) {
             LOGGER.info("Pinning {} because of {}", pins, RetentionReset.BUG);
         }
         Map<ConfigResource, Collection<AlterConfigOp>> pinsOfOtherResources = new HashMap<>();
-        for (String name : pins.values().keySet()) {
+        for (String name : pins.byResource().keySet()) {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, name);
-            pinsOfOtherResources.put(broker, ConfigCalls.operations(pins.addTo(broker, Map.of())));
+            pinsOfOtherResources.put(broker, ConfigCalls.toAlterOperations(pins.editsWithPins(broker, Map.of())));
         }
         pinsOfOtherResources.remove(resource);
-        return writeAndGetFirstError(pinsOfOtherResources).or(() -> writeAndGetFirstError(Map.of(resource, ConfigCalls.operations(pins.addTo(resource, edits)))));
+        return writeAndGetFirstError(pinsOfOtherResources).or(() -> writeAndGetFirstError(Map.of(resource, ConfigCalls.toAlterOperations(pins.editsWithPins(resource, edits)))));
     }
 
     private Optional<KafkaException> writeAndGetFirstError(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
-        return calls.configs().send(changes, WriteMode.APPLY).values().stream().findFirst();
+        return calls.configs().alterWithoutPins(changes, WriteMode.APPLY).values().stream().findFirst();
     }
 
     /**
@@ -121,7 +121,7 @@ final class LogDefaultWrites {
         Map<Integer, KafkaException> errors = new TreeMap<>();
         calls.configs().describeBrokersWithSynonyms(nodeIds).forEach((nodeId, reply) -> {
             try {
-                settingsByBroker.put(nodeId, new BrokerSettings(ConfigCalls.bySource(reply.get())));
+                settingsByBroker.put(nodeId, new BrokerSettings(ConfigCalls.valuesByPrecedence(reply.get())));
             } catch (KafkaException e) {
                 errors.put(nodeId, e);
             }

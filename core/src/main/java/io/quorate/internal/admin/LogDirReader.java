@@ -31,19 +31,19 @@ public final class LogDirReader {
      * Sends the requests, and returns a supplier that waits for the log dirs by broker id, with a gap for each broker that failed. Pass
      * only online brokers, because the request to a dead one fails only when it times out.
      */
-    public Supplier<Observed<Map<Integer, List<LogDir>>>> ask(Collection<Integer> onlineBrokers) {
+    public Supplier<Observed<Map<Integer, List<LogDir>>>> request(Collection<Integer> onlineBrokers) {
         // Every broker's response has its own copies of the topic names. This map keeps one string for each name, so
         // that a big cluster's names do not outweigh the sizes.
         Map<String, String> internedTopicNames = new ConcurrentHashMap<>();
         Replies<Integer, List<LogDir>> replies =
-                calls.replicas().logDirs(onlineBrokers, descriptions -> toLogDirs(descriptions, internedTopicNames));
-        Optional<Cordons> cordons = ClientFeature.CORDONED_LOG_DIRS.isAvailable()
+                calls.replicas().describeLogDirs(onlineBrokers, descriptions -> toLogDirs(descriptions, internedTopicNames));
+        Optional<CordonedLogDirs> cordons = ClientFeature.CORDONED_LOG_DIRS.isAvailable()
                 ? Optional.empty()
-                : Optional.of(Cordons.ask(calls, onlineBrokers));
+                : Optional.of(CordonedLogDirs.request(calls, onlineBrokers));
         return () -> {
             Map<Integer, List<LogDir>> dirs = new LinkedHashMap<>();
-            List<Gap> gaps = replies.collect(nodeId -> "log dirs of broker " + nodeId, dirs::put);
-            cordons.ifPresent(cordoned -> gaps.addAll(cordoned.mark(dirs)));
+            List<Gap> gaps = replies.forEachValueCollectingGaps(nodeId -> "log dirs of broker " + nodeId, dirs::put);
+            cordons.ifPresent(cordoned -> gaps.addAll(cordoned.markCordonedDirs(dirs)));
             return Observed.of(dirs, gaps);
         };
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one run (a reassignment or an upgrade) wait out a failed login, which passes when a token, ticket or certificate is renewed. The run
- * makes its calls through {@link #around} or {@link #repeat}, which block and try again for up to five minutes. Without this class, a run
+ * makes its calls through {@link #repeatingProxy} or {@link #repeatWhileLoginFails}, which block and try again for up to five minutes. Without this class, a run
  * would take its own expired credentials for a fault of the cluster, and cancel moves or revert sound brokers. A run that has given up once
  * does not wait again. Thread-safe.
  */
@@ -57,7 +57,7 @@ public final class LoginWait {
     }
 
     /** Ends the current pause within a second, after which its call makes one last attempt. Later calls do not wait at all. */
-    public void end() {
+    public void endWaiting() {
         ended = true;
     }
 
@@ -69,22 +69,22 @@ public final class LoginWait {
      * The number of pauses so far. A caller compares it before and after several reads: if it has changed, the earlier reads may be minutes
      * old.
      */
-    public int pauses() {
+    public int pauseCount() {
         return pauseCount.get();
     }
 
-    /** The failed login at which the run gave up, because the attempts had run out or {@link #end} was called; empty until then. */
-    public Optional<String> givenUp() {
+    /** The failed login at which the run gave up, because the attempts had run out or {@link #endWaiting} was called; empty until then. */
+    public Optional<String> givenUpReason() {
         return givenUpReason;
     }
 
     /**
      * Repeats a call while it fails to log in, and passes on its last result or error.
      *
-     * @param partToSearch picks the part of a result in which {@link #failureIn} searches for a failed login; a thrown error is
+     * @param partToSearch picks the part of a result in which {@link #failedLoginIn} searches for a failed login; a thrown error is
      *     always searched
      */
-    public <T> T repeat(Supplier<T> call, Function<T, ?> partToSearch) {
+    public <T> T repeatWhileLoginFails(Supplier<T> call, Function<T, ?> partToSearch) {
         int attempt = 0;
         try {
             for (; ; attempt++) {
@@ -116,7 +116,7 @@ public final class LoginWait {
      * ended, it records that the run has given up.
      */
     private boolean pauseIfLoginFailed(Object result, int attempt) {
-        Optional<String> failure = failureIn(result);
+        Optional<String> failure = failedLoginIn(result);
         // For a later attempt, the caller has already asked the condition.
         if (failure.isEmpty() || givenUpReason.isPresent() || (attempt == 0 && !mayWait.getAsBoolean())) {
             return false;
@@ -143,19 +143,19 @@ public final class LoginWait {
      * or map of those. A string counts only if {@link Reasons} has marked it, whatever its text. Any other type counts as having no
      * failure, so a new return type that can carry one must be added here.
      */
-    public static Optional<String> failureIn(@Nullable Object result) {
+    public static Optional<String> failedLoginIn(@Nullable Object result) {
         if (result instanceof String reason) {
             return Optional.of(reason).filter(Reasons::isOfFailedLogin);
         } else if (result instanceof Throwable error) {
-            return ClientFailures.causes(error)
+            return ClientFailures.causeChain(error)
                     .filter(AdminErrors::isFailedLogin)
                     .findFirst()
                     .map(AdminErrors::reason)
-                    .or(() -> failureIn(error.getMessage()));
+                    .or(() -> failedLoginIn(error.getMessage()));
         } else if (result instanceof Observed<?> read) {
-            return read.gaps().stream().filter(FailedLogins::caused).findFirst().map(gap -> gap.cause());
+            return read.gaps().stream().filter(FailedLogins::isFailedLogin).findFirst().map(gap -> gap.cause());
         } else if (result instanceof ClusterState state) {
-            return failureIn(List.of(
+            return failedLoginIn(List.of(
                     state.brokers(),
                     state.topics(),
                     state.topicConfigs(),
@@ -167,11 +167,11 @@ public final class LoginWait {
                     state.features(),
                     state.topicVisibility().gap().map(gap -> gap.cause())));
         } else if (result instanceof Optional<?> optional) {
-            return optional.flatMap(LoginWait::failureIn);
+            return optional.flatMap(LoginWait::failedLoginIn);
         } else if (result instanceof Collection<?> all) {
-            return all.stream().flatMap(one -> failureIn(one).stream()).findFirst();
+            return all.stream().flatMap(one -> failedLoginIn(one).stream()).findFirst();
         }
-        return result instanceof Map<?, ?> map ? failureIn(map.values()) : Optional.empty();
+        return result instanceof Map<?, ?> map ? failedLoginIn(map.values()) : Optional.empty();
     }
 
     /** Invokes a method on the real gateway. The caller supplies it, because only the gateway's own module has reflective access to it. */
@@ -181,17 +181,17 @@ public final class LoginWait {
     }
 
     /**
-     * A proxy of a run's gateway (its interface to the cluster) that {@linkplain #repeat repeats} every method after a failed login,
+     * A proxy of a run's gateway (its interface to the cluster) that {@linkplain #repeatWhileLoginFails repeats} every method after a failed login,
      * including writes.
      *
      * @param notRepeated the names of the methods that are called only once: writes that depend on a recent check, and so need a
      *     new read first
      */
-    public <G> G around(Class<G> type, Set<String> notRepeated, Target target) {
+    public <G> G repeatingProxy(Class<G> type, Set<String> notRepeated, Target target) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     Supplier<Optional<Object>> call = () -> invoke(target, method, arguments);
-                    return (notRepeated.contains(method.getName()) ? call.get() : repeat(call, result -> result))
+                    return (notRepeated.contains(method.getName()) ? call.get() : repeatWhileLoginFails(call, result -> result))
                             .orElse(null);
                 }));
     }

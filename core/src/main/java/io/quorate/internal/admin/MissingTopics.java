@@ -29,7 +29,7 @@ public final class MissingTopics {
      */
     public String describe(String topic) {
         String text = "does not exist; "
-                + nearest(topic).map(name -> "did you mean " + name + "?").orElse("check the name and the cluster");
+                + findSimilarTopic(topic).map(name -> "did you mean " + name + "?").orElse("check the name and the cluster");
         return Reasons.typed(text, UnknownTopicOrPartitionException::new);
     }
 
@@ -38,11 +38,11 @@ public final class MissingTopics {
     }
 
     /** Returns the topic that was probably meant, among those that the principal may describe. */
-    public Optional<String> nearest(String topic) {
+    public Optional<String> findSimilarTopic(String topic) {
         if (existingTopics == null) {
             existingTopics = listTopicsOrNone();
         }
-        return NearestName.of(topic, existingTopics);
+        return NearestName.find(topic, existingTopics);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class MissingTopics {
      */
     private Set<String> listTopicsOrNone() {
         try {
-            return calls.withoutRetries().topics().names().get();
+            return calls.withoutRetries().topics().listNames().get();
         } catch (KafkaException | OperationInterruptedException e) {
             return Set.of();
         }

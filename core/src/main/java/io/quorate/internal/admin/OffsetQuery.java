@@ -14,11 +14,11 @@ import org.apache.kafka.common.TopicPartition;
  * Says which offset a ListOffsets request asks for: the start of a log, its end, or the offset at a time. Callers pass it to
  * {@link LeaderCalls}, which sends requests for at most 1000 partitions. A partition without a leader fails at once, and delays no other.
  *
- * @param subject the beginning of a gap's subject, to which the partition's name is appended
+ * @param subjectPrefix the beginning of a gap's subject, to which the partition's name is appended
  * @param spec gives the offset to ask for in each partition
  * @param isolation decides where a log ends: with {@code READ_COMMITTED}, where its oldest open transaction begins
  */
-public record OffsetQuery(String subject, Function<TopicPartition, OffsetSpec> spec, IsolationLevel isolation) {
+public record OffsetQuery(String subjectPrefix, Function<TopicPartition, OffsetSpec> spec, IsolationLevel isolation) {
 
     /** Asks for the log start offset. */
     public static final OffsetQuery START = of("start of the log of ", partition -> OffsetSpec.earliest());
@@ -38,7 +38,7 @@ public record OffsetQuery(String subject, Function<TopicPartition, OffsetSpec> s
     /**
      * Asks for the first record with the given timestamp or a later one. Get the milliseconds from {@code RecordTime}, because Kafka takes
      * negative timestamps for other queries. The records before the answer need not be older, since Kafka skips records without a
-     * timestamp: see {@link LeaderCalls#firstNotOlder}.
+     * timestamp: see {@link LeaderCalls#findFirstOffsetsNotOlderThan}.
      */
     public static OffsetQuery atTime(Function<TopicPartition, Long> millis) {
         return of("offset by time of ", partition -> OffsetSpec.forTimestamp(millis.apply(partition)));
@@ -51,8 +51,8 @@ public record OffsetQuery(String subject, Function<TopicPartition, OffsetSpec> s
     /** Sends the query, and returns for each partition a supplier that waits for its offset. */
     public ByPartition<Supplier<Observed<Long>>> send(LeaderCalls leaders, Collection<TopicPartition> partitions) {
         ByPartition<Supplier<Observed<Long>>> replies = new ByPartition<>();
-        leaders.offsets(this, partitions)
-                .forEach((partition, reply) -> replies.put(partition, () -> reply.observed(() -> subject + partition)));
+        leaders.listOffsets(this, partitions)
+                .forEach((partition, reply) -> replies.put(partition, () -> reply.observed(() -> subjectPrefix + partition)));
         return replies;
     }
 }

@@ -28,14 +28,14 @@ public record PlanOrigin(String clusterId, Map<String, Uuid> topicIds) {
     /** Reads the ids of the cluster and of the partitions' topics. Topics that do not exist are left out. */
     public static Observed<PlanOrigin> read(AdminCalls calls, Stream<TopicPartition> partitions) {
         Set<String> topics = partitions.map(TopicPartition::topic).collect(Collectors.toSet());
-        return ask(calls, topics).apply(topics);
+        return requestForSubsets(calls, topics).apply(topics);
     }
 
     /**
      * Requests the ids once for several plans, and returns a function that gives the origin for any subset of these topics. A topic that
      * does not exist is left out. Any other error of a topic makes only those origins unavailable whose subset names it.
      */
-    public static Function<Set<String>, Observed<PlanOrigin>> ask(AdminCalls calls, Set<String> allTopics) {
+    public static Function<Set<String>, Observed<PlanOrigin>> requestForSubsets(AdminCalls calls, Set<String> allTopics) {
         Reply<ClusterCalls.Description> cluster = calls.cluster().describe();
         Map<String, Reply<Uuid>> ids = new TreeMap<>();
         calls.topics().describe(allTopics, TopicDescription::topicId).forEach(ids::put);
@@ -55,9 +55,9 @@ public record PlanOrigin(String clusterId, Map<String, Uuid> topicIds) {
     }
 
     /** Starts the {@link PlanFacts} of a plan of this kind with the ids of the cluster and the topics. */
-    public PlanFacts facts(String kind) {
+    public PlanFacts newPlanFacts(String kind) {
         PlanFacts facts = new PlanFacts(kind, clusterId);
-        topicIds.forEach(facts::topic);
+        topicIds.forEach(facts::putTopicId);
         return facts;
     }
 }

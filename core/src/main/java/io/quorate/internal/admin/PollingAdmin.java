@@ -37,11 +37,11 @@ public final class PollingAdmin {
     }
 
     /** The client, which is created if there is none, even during an outage. */
-    public Admin get() {
+    public Admin getOrCreate() {
         Admin current = admin;
         if (current == null) {
             current =
-                    KafkaClients.admin(purpose, ClientSettings.of(configs.get()).forPolling(callTimeout));
+                    KafkaClients.createAdmin(purpose, ClientSettings.of(configs.get()).forPolling(callTimeout));
             admin = current;
         }
         return current;
@@ -55,7 +55,7 @@ public final class PollingAdmin {
         }
         outageFailure = null;
         try {
-            return read.apply(get());
+            return read.apply(getOrCreate());
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -70,8 +70,8 @@ public final class PollingAdmin {
     }
 
     /** Whether a bootstrap server answers a first request or TLS handshake within the call timeout. It needs no client and no login. */
-    public boolean responds() {
-        return BootstrapCheck.withTlsHello(KafkaClients.resolved(KafkaClients.shareable(configs.get())), callTimeout)
+    public boolean anyBootstrapServerResponds() {
+        return BootstrapCheck.runWithTlsHello(KafkaClients.resolveAndCheck(KafkaClients.withoutApplicationKeys(configs.get())), callTimeout)
                 .isUsable();
     }
 
@@ -79,8 +79,8 @@ public final class PollingAdmin {
      * Whether every bootstrap address refuses connections or has an unknown host. A silent address makes it false, so that a client tries.
      */
     private boolean isRefusedEverywhere() {
-        return BootstrapCheck.of(KafkaClients.resolved(KafkaClients.shareable(configs.get())), BootstrapCheck.BRIEF)
-                .isOnly(BootstrapCheck.Answer.REFUSED, BootstrapCheck.Answer.UNKNOWN_HOST);
+        return BootstrapCheck.run(KafkaClients.resolveAndCheck(KafkaClients.withoutApplicationKeys(configs.get())), BootstrapCheck.BRIEF_LIMIT)
+                .allAnswersAreAmong(BootstrapCheck.Answer.REFUSED, BootstrapCheck.Answer.UNKNOWN_HOST);
     }
 
     /**
@@ -90,7 +90,7 @@ public final class PollingAdmin {
     public boolean renewsItsToken() {
         return admin != null
                 && AdminConnection.of(admin)
-                        .filter(connection -> connection.usesTokens() && !connection.hasNewSettings())
+                        .filter(connection -> connection.usesOAuthTokens() && !connection.hasNewSettings())
                         .isPresent();
     }
 

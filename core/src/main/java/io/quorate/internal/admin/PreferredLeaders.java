@@ -17,12 +17,12 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class PreferredLeaders {
     /** Limits a round, because each change of a leader makes clients look for the new one, and they should not all do so at once. */
-    public static final int MOST_AT_ONCE = 500;
+    public static final int MAX_PARTITIONS_PER_ROUND = 500;
 
     private PreferredLeaders() {}
 
     /** Returns the partitions whose preferred leader is in the ISR, but is not the leader. */
-    public static List<TopicPartition> due(ClusterState state, Collection<TopicPartition> partitions) {
+    public static List<TopicPartition> dueForElection(ClusterState state, Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .filter(name -> Partitions.find(state, name)
                         .filter(partition -> partition.leader() != partition.preferredLeader()
@@ -32,10 +32,10 @@ public final class PreferredLeaders {
     }
 
     /**
-     * Sends the election for the first {@link #MOST_AT_ONCE} partitions, if there are any, and returns the error of each one that failed.
+     * Sends the election for the first {@link #MAX_PARTITIONS_PER_ROUND} partitions, if there are any, and returns the error of each one that failed.
      */
-    public static Map<TopicPartition, KafkaException> electSome(
+    public static Map<TopicPartition, KafkaException> electOneRound(
             List<TopicPartition> due, Function<Set<TopicPartition>, Map<TopicPartition, KafkaException>> elect) {
-        return due.isEmpty() ? Map.of() : elect.apply(Set.copyOf(due.subList(0, Math.min(due.size(), MOST_AT_ONCE))));
+        return due.isEmpty() ? Map.of() : elect.apply(Set.copyOf(due.subList(0, Math.min(due.size(), MAX_PARTITIONS_PER_ROUND))));
     }
 }

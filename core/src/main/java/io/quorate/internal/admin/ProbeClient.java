@@ -38,12 +38,12 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public Set<Node> brokers() {
-        return Set.copyOf(connection.calls().cluster().describe().get().nodes());
+        return Set.copyOf(connection.backgroundCalls().cluster().describe().get().nodes());
     }
 
     @Override
     public Set<String> topics() {
-        return connection.calls().topics().names().get();
+        return connection.backgroundCalls().topics().listNames().get();
     }
 
     @Override
@@ -54,7 +54,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
         // frozen broker delays nothing if another one qualifies.
         CompletableFuture<?> all = CompletableFuture.allOf(candidates.stream()
                 .map(node -> SharedWork.start(
-                        () -> !MetadataStore.isKRaft(brief, node.id()) && first.complete(Optional.of(node))))
+                        () -> !MetadataStoreDetector.isKRaft(brief, node.id()) && first.complete(Optional.of(node))))
                 .toArray(CompletableFuture<?>[]::new));
         try {
             CompletableFuture.anyOf(first, all).join();
@@ -66,7 +66,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public boolean isUp(Node broker) {
-        AdminCalls calls = new AdminCalls(getOrCreateClient(broker), connection.calls().callTimeout()).withoutRetries();
+        AdminCalls calls = new AdminCalls(getOrCreateClient(broker), connection.backgroundCalls().callTimeout()).withoutRetries();
         Optional<KafkaException> error = calls.cluster().ping(broker.id()).error();
         if (error.filter(AdminErrors::isFailedLogin).isPresent()) {
             throw error.get();
@@ -76,11 +76,11 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public boolean isStopped(Node broker) {
-        Map<String, Object> settings = new HashMap<>(connection.resolved);
+        Map<String, Object> settings = new HashMap<>(connection.resolvedSettings);
         settings.put("bootstrap.servers", asBootstrapServers(broker));
         // Silence proves nothing: a broker whose handlers are all held is silent too.
-        return BootstrapCheck.of(settings, BootstrapCheck.BRIEF)
-                .isOnly(Answer.REFUSED, Answer.DISCONNECTED, Answer.UNKNOWN_HOST);
+        return BootstrapCheck.run(settings, BootstrapCheck.BRIEF_LIMIT)
+                .allAnswersAreAmong(Answer.REFUSED, Answer.DISCONNECTED, Answer.UNKNOWN_HOST);
     }
 
     @Override
@@ -89,7 +89,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
     }
 
     private static List<String> asBootstrapServers(Node broker) {
-        return List.of(Addresses.format(new Endpoint(broker.host(), broker.port())));
+        return List.of(BootstrapAddresses.format(new Endpoint(broker.host(), broker.port())));
     }
 
     /**
@@ -97,7 +97,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
      * rebootstraps. Throws once the connection has been closed.
      */
     private synchronized Admin getOrCreateClient(Node broker) {
-        if (connection.probe.isClosed()) {
+        if (connection.zooKeeperProbe.isClosed()) {
             throw new TimeoutException("The AdminClient is closing.");
         }
         if (client != null) {

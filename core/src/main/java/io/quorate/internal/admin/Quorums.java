@@ -17,7 +17,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 public final class Quorums {
     private Quorums() {}
 
-    public static MetadataQuorum of(QuorumInfo info, Map<Integer, List<ControllerEndpoint>> endpoints) {
+    public static MetadataQuorum toMetadataQuorum(QuorumInfo info, Map<Integer, List<ControllerEndpoint>> endpoints) {
         return new MetadataQuorum(
                 new MetadataQuorum.Leadership(
                         info.leaderId(), Math.toIntExact(info.leaderEpoch()), info.highWatermark()),

@@ -19,7 +19,7 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Decides whether and when one read is repeated; {@link Replies} does the sending. After a transient error, the failed keys are sent once
  * more, with what is left of the call timeout but at least a quarter of it. That overcomes a lost request or one frozen broker, and adds
- * little to the wait for a cluster that is down. A {@linkplain Call#withTrial short first attempt} comes on top of these two.
+ * little to the wait for a cluster that is down. A {@linkplain Call#withShortFirstAttempt short first attempt} comes on top of these two.
  *
  * <p>An application's own client that has connected to a frozen broker first tries no other until its {@code request.timeout.ms} (30 s by
  * default) has passed. While that may be the case, a {@linkplain Call#bootstrapping first call of an operation} is repeated for up to four
@@ -52,7 +52,7 @@ final class ReadRetry {
 
     /** The timeout of the first attempt: the call's short one if it has one and retries are on, and otherwise the call timeout. */
     Duration firstTimeout(Call<?, ?> call) {
-        return call.trial()
+        return call.shortFirstTimeout()
                 .filter(trial -> enabled && trial.compareTo(timeout) < 0)
                 .orElse(timeout);
     }
@@ -64,7 +64,7 @@ final class ReadRetry {
      * @param await waits for what was sent, and returns a transient error if there was one
      * @param resend sends the keys with such an error again, with the given timeout
      */
-    void run(Call<?, ?> call, Supplier<Optional<KafkaException>> await, Consumer<Duration> resend) {
+    void awaitAndRetry(Call<?, ?> call, Supplier<Optional<KafkaException>> await, Consumer<Duration> resend) {
         if (await.get().isEmpty() || !enabled) {
             return;
         }
@@ -73,9 +73,9 @@ final class ReadRetry {
                 .maxAttempts(MAX_ATTEMPTS)
                 .intervalFunction(BACKOFF)
                 .retryOnException(error -> error instanceof KafkaException
-                        && overallDeadline.left().compareTo(MAX_BACKOFF) > 0
+                        && overallDeadline.timeLeft().compareTo(MAX_BACKOFF) > 0
                         && (shouldOutlastFrozenBroker(call, error)
-                                || attempts.get() <= (call.trial().isPresent() ? 2 : 1)))
+                                || attempts.get() <= (call.shortFirstTimeout().isPresent() ? 2 : 1)))
                 .build();
         try {
             Retry.of(call.name(), config).executeRunnable(() -> {

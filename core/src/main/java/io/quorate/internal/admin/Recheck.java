@@ -20,7 +20,7 @@ public enum Recheck {
      * @param showsChange whether the state shows the change
      * @param isAsBeforeWrite whether the state is still the one that the write was planned for
      */
-    public static Recheck of(boolean showsChange, boolean isAsBeforeWrite) {
+    public static Recheck fromAppliedOrUnchanged(boolean showsChange, boolean isAsBeforeWrite) {
         return showsChange || isAsBeforeWrite ? appliedIf(showsChange) : UNKNOWN;
     }
 

@@ -49,32 +49,32 @@ public final class ReplicaCalls {
         this.admin = calls.admin();
     }
 
-    public Reply<Map<TopicPartition, PartitionReassignment>> reassignments() {
-        return calls.read(Call.single("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
+    public Reply<Map<TopicPartition, PartitionReassignment>> listReassignments() {
+        return calls.read(Call.withoutKeys("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
                                 new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
                         .reassignments())
-                .needsOnCluster(AclOperation.DESCRIBE));
+                .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** Lists the reassignments of only these partitions, so that the response does not grow with the reassignments of other topics. */
-    public Reply<Map<TopicPartition, PartitionReassignment>> reassignments(Set<TopicPartition> partitions) {
+    public Reply<Map<TopicPartition, PartitionReassignment>> listReassignments(Set<TopicPartition> partitions) {
         if (partitions.isEmpty()) {
             return Map::of;
         }
-        return calls.read(Call.single("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
+        return calls.read(Call.withoutKeys("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
                                 partitions, new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
                         .reassignments())
-                .needsOnCluster(AclOperation.DESCRIBE));
+                .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** Sends the request for all reassignments, and returns a supplier that waits for them. */
-    public Supplier<Observed<List<OngoingReassignment>>> allOngoing() {
-        return reassignments().map(ReplicaCalls::toSortedReassignments).later(REASSIGNMENTS_SUBJECT);
+    public Supplier<Observed<List<OngoingReassignment>>> requestAllReassignments() {
+        return listReassignments().map(ReplicaCalls::toSortedReassignments).observedLater(REASSIGNMENTS_SUBJECT);
     }
 
     /** Reads the reassignments of these topics and waits for them. That takes one request, or none if there are no topics. */
-    public Observed<List<OngoingReassignment>> ongoing(Collection<Topic> topics) {
-        return reassignments(new HashSet<>(LeaderCalls.partitions(topics)))
+    public Observed<List<OngoingReassignment>> observeReassignments(Collection<Topic> topics) {
+        return listReassignments(new HashSet<>(LeaderCalls.allPartitionsOf(topics)))
                 .map(ReplicaCalls::toSortedReassignments)
                 .observed(REASSIGNMENTS_SUBJECT);
     }
@@ -102,8 +102,8 @@ public final class ReplicaCalls {
                                                 AdminCalls.subset(targets, batch),
                                                 options.get().timeoutMs(timeoutMs))
                                         .values()::get)
-                        .maxKeys(MAX_PARTITIONS)
-                        .needsOnCluster(AclOperation.ALTER));
+                        .maxKeysPerBatch(MAX_PARTITIONS)
+                        .needsClusterAcl(AclOperation.ALTER));
     }
 
     public Map<TopicPartition, KafkaException> electPreferredLeaders(Collection<TopicPartition> partitions) {
@@ -120,7 +120,7 @@ public final class ReplicaCalls {
             // Admin would send the caller's next attempts to the former controller too, until its metadata expires.
             // Listing a reassignment makes Admin find the new controller. The listing needs DESCRIBE on the cluster,
             // which the election's ALTER implies.
-            var unused = reassignments(Set.of(partitions.iterator().next())).error();
+            var unused = listReassignments(Set.of(partitions.iterator().next())).error();
         }
         return failures;
     }
@@ -142,11 +142,11 @@ public final class ReplicaCalls {
                                 return partition;
                             });
                         })
-                        .maxKeys(MAX_PARTITIONS)
-                        .needsOnCluster(AclOperation.ALTER));
+                        .maxKeysPerBatch(MAX_PARTITIONS)
+                        .needsClusterAcl(AclOperation.ALTER));
     }
 
-    public <T> Replies<Integer, T> logDirs(
+    public <T> Replies<Integer, T> describeLogDirs(
             Collection<Integer> brokers, Function<Map<String, LogDirDescription>, T> convert) {
         return calls.read(
                 brokers,
@@ -156,12 +156,12 @@ public final class ReplicaCalls {
                                         admin.describeLogDirs(batch, new DescribeLogDirsOptions().timeoutMs(timeoutMs))
                                                 .descriptions()::get,
                                         convert))
-                        .maxKeys(1)
-                        .needsOnCluster(AclOperation.DESCRIBE));
+                        .maxKeysPerBatch(1)
+                        .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** Reads the producer state of one broker's replicas. The request needs no leader, so it also works while a partition is offline. */
-    public Replies<TopicPartition, PartitionProducerState> producers(
+    public Replies<TopicPartition, PartitionProducerState> describeProducers(
             int broker, Collection<TopicPartition> partitions) {
         return calls.read(
                 partitions,
@@ -169,7 +169,7 @@ public final class ReplicaCalls {
                             var options = new DescribeProducersOptions().brokerId(broker);
                             return admin.describeProducers(batch, options.timeoutMs(timeoutMs))::partitionResult;
                         })
-                        .needs(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())));
+                        .needsAcl(partition -> RequiredAcl.topic(AclOperation.READ, partition.topic())));
     }
 
     public Map<TopicPartitionReplica, KafkaException> moveToLogDirs(Map<TopicPartitionReplica, String> targets) {
@@ -181,7 +181,7 @@ public final class ReplicaCalls {
                                                 AdminCalls.subset(targets, batch),
                                                 new AlterReplicaLogDirsOptions().timeoutMs(timeoutMs))
                                         .values()::get)
-                        .maxKeys(MAX_PARTITIONS)
-                        .needsOnCluster(AclOperation.ALTER));
+                        .maxKeysPerBatch(MAX_PARTITIONS)
+                        .needsClusterAcl(AclOperation.ALTER));
     }
 }

@@ -83,7 +83,7 @@ public final class Replies<K, V> {
         keys.forEach(key -> slots.add(new Slot(key)));
         postponed = !slots.isEmpty()
                 && connection.isPresent()
-                && !connection.get().isUp(callDeadline.left().dividedBy(2));
+                && !connection.get().isUpAfterBriefWait(callDeadline.timeLeft().dividedBy(2));
         if (!call.isSequential() && !postponed) {
             sendAttempt(slots, retry.firstTimeout(call));
         }
@@ -119,7 +119,7 @@ public final class Replies<K, V> {
     }
 
     /** Waits, passes on each value, and returns a gap for each error. */
-    public List<Gap> collect(Function<K, String> subject, BiConsumer<K, V> action) {
+    public List<Gap> forEachValueCollectingGaps(Function<K, String> subject, BiConsumer<K, V> action) {
         List<Gap> gaps = new ArrayList<>();
         forEach((key, reply) -> {
             try {
@@ -134,7 +134,7 @@ public final class Replies<K, V> {
     /** Waits, and returns the values with a gap for each error. */
     public Observed<Map<K, V>> observed(Function<K, String> subject) {
         Map<K, V> values = new LinkedHashMap<>();
-        List<Gap> gaps = collect(subject, values::put);
+        List<Gap> gaps = forEachValueCollectingGaps(subject, values::put);
         return Observed.of(values, gaps);
     }
 
@@ -148,7 +148,7 @@ public final class Replies<K, V> {
         } else {
             if (postponed) {
                 // The time since the start counts against the timeout, but the call gets at least a quarter of it.
-                sendAttempt(slots, Collections.max(List.of(callDeadline.left(), timeout.dividedBy(4))));
+                sendAttempt(slots, Collections.max(List.of(callDeadline.timeLeft(), timeout.dividedBy(4))));
             }
             awaitWithRetry(slots);
             resendOverflow();
@@ -190,10 +190,10 @@ public final class Replies<K, V> {
         Map<KafkaException, KafkaException> explained = new HashMap<>();
         for (Slot slot : slots) {
             if (slot.failure != null) {
-                slot.failure = explained.computeIfAbsent(slot.failure, failure -> libraryConnection.probe
+                slot.failure = explained.computeIfAbsent(slot.failure, failure -> libraryConnection.zooKeeperProbe
                         .explain(failure)
                         .filter(named -> call.needsZooKeeper(slot.key))
-                        .orElseGet(() -> libraryConnection.context.explain(failure, wait.left())));
+                        .orElseGet(() -> libraryConnection.context.explain(failure, wait.timeLeft())));
             }
         }
     }
@@ -204,7 +204,7 @@ public final class Replies<K, V> {
      */
     private void sendAndAwaitSequentially() {
         KafkaException unanswered = null;
-        for (List<Slot> batch : call.batches(slots, slot -> slot.key)) {
+        for (List<Slot> batch : call.splitIntoBatches(slots, slot -> slot.key)) {
             if (unanswered != null) {
                 for (Slot slot : batch) {
                     slot.failure = unanswered;
@@ -222,7 +222,7 @@ public final class Replies<K, V> {
 
     /** Waits for keys that have been sent, lets {@link ReadRetry} repeat those with a transient error, and isolates unparsable ones. */
     private void awaitWithRetry(List<Slot> sent) {
-        retry.run(
+        retry.awaitAndRetry(
                 call,
                 () -> {
                     sent.forEach(Slot::awaitOutcome);
@@ -250,14 +250,14 @@ public final class Replies<K, V> {
         Deadline attempt = Deadline.after(overallDeadline.cap(attemptTimeout));
         Optional<KafkaException> outage = toSend.isEmpty() || overallDeadline.hasPassed()
                 ? Optional.empty()
-                : connection.flatMap(libraryConnection -> libraryConnection.awaitUp(attempt));
+                : connection.flatMap(libraryConnection -> libraryConnection.awaitUsableClient(attempt));
         // The request gets the timeout less the whole seconds of that wait, but at least a quarter of the timeout.
-        Duration waited = attempt.limit().minus(attempt.left()).truncatedTo(ChronoUnit.SECONDS);
+        Duration waited = attempt.limit().minus(attempt.timeLeft()).truncatedTo(ChronoUnit.SECONDS);
         Duration remainingTimeout = Collections.max(List.of(attemptTimeout.minus(waited), attemptTimeout.dividedBy(4)));
         // The precheck is skipped in an outage, whose error all keys get, and after the overall deadline, for which
         // sendBatches fails the keys.
         Function<K, Optional<KafkaException>> reasonToWithhold =
-                outage.isPresent() || overallDeadline.hasPassed() ? key -> outage : call.guard(keys(toSend));
+                outage.isPresent() || overallDeadline.hasPassed() ? key -> outage : call.runPrecheck(keys(toSend));
         for (Slot slot : toSend) {
             slot.failure = reasonToWithhold.apply(slot.key).orElse(null);
             slot.withheld = slot.failure != null;
@@ -270,20 +270,20 @@ public final class Replies<K, V> {
      * Each key gets a future, or a failure if the overall deadline has passed or the client throws.
      */
     private void sendBatches(List<Slot> toSend, Duration remainingTimeout) {
-        for (List<Slot> batch : call.batches(toSend, slot -> slot.key)) {
+        for (List<Slot> batch : call.splitIntoBatches(toSend, slot -> slot.key)) {
             if (overallDeadline.hasPassed()) {
-                KafkaException late = overallDeadline.exceeded("Could not send " + call.name());
+                KafkaException late = overallDeadline.exceededError("Could not send " + call.name());
                 batch.forEach(slot -> slot.failure = late);
                 continue;
             }
             try {
                 Iterator<? extends Future<V>> futures = connection
-                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection.guard.send(call, keys(batch), overallDeadline.cap(remainingTimeout)))
+                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection.zooKeeperGuard.send(call, keys(batch), overallDeadline.cap(remainingTimeout)))
                         .orElseGet(() -> call.send(keys(batch), overallDeadline.cap(remainingTimeout)))
                         .iterator();
                 batch.forEach(slot -> slot.future = futures.next());
             } catch (KafkaException e) {
-                batch.forEach(slot -> slot.failure = call.explain(slot.key, e));
+                batch.forEach(slot -> slot.failure = call.explainError(slot.key, e));
             }
         }
     }
@@ -310,12 +310,12 @@ public final class Replies<K, V> {
                 if (waitEnd.hasPassed() || overallDeadline.hasPassed()) {
                     throw e;
                 }
-                definiteFailure = connection.flatMap(AdminConnection::hopeless);
-                if (!diagnosisStarted && callDeadline.left().compareTo(callDeadline.limit().dividedBy(4)) < 0) {
+                definiteFailure = connection.flatMap(AdminConnection::reasonToStopWaiting);
+                if (!diagnosisStarted && callDeadline.timeLeft().compareTo(callDeadline.limit().dividedBy(4)) < 0) {
                     // Less than a quarter of the timeout is left. Starts the diagnosis in the background now, so that
                     // the call need not wait for it after it has timed out.
                     diagnosisStarted = true;
-                    connection.ifPresent(libraryConnection -> libraryConnection.context.diagnoser().fault(ClientContext.KEPT, Duration.ZERO));
+                    connection.ifPresent(libraryConnection -> libraryConnection.context.diagnoser().diagnose(ClientContext.DIAGNOSIS_MAX_AGE, Duration.ZERO));
                 }
             }
         }
@@ -367,12 +367,12 @@ public final class Replies<K, V> {
             try {
                 value = future.isDone() ? future.get() : awaitValue(future);
             } catch (ExecutionException e) {
-                failure = call.explain(
+                failure = call.explainError(
                         key, e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause()));
             } catch (java.util.concurrent.TimeoutException e) {
                 waitHasRunOut = true;
                 failure = overallDeadline.hasPassed()
-                        ? overallDeadline.exceeded("No response to " + call.name())
+                        ? overallDeadline.exceededError("No response to " + call.name())
                         : new TimeoutException("No response to " + call.name() + " within " + timeout, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -48,7 +48,7 @@ public interface Reply<V> {
     }
 
     /** Does not wait: the result calls {@link #observed(String)} when it is asked. */
-    default Supplier<Observed<V>> later(String subject) {
+    default Supplier<Observed<V>> observedLater(String subject) {
         return () -> observed(subject);
     }
 }

@@ -48,7 +48,7 @@ public final class ShareOffsets {
                                                     ::partitionsToOffsetInfo,
                                             ShareOffsets::toStarts);
                                 })
-                        .needs(id -> RequiredAcl.group(AclOperation.DESCRIBE, id)));
+                        .needsAcl(id -> RequiredAcl.group(AclOperation.DESCRIBE, id)));
     }
 
     private static Map<TopicPartition, Optional<Start>> toStarts(Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
@@ -65,9 +65,9 @@ public final class ShareOffsets {
     public static Map<TopicPartition, KafkaException> write(
             AdminCalls calls, String groupId, Map<TopicPartition, Long> offsets) {
         ClientFeature.SHARE_OFFSETS.require();
-        return AdminErrors.ofGroupWrite(calls.write(
+        return AdminErrors.explainGroupWriteTimeouts(calls.write(
                 offsets.keySet(),
-                GroupCalls.ofPartitions(
+                GroupCalls.asSingleOffsetsRequest(
                         groupId,
                         AclOperation.READ,
                         new Call<>(
@@ -83,7 +83,7 @@ public final class ShareOffsets {
     /** Deletes a group's start offsets in these topics. The group must have no members. Returns the error of each topic that failed. */
     public static Map<String, KafkaException> delete(AdminCalls calls, String groupId, Collection<String> topics) {
         ClientFeature.SHARE_OFFSETS.require();
-        return AdminErrors.ofGroupWrite(calls.write(
+        return AdminErrors.explainGroupWriteTimeouts(calls.write(
                 topics,
                 new Call<String, Void>(
                                 "DeleteShareGroupOffsets",
@@ -92,7 +92,7 @@ public final class ShareOffsets {
                                                 groupId,
                                                 new HashSet<>(batch),
                                                 new DeleteShareGroupOffsetsOptions().timeoutMs(timeoutMs))::topicResult)
-                        .needs(topic -> RequiredAcl.group(AclOperation.DELETE, groupId))
-                        .needs(topic -> RequiredAcl.topic(AclOperation.READ, topic))));
+                        .needsAcl(topic -> RequiredAcl.group(AclOperation.DELETE, groupId))
+                        .needsAcl(topic -> RequiredAcl.topic(AclOperation.READ, topic))));
     }
 }

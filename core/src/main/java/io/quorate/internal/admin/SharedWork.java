@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 final class SharedWork {
     private SharedWork() {}
 
-    static Thread thread(Runnable work) {
+    static Thread newDaemonThread(Runnable work) {
         Thread thread = new Thread(work, "quorate-admin-guard");
         thread.setDaemon(true);
         return thread;
     }
 
     static <T> CompletableFuture<T> start(Supplier<T> work) {
-        return CompletableFuture.supplyAsync(work, task -> thread(task).start());
+        return CompletableFuture.supplyAsync(work, task -> newDaemonThread(task).start());
     }
 
     /** Waits, and returns whether the work has ended, with or without an error. */

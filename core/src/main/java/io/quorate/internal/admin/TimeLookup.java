@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds in each partition the first offset that is not known to be older than a given time. {@link LeaderCalls#firstNotOlder} creates one
+ * Finds in each partition the first offset that is not known to be older than a given time. {@link LeaderCalls#findFirstOffsetsNotOlderThan} creates one
  * instance for each search, for example to reset offsets or to delete records by time.
  *
  * <p>Kafka's own search is not enough. It skips records without a timestamp as if they were old, and it finds nothing at all if it meets a
@@ -69,14 +69,14 @@ final class TimeLookup {
      * @param readPrecedingTimestamps reads the timestamp of the last record before each cut. It returns a {@code NOT_ASKED} gap if it lacks
      *     the settings or the ACL for that, and no entries if the caller does not want this check
      */
-    Map<TopicPartition, Observed<Long>> run(
+    Map<TopicPartition, Observed<Long>> findOffsets(
             Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> readPrecedingTimestamps) {
         // Step 1. The ends and the highest timestamps are read before the search by time, so that a record which is
         // written meanwhile does not look like one that the search has covered or missed.
         var ends = listOffsetsAndRecordFailures(OffsetQuery.END, targetTimes.keySet());
         // The highest timestamps and, below, the producers are optional evidence, so their errors are ignored. The
         // former need Kafka 3.0, and the latter READ on the topic.
-        var highestTimestamps = leaders.offsets(OffsetQuery.HIGHEST_TIMESTAMP, ends.keySet(), answer -> answer)
+        var highestTimestamps = leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, ends.keySet(), answer -> answer)
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
         var kafkaAnswers = listOffsetsAndRecordFailures(OffsetQuery.atTime(this::targetTime), ends.keySet());
@@ -104,7 +104,7 @@ final class TimeLookup {
                 unconfirmedCuts.remove(partition);
             }
         });
-        var producers = leaders.producers(unconfirmedCuts.keySet())
+        var producers = leaders.describeProducers(unconfirmedCuts.keySet())
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
         Map<TopicPartition, Search> openSearches = new HashMap<>();
@@ -202,8 +202,8 @@ final class TimeLookup {
      */
     private Map<TopicPartition, ListOffsetsResultInfo> listOffsetsAndRecordFailures(OffsetQuery query, Set<TopicPartition> partitions) {
         Map<TopicPartition, ListOffsetsResultInfo> answers = new HashMap<>();
-        leaders.offsets(query, partitions, answer -> answer).forEach((partition, reply) -> {
-            var answer = reply.observed(() -> query.subject() + partition);
+        leaders.listOffsets(query, partitions, answer -> answer).forEach((partition, reply) -> {
+            var answer = reply.observed(() -> query.subjectPrefix() + partition);
             answer.value().ifPresent(value -> answers.put(partition, value));
             answer.gaps().forEach(gap -> results.put(partition, Observed.unavailable(gap)));
         });

@@ -46,7 +46,7 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
      * Connects and attempts a whole handshake, offering the given cipher suites or else Java's defaults. A failure is not thrown: the
      * result holds what was presented until then.
      */
-    public static TlsGreeting of(InetSocketAddress address, Duration timeout, String... cipherSuites) {
+    public static TlsGreeting fromHandshake(InetSocketAddress address, Duration timeout, String... cipherSuites) {
         return read(address, timeout, false, cipherSuites);
     }
 
@@ -54,7 +54,7 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
      * The listener's certificate. The connection is closed in the middle of the handshake and without an alert, which a broker counts as
      * a disconnect. With mutual TLS, it would count the rest of the handshake as a failed authentication.
      */
-    static Optional<X509Certificate> certificate(InetSocketAddress address, Duration timeout, String... cipherSuites) {
+    static Optional<X509Certificate> readCertificate(InetSocketAddress address, Duration timeout, String... cipherSuites) {
         return read(address, timeout, true, cipherSuites).chain.stream().findFirst();
     }
 
@@ -84,7 +84,7 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
 
     /** At least 1, because a socket takes a timeout of zero for no limit. */
     private static int millisLeft(Deadline limit) {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.left().toMillis()));
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.timeLeft().toMillis()));
     }
 
     /** The certificates that the listener presented, its own first; empty if it presented none. */

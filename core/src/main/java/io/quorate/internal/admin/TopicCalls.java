@@ -41,8 +41,8 @@ public final class TopicCalls {
     }
 
     /** Lists the topics that the principal may describe, including internal topics. */
-    public Reply<Set<String>> names() {
-        return calls.read(Call.single("Metadata", timeoutMs -> admin.listTopics(
+    public Reply<Set<String>> listNames() {
+        return calls.read(Call.withoutKeys("Metadata", timeoutMs -> admin.listTopics(
                         new ListTopicsOptions().timeoutMs(timeoutMs).listInternal(true))
                 .names()));
     }
@@ -51,7 +51,7 @@ public final class TopicCalls {
      * Reads what the principal may do on each topic. The set is empty if the cluster does not report that, and before Kafka 2.3 the call
      * fails as unsupported.
      */
-    public Replies<String, Set<AclOperation>> authorizedOperations(Collection<String> names) {
+    public Replies<String, Set<AclOperation>> readAuthorizedOperations(Collection<String> names) {
         return describe(
                 names,
                 topic -> topic.authorizedOperations() == null ? Set.of() : topic.authorizedOperations(),
@@ -73,7 +73,7 @@ public final class TopicCalls {
                                                         batch, options.get().timeoutMs(timeoutMs))
                                                 .topicNameValues()::get,
                                         convert))
-                        .needs(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name)));
+                        .needsAcl(name -> RequiredAcl.topic(AclOperation.DESCRIBE, name)));
     }
 
     public Map<String, KafkaException> create(Collection<NewTopic> topics, WriteMode mode) {
@@ -96,8 +96,8 @@ public final class TopicCalls {
                                                 .retryOnQuotaViolation(false)
                                                 .validateOnly(true))
                                 .all())
-                        .records(name -> estimateMetadataRecords(requireNonNull(byName.get(name))))
-                        .needs(name -> RequiredAcl.topic(AclOperation.CREATE, name)));
+                        .recordsPerKey(name -> estimateMetadataRecords(requireNonNull(byName.get(name))))
+                        .needsAcl(name -> RequiredAcl.topic(AclOperation.CREATE, name)));
     }
 
     /** Estimates the metadata records that creating the topic writes: one for the topic, and one for each partition and each config. */
@@ -126,8 +126,8 @@ public final class TopicCalls {
                                                 .retryOnQuotaViolation(false)
                                                 .validateOnly(true))
                                 .all())
-                        .records(name -> requireNonNull(partitions.get(name)).totalCount())
-                        .needs(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
+                        .recordsPerKey(name -> requireNonNull(partitions.get(name)).totalCount())
+                        .needsAcl(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
     }
 
     /** Deletes a topic by its id, or by its name if the id is {@code Uuid.ZERO_UUID}. */
@@ -135,12 +135,12 @@ public final class TopicCalls {
         TopicCollection topic = id.equals(Uuid.ZERO_UUID)
                 ? TopicCollection.ofTopicNames(List.of(name))
                 : TopicCollection.ofTopicIds(List.of(id));
-        calls.write(Call.single("DeleteTopics", timeoutMs -> admin.deleteTopics(
+        calls.write(Call.withoutKeys("DeleteTopics", timeoutMs -> admin.deleteTopics(
                                 topic,
                                 new DeleteTopicsOptions().timeoutMs(timeoutMs).retryOnQuotaViolation(false))
                         .all())
-                .writesZooKeeper(key -> true, (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topic(name)))
+                .writesZooKeeper(key -> true, (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topicResource(name)))
                         .all())
-                .needs(key -> RequiredAcl.topic(AclOperation.DELETE, name)));
+                .needsAcl(key -> RequiredAcl.topic(AclOperation.DELETE, name)));
     }
 }

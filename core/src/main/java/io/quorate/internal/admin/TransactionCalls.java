@@ -29,7 +29,7 @@ public final class TransactionCalls {
     }
 
     public Reply<Collection<TransactionListing>> list(UnaryOperator<ListTransactionsOptions> filter) {
-        return calls.read(Call.single("ListTransactions", timeoutMs -> admin.listTransactions(
+        return calls.read(Call.withoutKeys("ListTransactions", timeoutMs -> admin.listTransactions(
                         filter.apply(new ListTransactionsOptions().timeoutMs(timeoutMs)))
                 .all()));
     }
@@ -42,8 +42,8 @@ public final class TransactionCalls {
                                 "DescribeTransactions",
                                 (batch, timeoutMs) -> admin.describeTransactions(
                                         batch, new DescribeTransactionsOptions().timeoutMs(timeoutMs))::description)
-                        .guardedBy(keys -> Coordinators.ofTransactions(calls))
-                        .needs(id -> RequiredAcl.transaction(AclOperation.DESCRIBE, id)));
+                        .withPrecheck(keys -> OfflineCoordinators.errorsForTransactions(calls))
+                        .needsAcl(id -> RequiredAcl.transaction(AclOperation.DESCRIBE, id)));
     }
 
     /**
@@ -51,19 +51,19 @@ public final class TransactionCalls {
      * {@code Admin.forceTerminateTransaction} sends the same request, but older clients lack that method.
      */
     public void fenceProducer(String transactionalId) {
-        calls.write(Call.single("InitProducerId", timeoutMs -> admin.fenceProducers(
+        calls.write(Call.withoutKeys("InitProducerId", timeoutMs -> admin.fenceProducers(
                                 List.of(transactionalId), new FenceProducersOptions().timeoutMs(timeoutMs))
                         .all())
-                .needs(key -> RequiredAcl.transaction(AclOperation.WRITE, transactionalId)));
+                .needsAcl(key -> RequiredAcl.transaction(AclOperation.WRITE, transactionalId)));
     }
 
     /** Writes an abort marker directly to one partition, without the coordinator. */
     public void abort(AbortTransactionSpec spec) {
-        calls.write(Call.single("WriteTxnMarkers", timeoutMs -> admin.abortTransaction(
+        calls.write(Call.withoutKeys("WriteTxnMarkers", timeoutMs -> admin.abortTransaction(
                                 spec, new AbortTransactionOptions().timeoutMs(timeoutMs))
                         .all())
-                .needsOnCluster(AclOperation.CLUSTER_ACTION)
-                .needs(key -> RequiredAcl.topic(
+                .needsClusterAcl(AclOperation.CLUSTER_ACTION)
+                .needsAcl(key -> RequiredAcl.topic(
                         AclOperation.DESCRIBE, spec.topicPartition().topic())));
     }
 

@@ -57,12 +57,12 @@ public final class VisibleConfigWrites {
      * Sets or deletes values, then waits until each changed broker reports them. Returns the failed writes. A broker that does not confirm
      * its change is not a failure, because the controller has the change: it is logged, and {@code warnings} gets the same text.
      */
-    public static Map<ConfigResource, KafkaException> alter(
+    public static Map<ConfigResource, KafkaException> alterAndAwait(
             ConfigCalls configs, Map<ConfigResource, Collection<AlterConfigOp>> changes, Consumer<String> warnings) {
         Map<ConfigResource, KafkaException> failed = configs.alter(changes, WriteMode.APPLY);
         Map<ConfigResource, Collection<AlterConfigOp>> written = new HashMap<>(changes);
         written.keySet().removeAll(failed.keySet());
-        for (String warning : await(
+        for (String warning : awaitConfirmation(
                 written, brokers -> configs.describe(brokers, key -> key, (key, config) -> config), Time.system())) {
             LOGGER.warn("{}", warning);
             warnings.accept(warning);
@@ -71,7 +71,7 @@ public final class VisibleConfigWrites {
     }
 
     /** Polls the changed brokers for up to ten seconds, and returns a warning for each one that has not confirmed its changes. */
-    static List<String> await(
+    static List<String> awaitConfirmation(
             Map<ConfigResource, Collection<AlterConfigOp>> written,
             Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read,
             Time time) {

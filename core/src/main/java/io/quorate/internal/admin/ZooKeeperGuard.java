@@ -47,7 +47,7 @@ final class ZooKeeperGuard {
     private final ZooKeeperProbe probe;
     /** Runs the batches one at a time, in the order of their arrival, on the guard's thread. That thread ends when the queue is empty. */
     private final Executor batchQueue = new ThreadPoolExecutor(
-            0, 1, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::thread);
+            0, 1, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::newDaemonThread);
 
     ZooKeeperGuard(Connection connection, ZooKeeperProbe probe, Time time) {
         this.time = time;
@@ -67,9 +67,9 @@ final class ZooKeeperGuard {
         Batch<K, V> batch = new Batch<>(call, keys, due);
         // Keys that do not need ZooKeeper are sent at once.
         var unused = batch.send(
-                keys.stream().filter(key -> !call.needsZooKeeper(key)).toList(), due.left());
+                keys.stream().filter(key -> !call.needsZooKeeper(key)).toList(), due.timeLeft());
         // Fails the remaining keys just after the timeout, even if the batch is still queued behind another one.
-        CompletableFuture.delayedExecutor(due.left().plus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        CompletableFuture.delayedExecutor(due.timeLeft().plus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(batch::expireOpenKeys);
         batchQueue.execute(batch);
         return keys.stream().map(batch::result).toList();
@@ -79,7 +79,7 @@ final class ZooKeeperGuard {
     private boolean checkNeededElseRelease(Duration limit) {
         boolean needed = connection.mayUseZooKeeper(limit);
         if (!needed) {
-            probe.release();
+            probe.releaseRequests();
         }
         return needed;
     }
@@ -124,10 +124,10 @@ final class ZooKeeperGuard {
             if (probe.isClosed() || !checkNeededElseRelease(Duration.ZERO)) {
                 // There is nothing to guard any more: the closed client will reject the request, or the cluster uses
                 // KRaft.
-                var unused = send(keys, due.left());
+                var unused = send(keys, due.timeLeft());
                 return true;
             }
-            if (!probe.allowsRequest()) {
+            if (!probe.allowRequestOrStartProbe()) {
                 return false;
             }
             // Within one request timeout, Kafka's client does not resend an unanswered request. If the futures have not
@@ -140,9 +140,9 @@ final class ZooKeeperGuard {
                 keys.stream()
                         .filter(key -> call.isItsOwnProbe() && !result(key).isCompletedExceptionally())
                         .findFirst()
-                        .ifPresent(key -> probe.prefer(call.probe(List.of(key))));
+                        .ifPresent(key -> probe.preferAsProbe(call.probeFor(List.of(key))));
             } else {
-                probe.suspect(call.name(), call.probe(lost));
+                probe.holdBackRequests(call.name(), call.probeFor(lost));
             }
             return lost.isEmpty();
         }
@@ -171,7 +171,7 @@ final class ZooKeeperGuard {
                     } else if (ZooKeeperProbe.isUnanswered(error) && !probe.isClosed()) {
                         unanswered.put(key, error);
                     } else {
-                        result(key).completeExceptionally(isResentWrite ? LateWrites.mark(error) : error);
+                        result(key).completeExceptionally(isResentWrite ? LateWrites.markIfConflict(error) : error);
                     }
                 });
             }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A change of the brokers or topics also leads to 1. A probe is sent only if a request has been held back since the last one.
  *
- * <p>The thread of {@link ZooKeeperGuard} calls {@link #prefer}, {@link #suspect} and {@link #allowsRequest}. The last of these starts a
+ * <p>The thread of {@link ZooKeeperGuard} calls {@link #preferAsProbe}, {@link #holdBackRequests} and {@link #allowRequestOrStartProbe}. The last of these starts a
  * <i>round</i> on another thread, which goes through 2 and 3; rounds never overlap. Any thread may call the other methods.
  */
 final class ZooKeeperProbe {
@@ -120,12 +120,12 @@ final class ZooKeeperProbe {
      * Notes a read that has succeeded, for use as the probe. Unlike the counterpart of a write, it is known to be permitted, and needs no
      * controller.
      */
-    void prefer(Request read) {
+    void preferAsProbe(Request read) {
         preferredRead = read;
     }
 
     /** Starts holding back requests, because the named request had no response. Its harmless counterpart can serve as the probe. */
-    void suspect(String name, Request counterpart) {
+    void holdBackRequests(String name, Request counterpart) {
         if (lostRequestCounterpart.getAndSet(counterpart) == null) {
             LOGGER.warn(
                     "{} had no response. Holding back requests that may need ZooKeeper until a broker answers a probe.",
@@ -134,7 +134,7 @@ final class ZooKeeperProbe {
     }
 
     /** Lets requests pass again, because ZooKeeper responds or the brokers do not use it. */
-    void release() {
+    void releaseRequests() {
         if (lostRequestCounterpart.getAndSet(null) != null) {
             LOGGER.info("No longer holding back requests that may need ZooKeeper.");
         }
@@ -144,7 +144,7 @@ final class ZooKeeperProbe {
      * Returns whether a request may be sent. If not, it starts a round unless one is running, and does not wait for it. If the previous
      * round ended with an error that is not transient, such as a failed login, it throws that error once instead.
      */
-    boolean allowsRequest() {
+    boolean allowRequestOrStartProbe() {
         boolean noRoundIsRunning = round.isDone();
         Request request = lostRequestCounterpart.get();
         requestIsWaiting = true;
@@ -173,7 +173,7 @@ final class ZooKeeperProbe {
                         + (holdingBrokers.isEmpty()
                                 ? ""
                                 : " If it is back, a later probe will notice. To end the wait now, create a topic with another tool."),
-                Deadline.caused(error) ? error.getCause() : error));
+                Deadline.isExceededError(error) ? error.getCause() : error));
     }
 
     /**
@@ -188,7 +188,7 @@ final class ZooKeeperProbe {
                     holdingBrokers.clear();
                     interval = FIRST_INTERVAL;
                     probeIsUnanswered = false;
-                    release();
+                    releaseRequests();
                     return true;
                 }
                 probeIsUnanswered = !holdingBrokers.isEmpty();

@@ -51,7 +51,7 @@
  *       least a quarter). If none becomes usable, or a diagnosis blames a setting, it fails without a retry.
  *   <li>The call's precheck fails the keys that must not be sent, such as partitions without a leader. The others are sent in batches (by
  *       default 200 keys), all at once, or one after another for a sequential call.
- *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from {@link MetadataStore}
+ *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from {@link MetadataStoreDetector}
  *       whether the cluster may use it. If so, such batches go one at a time, each attempt for at most one {@code request.timeout.ms}.
  *       After an attempt without a response, they are held back until {@link ZooKeeperProbe} allows them again, and are resent if their
  *       timeout has not passed.
@@ -91,7 +91,7 @@
  *   <li>Protection of the application's JVM: {@link AppInfoGuard} (MBeans), {@link GuardedSslEngine} and its factory (the heap, renewed
  *       stores), {@link ClientFailures} (secrets).
  *   <li>Certificates: {@link BrokerCertificates} and {@link TlsGreeting} read them without a Kafka client.
- *   <li>Requests by subject: the other {@code ...Calls} classes, and helpers that features share, such as {@link Visibility},
+ *   <li>Requests by subject: the other {@code ...Calls} classes, and helpers that features share, such as {@link ListingVisibility},
  *       {@link OffsetQuery} and {@link VisibleConfigWrites}.
  * </ul>
  *

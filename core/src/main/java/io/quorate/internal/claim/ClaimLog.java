@@ -92,11 +92,11 @@ public final class ClaimLog implements AutoCloseable {
     /**
      * What a holder finds when it reads its own record back.
      *
-     * @param live all claims that are live at the record's timestamp, by rising token
-     * @param own where the records of the holder's claim were read
+     * @param liveClaims all claims that are live at the record's timestamp, by rising token
+     * @param ownPositions where the records of the holder's claim were read
      * @param broken whether the holder's claim has a break mark
      */
-    record View(List<ClaimRecord> live, List<Position> own, boolean broken) {}
+    record ReadBack(List<ClaimRecord> liveClaims, List<Position> ownPositions, boolean broken) {}
 
     /** Does not connect yet. The scope is part of each key: empty in the claims topic, and the cluster id in a journal's topic. */
     public ClaimLog(Map<String, ?> settings, String topic, String scope, Duration callTimeout) {
@@ -113,19 +113,19 @@ public final class ClaimLog implements AutoCloseable {
      * Adapts to a fresh description of the topic, whose partition 0 must have a leader. Forgets what was read if the topic was recreated,
      * and directs the next read to the leader.
      */
-    public synchronized void follow(TopicDescription topic) {
+    public synchronized void followTopicAndLeader(TopicDescription topic) {
         if (!topicId.equals(topic.topicId())) {
             topicId = topic.topicId();
             forgetRecords();
             closeConsumer();
         }
         TopicPartitionInfo info = topic.partitions().get(0);
-        prefer(info.isr());
+        preferBrokers(info.isr());
         switchToLeader(info.leader());
     }
 
     /** Makes these brokers, which are known to be online, the bootstrap servers of new producers and of the next consumer. */
-    public synchronized void prefer(Collection<Node> brokers) {
+    public synchronized void preferBrokers(Collection<Node> brokers) {
         onlineBrokers = List.copyOf(brokers);
         nextBootstrap = onlineBrokers;
     }
@@ -134,9 +134,9 @@ public final class ClaimLog implements AutoCloseable {
      * Reads the log to find a broker that responds, and prefers the in-sync replicas that the consumer then knows. A lease calls this after
      * a failed renewal, because the consumer leaves a frozen broker sooner than a producer does.
      */
-    synchronized void findBrokers() {
+    synchronized void refreshOnlineBrokers() {
         catchUp(0);
-        prefer(getOrCreateConsumer().partitionsFor(partition.topic(), callTimeout).stream()
+        preferBrokers(getOrCreateConsumer().partitionsFor(partition.topic(), callTimeout).stream()
                 .flatMap(info -> Arrays.stream(info.inSyncReplicas()))
                 .toList());
     }
@@ -154,7 +154,7 @@ public final class ClaimLog implements AutoCloseable {
     }
 
     /** Reads the log to its end, and returns the claims that are neither broken nor expired by this machine's clock, oldest first. */
-    public synchronized List<Claim> claims() {
+    public synchronized List<Claim> readLiveClaims() {
         catchUp(0);
         return liveRecordsAt(Time.system().now()).stream().map(ClaimRecord::claim).toList();
     }
@@ -173,20 +173,20 @@ public final class ClaimLog implements AutoCloseable {
      * Reads the log at least up to the record that the producer has just written, turning first to the leader that the producer knows.
      * Expiry is judged by that record's timestamp, not by this machine's clock.
      */
-    View readBack(Producer<String, String> producer, String id, Position written) {
-        Optional<Node> producersLeader = leaderKnownTo(producer);
+    ReadBack readBack(Producer<String, String> producer, String id, Position written) {
+        Optional<Node> producersLeader = awaitLeaderKnownTo(producer);
         synchronized (this) {
             producersLeader.ifPresent(this::switchToLeader);
             catchUp(written.offset() + 1);
-            return new View(
+            return new ReadBack(
                     liveRecordsAt(Instant.ofEpochMilli(written.timestamp())),
-                    List.copyOf(positionsByKey.getOrDefault(key(id), new ArrayDeque<>())),
+                    List.copyOf(positionsByKey.getOrDefault(claimKey(id), new ArrayDeque<>())),
                     recordsByKey.containsKey(breakMarkKey(id)));
         }
     }
 
     /** Returns the partition's leader according to the producer's metadata. Blocks until the producer has that metadata. */
-    Optional<Node> leaderKnownTo(Producer<String, String> producer) {
+    Optional<Node> awaitLeaderKnownTo(Producer<String, String> producer) {
         try {
             return producer.partitionsFor(partition.topic()).stream()
                     .filter(info -> info.partition() == 0)
@@ -198,7 +198,7 @@ public final class ClaimLog implements AutoCloseable {
     }
 
     private synchronized Optional<ClaimRecord> readLiveRecord(String id) {
-        return claims().stream().filter(claim -> claim.id().equals(id)).findFirst().map(claim -> recordsByKey.get(key(id)));
+        return readLiveClaims().stream().filter(claim -> claim.id().equals(id)).findFirst().map(claim -> recordsByKey.get(claimKey(id)));
     }
 
     /**
@@ -208,9 +208,9 @@ public final class ClaimLog implements AutoCloseable {
     public boolean breakClaim(String id) {
         Optional<ClaimRecord> found = readLiveRecord(id);
         if (found.isPresent()) {
-            Producer<String, String> producer = producer(callTimeout);
+            Producer<String, String> producer = newProducer(callTimeout);
             try {
-                var unused = send(producer, breakMarkKey(id), found.get().write());
+                var unused = sendAndWait(producer, breakMarkKey(id), found.get().toJson());
             } finally {
                 producer.close(Duration.ZERO);
             }
@@ -219,14 +219,14 @@ public final class ClaimLog implements AutoCloseable {
     }
 
     /** Returns the keys of the expired records among those read so far, which dead holders and broken claims have left behind. */
-    synchronized List<String> expired(Instant at) {
+    synchronized List<String> keysExpiredAt(Instant at) {
         return recordsByKey.entrySet().stream()
                 .filter(entry -> !entry.getValue().claim().expires().isAfter(at))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    String key(String id) {
+    String claimKey(String id) {
         return keyPrefix + id + CLAIM_SUFFIX;
     }
 
@@ -238,17 +238,17 @@ public final class ClaimLog implements AutoCloseable {
      * Creates a producer, which the caller must close. Its request timeout is at most a sixth of the expiry, so that it gives up on a
      * frozen leader early enough to try the new one before the claim expires.
      */
-    Producer<String, String> producer(Duration expiry) {
+    Producer<String, String> newProducer(Duration expiry) {
         Duration requestTimeout = Collections.min(List.of(callTimeout, expiry.dividedBy(6)));
         Map<String, Object> config =
-                ClientSettings.of(CompactedTopic.via(onlineBrokers, settings)).forProducerWithin(callTimeout, requestTimeout);
+                ClientSettings.of(CompactedTopic.withBootstrapServers(onlineBrokers, settings)).forSingleRecordProducer(callTimeout, requestTimeout);
         // Readers cope with duplicates, and idempotence needs an ACL of its own before Kafka 2.8.
         config.put("enable.idempotence", false);
-        return KafkaClients.producer("claims", config, new StringSerializer());
+        return KafkaClients.createProducer("claims", config, new StringSerializer());
     }
 
     /** Appends a record, and waits for its acknowledgement. A null value is a tombstone, which removes the key. */
-    RecordMetadata send(Producer<String, String> producer, String key, @Nullable String value) {
+    RecordMetadata sendAndWait(Producer<String, String> producer, String key, @Nullable String value) {
         try {
             return producer.send(new ProducerRecord<>(partition.topic(), 0, key, value))
                     .get();
@@ -265,7 +265,7 @@ public final class ClaimLog implements AutoCloseable {
      * with a new consumer until the call timeout.
      */
     private void catchUp(long minEndOffset) {
-        var unused = CompactedTopic.withGrowingPatience(callTimeout, timeout -> {
+        var unused = CompactedTopic.retryWithGrowingTimeout(callTimeout, timeout -> {
             try {
                 boolean complete = false;
                 while (!complete) {
@@ -357,7 +357,7 @@ public final class ClaimLog implements AutoCloseable {
         // the known token instead, or it would move its claim behind a rival.
         ClaimRecord known = recordsByKey.get(key);
         String id = key.substring(keyPrefix.length(), key.length() - CLAIM_SUFFIX.length());
-        recordsByKey.put(key, ClaimRecord.read(id, record, known == null ? record.offset() : known.token()));
+        recordsByKey.put(key, ClaimRecord.parse(id, record, known == null ? record.offset() : known.token()));
         Deque<Position> keyPositions = positionsByKey.computeIfAbsent(key, any -> new ArrayDeque<>());
         keyPositions.addLast(position);
         if (keyPositions.size() > MAX_POSITIONS_PER_KEY) {
@@ -374,11 +374,11 @@ public final class ClaimLog implements AutoCloseable {
         if (reader == null) {
             // Claims are never part of a transaction. They are read uncommitted, so that a journal's open transaction
             // in the same partition does not hold them back.
-            Map<String, Object> config = ClientSettings.of(CompactedTopic.via(nextBootstrap, settings))
-                    .afterFailures(failedReads)
+            Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(nextBootstrap, settings))
+                    .withBootstrapAfterFailures(failedReads)
                     .forConsumer(callTimeout.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, Duration.ofMillis(20));
             nextBootstrap = List.of();
-            reader = KafkaClients.consumer("claims", config, new StringDeserializer());
+            reader = KafkaClients.createConsumer("claims", config, new StringDeserializer());
             reader.assign(List.of(partition));
             consumer = reader;
         }

@@ -25,11 +25,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 public record ClaimRecord(Claim claim, Duration expiry, long token) {
     /** Stands for the token in a claim's first record, whose offset is not known until it has been written. */
-    static final long FIRST = -1;
+    static final long NO_TOKEN_YET = -1;
 
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
-    String write() {
+    String toJson() {
         return JsonWriter.line(JsonObject.of("nodes", claim.nodes())
                 .put("role", claim.role())
                 .put("holder", claim.holder())
@@ -43,7 +43,7 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
      *
      * @param tokenIfFirst the token to use if the record is the first of its claim, and so states none
      */
-    static ClaimRecord read(String id, ConsumerRecord<String, String> record, long tokenIfFirst) {
+    static ClaimRecord parse(String id, ConsumerRecord<String, String> record, long tokenIfFirst) {
         try (JsonParser parser = JSON.createParser(record.value())) {
             JsonTree json = JsonTree.parse(parser);
             Duration expiry = Duration.ofMillis(json.get("expiryMs").number());
@@ -57,7 +57,7 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
             return new ClaimRecord(
                     json.optional("role", role -> claim.forRole(role.text())).orElse(claim),
                     expiry,
-                    token == FIRST ? tokenIfFirst : token);
+                    token == NO_TOKEN_YET ? tokenIfFirst : token);
         } catch (IOException | IllegalArgumentException e) {
             // The value may be a claim in a form that only a later release knows. So it counts as a claim until it is
             // broken or a day old.

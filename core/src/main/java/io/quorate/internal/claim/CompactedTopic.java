@@ -55,7 +55,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
      * Returns a copy of the settings with these brokers, if there are any, as bootstrap servers. The configured servers may include a
      * frozen broker.
      */
-    public static Map<String, Object> via(Collection<Node> brokers, Map<String, ?> settings) {
+    public static Map<String, Object> withBootstrapServers(Collection<Node> brokers, Map<String, ?> settings) {
         Map<String, Object> copy = new HashMap<>(settings);
         List<String> addresses = brokers.stream()
                 .filter(node -> !node.isEmpty())
@@ -73,7 +73,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
      * 1 s plus half of the time spent so far, but no more than the time left. So a frozen broker costs little, and a slow one eventually
      * gets enough time.
      */
-    public static <T> T withGrowingPatience(Duration limit, Function<Duration, T> attempt) {
+    public static <T> T retryWithGrowingTimeout(Duration limit, Function<Duration, T> attempt) {
         long start = Time.system().nanos();
         Duration spent = Duration.ZERO;
         while (true) {
@@ -90,12 +90,12 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
     }
 
     /** Reads the topic's cleanup policy; empty if the topic does not exist. */
-    public Optional<String> cleanupPolicy() {
+    public Optional<String> readCleanupPolicy() {
         return readConfig().map(config -> config.get(CLEANUP_POLICY).value());
     }
 
     private Optional<Config> readConfig() {
-        Reply<Config> reply = calls.configs().describe(ConfigCalls.topic(name));
+        Reply<Config> reply = calls.configs().describe(ConfigCalls.topicResource(name));
         return reply.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND))
                 ? Optional.empty()
                 : Optional.of(reply.get());
@@ -105,7 +105,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
      * Sets those of {@link #PINNED_CONFIGS} that the topic does not set itself, as on a topic that an earlier release created. A value that
      * somebody set on the topic stays. The earlier release needed no ACL to alter configs, so a failure to set them is only logged.
      */
-    public void pin() {
+    public void pinMissingConfigs() {
         List<AlterConfigOp> missing = readConfig().stream()
                 .flatMap(config -> config.entries().stream())
                 .filter(entry -> PINNED_CONFIGS.containsKey(entry.name())
@@ -115,7 +115,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
                 .toList();
         if (!missing.isEmpty()) {
             calls.configs()
-                    .alter(Map.of(ConfigCalls.topic(name), missing), WriteMode.APPLY)
+                    .alter(Map.of(ConfigCalls.topicResource(name), missing), WriteMode.APPLY)
                     .values()
                     .forEach(e -> LOGGER.warn(
                             "Could not set {} on topic {}, so it follows the brokers' defaults: {}",
@@ -129,7 +129,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
      * Creates the topic unless it exists, and returns its cleanup policy, which the caller must check. Logs a warning if an existing topic
      * allows unclean leader election.
      */
-    public String ensure() {
+    public String ensureExists() {
         Optional<Config> existingConfig = readConfig();
         if (existingConfig.map(config -> config.get(UNCLEAN_ELECTION)).map(ConfigEntry::value).equals(Optional.of("true"))) {
             LOGGER.warn(
@@ -156,8 +156,8 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
         // being deleted is also reported to exist, so after that answer the creation is repeated while the topic is
         // not found.
         Supplier<Optional<String>> poll = () -> {
-            Optional<String> policy = cleanupPolicy();
-            return policy.isEmpty() && wasReportedToExist && createUnlessItExists(topic) ? cleanupPolicy() : policy;
+            Optional<String> policy = readCleanupPolicy();
+            return policy.isEmpty() && wasReportedToExist && createUnlessItExists(topic) ? readCleanupPolicy() : policy;
         };
         return Poller.every(RETRY_PAUSE, time)
                 .timeout(calls.callTimeout())
@@ -173,7 +173,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
         var failures = AdminCalls.writeAndRecheck(
                 List.of(name),
                 names -> calls.topics().create(List.of(topic), WriteMode.APPLY),
-                names -> any -> Recheck.appliedIf(cleanupPolicy().isPresent()));
+                names -> any -> Recheck.appliedIf(readCleanupPolicy().isPresent()));
         boolean exists =
                 failures.values().removeIf(error -> AdminErrors.classify(error) == AdminErrors.Kind.ALREADY_DONE);
         AdminErrors.throwFirst(failures);

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A claim that this process holds, and renews on a thread of its own. {@code Claims} takes one for a run or a user, so that two tools do
- * not work on the same nodes at once, and a topic journal takes one to show that its owner is alive. The holder asks {@link #loss} or
- * {@link #lapses()} whether it may go on. If the process dies, the renewals stop and the claim expires.
+ * not work on the same nodes at once, and a topic journal takes one to show that its owner is alive. The holder asks {@link #checkForLoss} or
+ * {@link #lapseCount()} whether it may go on. If the process dies, the renewals stop and the claim expires.
  *
  * <p>A grant and a renewal are the same step: note the time, append the claim to the {@link ClaimLog}, and read the log back. The step
  * starts a new <em>term</em>, the time for which the holder trusts its claim. It counts only if:
@@ -61,7 +61,7 @@ public final class Lease implements AutoCloseable {
     private final Thread renewalThread = new Thread(this::renewUntilEnded, "quorate-claim");
     private volatile Producer<String, String> producer;
     private volatile ClaimLog.@Nullable Position lastConfirmedPosition;
-    private volatile long token = ClaimRecord.FIRST;
+    private volatile long token = ClaimRecord.NO_TOKEN_YET;
     private volatile Moment termStart = Moment.now();
     private volatile boolean renewsAfterLoss;
     private volatile boolean broken;
@@ -93,27 +93,27 @@ public final class Lease implements AutoCloseable {
         // The term is a little shorter than the expiry, because the clock of the partition's next leader may be ahead.
         this.term = expiry.minus(expiry.dividedBy(30));
         this.isRival = isRival;
-        this.producer = log.producer(expiry);
+        this.producer = log.newProducer(expiry);
         renewalThread.setDaemon(true);
     }
 
     /** Takes a claim unless a rival is live. Throws a {@code KafkaException} if the log cannot be read or written. */
     public static Attempt take(ClaimLog log, Claim claim, Duration expiry, Predicate<Claim> isRival) {
         // Read before writing, so that a standby that keeps trying writes nothing while a rival is live.
-        List<Claim> rivals = log.claims().stream().filter(isRival).toList();
+        List<Claim> rivals = log.readLiveClaims().stream().filter(isRival).toList();
         if (!rivals.isEmpty()) {
             return new Attempt(Optional.empty(), rivals);
         }
         Lease lease = new Lease(log, claim, expiry, isRival);
         try {
-            var unused = log.leaderKnownTo(lease.producer); // connecting does not count against the expiry
+            var unused = log.awaitLeaderKnownTo(lease.producer); // connecting does not count against the expiry
             lease.termStart = Moment.now();
             ClaimLog.Position written = lease.appendClaim();
             rivals = lease.readBackAndStartTerm(written, lease.termStart);
             // Clean up the records that dead holders and broken claims have left.
-            log.expired(Instant.ofEpochMilli(written.timestamp())).forEach(lease::tryWriteTombstone);
+            log.keysExpiredAt(Instant.ofEpochMilli(written.timestamp())).forEach(lease::tryWriteTombstone);
             // No rival is ahead, but the claim is already lost, as when the read took longer than the term.
-            if (rivals.isEmpty() && lease.loss().isPresent()) {
+            if (rivals.isEmpty() && lease.checkForLoss().isPresent()) {
                 throw new TimeoutException("the claim ended before it could be granted");
             }
         } catch (RuntimeException e) {
@@ -138,12 +138,12 @@ public final class Lease implements AutoCloseable {
      */
     public static Lease announce(ClaimLog log, Claim claim, Duration expiry) {
         Lease lease = new Lease(log, claim, expiry, other -> false);
-        lease.persist();
+        lease.keepRenewingAfterLoss();
         lease.renewalThread.start();
         return lease;
     }
 
-    public static Duration checkedExpiry(Duration expiry) {
+    public static Duration requireValidExpiry(Duration expiry) {
         if (expiry.compareTo(Duration.ofSeconds(3)) < 0 || expiry.compareTo(Duration.ofDays(30)) > 0) {
             throw new IllegalArgumentException("Expected an expiry between 3 s and 30 days, found " + expiry);
         }
@@ -151,10 +151,10 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Keeps renewing the claim after its loss, for work that cannot stop half-way, unless it is broken. {@link #loss} still reports the
+     * Keeps renewing the claim after its loss, for work that cannot stop half-way, unless it is broken. {@link #checkForLoss} still reports the
      * loss.
      */
-    public void persist() {
+    public void keepRenewingAfterLoss() {
         renewsAfterLoss = true;
     }
 
@@ -178,7 +178,7 @@ public final class Lease implements AutoCloseable {
      * <p>A broken claim or an ended term adds one at once, before a renewal has counted it, but not while renewals are failing: that is
      * taken for an outage of the log, in which nobody can take the claim.
      */
-    public synchronized long lapses() {
+    public synchronized long lapseCount() {
         return countedLapses.get() + (renewalFailure == null && (broken || termStart.isOlderThan(term)) ? 1 : 0);
     }
 
@@ -186,7 +186,7 @@ public final class Lease implements AutoCloseable {
      * Returns why the claim is no longer held; empty while it is. If the term has ended, this call also records the loss, so that a later
      * renewal cannot undo it.
      */
-    public synchronized Optional<String> loss() {
+    public synchronized Optional<String> checkForLoss() {
         if (broken) {
             return Optional.of("an operator has broken it");
         }
@@ -204,14 +204,14 @@ public final class Lease implements AutoCloseable {
     /**
      * Appends a tombstone for an unused key, and returns its offset. Whoever reads past it has read all that was written before this call.
      */
-    public long barrier() {
-        return log.send(producer, log.key("barrier"), null).offset();
+    public long appendBarrier() {
+        return log.sendAndWait(producer, log.claimKey("barrier"), null).offset();
     }
 
     /** Appends the claim, and returns where it was written. The offset of the first record becomes the token. */
     private ClaimLog.Position appendClaim() {
-        RecordMetadata written = log.send(producer, log.key(id()), new ClaimRecord(claim, expiry, token).write());
-        token = token == ClaimRecord.FIRST ? written.offset() : token;
+        RecordMetadata written = log.sendAndWait(producer, log.claimKey(id()), new ClaimRecord(claim, expiry, token).toJson());
+        token = token == ClaimRecord.NO_TOKEN_YET ? written.offset() : token;
         return new ClaimLog.Position(written.offset(), written.timestamp());
     }
 
@@ -222,20 +222,20 @@ public final class Lease implements AutoCloseable {
      * @param beforeWrite a moment before the write, from which the next term runs
      */
     private List<Claim> readBackAndStartTerm(ClaimLog.Position written, Moment beforeWrite) {
-        ClaimLog.View readBack = log.readBack(producer, id(), written);
-        List<Claim> rivals = readBack.live().stream()
+        ClaimLog.ReadBack readBack = log.readBack(producer, id(), written);
+        List<Claim> rivals = readBack.liveClaims().stream()
                 .filter(other -> other.token() < token && !other.claim().id().equals(id()))
                 .map(ClaimRecord::claim)
                 .filter(isRival)
                 .toList();
         ClaimLog.Position previous = lastConfirmedPosition;
         boolean hasOwnRecords =
-                readBack.own().contains(written) && (previous == null || readBack.own().contains(previous));
+                readBack.ownPositions().contains(written) && (previous == null || readBack.ownPositions().contains(previous));
         synchronized (this) {
             broken = readBack.broken();
             // The check for a loss must precede the start of the new term below, which would hide that the old term
             // has ended. The first reason for a loss is kept.
-            if (loss().isEmpty() && !(hasOwnRecords && rivals.isEmpty())) {
+            if (checkForLoss().isEmpty() && !(hasOwnRecords && rivals.isEmpty())) {
                 lossReason = hasOwnRecords
                         ? "an earlier claim is live: " + rivals.get(0).describe()
                         : "its record is gone; the topic was recreated or truncated, or another tool found it expired";
@@ -251,28 +251,28 @@ public final class Lease implements AutoCloseable {
 
     /**
      * The body of the renewal thread. Renews the claim until the lease or the log is closed, or the claim is broken or lost (for a loss,
-     * see {@link #persist}). Then removes the claim's record.
+     * see {@link #keepRenewingAfterLoss}). Then removes the claim's record.
      */
     private void renewUntilEnded() {
         Duration interval = Collections.min(List.of(expiry.dividedBy(6), MAX_RENEWAL_INTERVAL));
         // An announced claim has no record yet, so it is written at once.
-        Duration pause = token == ClaimRecord.FIRST ? Duration.ZERO : interval;
+        Duration pause = token == ClaimRecord.NO_TOKEN_YET ? Duration.ZERO : interval;
         try {
             while (!closeRequested.await(pause.toMillis(), TimeUnit.MILLISECONDS)
                     && !broken
                     && !log.isClosed()
-                    && (renewsAfterLoss || loss().isEmpty())) {
+                    && (renewsAfterLoss || checkForLoss().isEmpty())) {
                 pause = renew() ? interval : PAUSE_AFTER_FAILURE;
                 // Failed logins can lock an account, and an open producer tries one every second. So close the
                 // producer until the next renewal, and renew only rarely once the term is over.
-                if (LoginWait.failureIn(renewalFailure).isPresent()) {
+                if (LoginWait.failedLoginIn(renewalFailure).isPresent()) {
                     producer.close(Duration.ZERO);
                     pause = termStart.isOlderThan(term) ? DEFAULT_EXPIRY : interval;
                 }
             }
             // If only the log was closed, and not this lease, the claim is left to expire.
             if (closeRequested.getCount() == 0 || !log.isClosed()) {
-                tryWriteTombstone(log.key(id()));
+                tryWriteTombstone(log.claimKey(id()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -286,9 +286,9 @@ public final class Lease implements AutoCloseable {
         try {
             if (renewalFailure != null) {
                 // Replace the producer after a failed renewal: it may know only brokers that are gone or cut off.
-                log.findBrokers();
+                log.refreshOnlineBrokers();
                 Producer<String, String> failedProducer = producer;
-                producer = log.producer(expiry);
+                producer = log.newProducer(expiry);
                 failedProducer.close(Duration.ZERO);
             }
             Moment beforeWrite = Moment.now();
@@ -306,7 +306,7 @@ public final class Lease implements AutoCloseable {
 
     private void tryWriteTombstone(String key) {
         try {
-            var unused = log.send(producer, key, null);
+            var unused = log.sendAndWait(producer, key, null);
         } catch (KafkaException | IllegalStateException e) { // a failed login closes the producer
             LOGGER.debug("Could not remove claim {}, which will expire", key, e);
         }

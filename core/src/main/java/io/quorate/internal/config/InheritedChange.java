@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
  * plans to compare a partition's leader with the broker that receives a replica. It shows them where a broker's setting would delete the
  * records of a topic that nobody has edited.
  *
- * @param topic the topic, or {@link InheritedConfigs#UNSEEN} for all those that are hidden or could not be read
- * @param isRead whether the topic's own configs are known. If not, the topic is assumed to inherit the key.
+ * @param topic the topic, or {@link InheritedConfigs#UNOBSERVED_TOPIC} for all those that are hidden or could not be read
+ * @param areOverridesKnown whether the topic's own configs are known. If not, the topic is assumed to inherit the key.
  * @param isTiered whether the topic's own configs turn on tiered storage
  * @param key the key of the topic config
  * @param before the inherited value before the change; empty if it is unknown
@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
  */
 public record InheritedChange(
         Topic topic,
-        boolean isRead,
+        boolean areOverridesKnown,
         boolean isTiered,
         String key,
         Optional<ConfigValue> before,
@@ -51,14 +51,14 @@ public record InheritedChange(
     /** What topics inherit from one broker before and after a change, by the keys of topic configs. A missing key is unknown. */
     public record Defaults(Map<String, ConfigValue> before, Map<String, ConfigValue> after) {
         public static Defaults of(BrokerSettings before, BrokerSettings after) {
-            return new Defaults(before.inherited(), after.inherited());
+            return new Defaults(before.topicDefaults(), after.topicDefaults());
         }
     }
 
     /** Returns the topic configs that take their defaults from these broker configs. */
     public static Set<String> topicKeys(Collection<String> brokerKeys) {
         return brokerKeys.stream()
-                .flatMap(key -> InheritedConfigs.topicKey(key).stream())
+                .flatMap(key -> InheritedConfigs.topicKeyOf(key).stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -69,7 +69,7 @@ public record InheritedChange(
      * @param fallbackDefaults the defaults to assume for a broker that has replicas but is missing from {@code defaultsByBroker}; if empty,
      *     such a broker is not judged
      */
-    public static List<InheritedChange> of(
+    public static List<InheritedChange> findAll(
             ClusterState state, Set<String> keys, Map<Integer, Defaults> defaultsByBroker, Optional<Defaults> fallbackDefaults) {
         List<InheritedChange> all = new ArrayList<>();
         if (keys.isEmpty()) {
@@ -79,18 +79,18 @@ public record InheritedChange(
         for (Topic topic : new TreeMap<>(state.topics().orElse(Map.of())).values()) {
             Optional<Map<String, ConfigValue>> overrides =
                     Optional.ofNullable(configs.get(topic.name())).map(set -> overrides(set.values()));
-            InheritedConfigs.hosts(topic, defaultsByBroker.keySet()).stream()
+            InheritedConfigs.replicaBrokers(topic, defaultsByBroker.keySet()).stream()
                     .flatMap(nodeId -> Optional.ofNullable(defaultsByBroker.get(nodeId)).or(() -> fallbackDefaults).stream())
                     .distinct()
                     .forEach(defaults ->
-                            keys.forEach(key -> of(topic, overrides, defaults, key).ifPresent(all::add)));
+                            keys.forEach(key -> findForKey(topic, overrides, defaults, key).ifPresent(all::add)));
         }
         // The cluster may have topics that the state lacks. Assume that they are on every broker and inherit every
         // key.
-        if (InheritedConfigs.unseen(state).isPresent()) {
+        if (InheritedConfigs.gapThatMayHideTopics(state).isPresent()) {
             defaultsByBroker.values()
                     .forEach(
-                            defaults -> keys.forEach(key -> of(InheritedConfigs.UNSEEN, Optional.empty(), defaults, key)
+                            defaults -> keys.forEach(key -> findForKey(InheritedConfigs.UNOBSERVED_TOPIC, Optional.empty(), defaults, key)
                                     .ifPresent(all::add)));
         }
         return all;
@@ -101,17 +101,17 @@ public record InheritedChange(
      *
      * @param overrides the topic's overrides; empty if its configs could not be read
      */
-    public static Optional<InheritedChange> of(
+    public static Optional<InheritedChange> findForKey(
             Topic topic, Optional<Map<String, ConfigValue>> overrides, Defaults defaults, String key) {
         ConfigValue from = defaults.before().get(key);
         ConfigValue to = defaults.after().get(key);
         if (overrides.filter(values -> values.containsKey(key)).isPresent()
-                || (from != null && to != null && !from.isHidden() && BrokerSettings.same(from.value(), to.value()))) {
+                || (from != null && to != null && !from.isHidden() && BrokerSettings.isSameValue(from.value(), to.value()))) {
             return Optional.empty();
         }
         // The risk of one key can depend on the topic's other configs. If the overrides are unknown, so are all those
         // configs. They are then left out, which makes ConfigRisk assume their riskiest values.
-        UnaryOperator<Map<String, ConfigValue>> toEffectiveValues = inherited -> overrides.map(values -> merged(inherited, values))
+        UnaryOperator<Map<String, ConfigValue>> toEffectiveValues = inherited -> overrides.map(values -> effectiveValues(inherited, values))
                 .orElseGet(() -> inherited.containsKey(key)
                         ? Map.of(key, Objects.requireNonNull(inherited.get(key)))
                         : Map.of());
@@ -122,13 +122,13 @@ public record InheritedChange(
                 key,
                 Optional.ofNullable(from),
                 Optional.ofNullable(to),
-                judge(topic, key, toEffectiveValues.apply(defaults.before()), toEffectiveValues.apply(defaults.after()))));
+                assessRisks(topic, key, toEffectiveValues.apply(defaults.before()), toEffectiveValues.apply(defaults.after()))));
     }
 
     /** Returns whether this change stands for the topics that are hidden or could not be read. */
     @SuppressWarnings("ReferenceEquality") // a real topic may have the same name
-    public boolean isOfUnseenTopics() {
-        return topic == InheritedConfigs.UNSEEN;
+    public boolean isOfUnobservedTopics() {
+        return topic == InheritedConfigs.UNOBSERVED_TOPIC;
     }
 
     /**
@@ -166,7 +166,7 @@ public record InheritedChange(
     /**
      * Returns the risks of changing one key, given all effective values of the topic before and after. A hidden value counts as unknown.
      */
-    public static List<ConfigRisk> judge(
+    public static List<ConfigRisk> assessRisks(
             Topic topic, String key, Map<String, ConfigValue> before, Map<String, ConfigValue> after) {
         return ConfigRisk.between(topic, key, disclosedTexts(before), disclosedTexts(after));
     }
@@ -175,7 +175,7 @@ public record InheritedChange(
      * Returns the effective values of a topic: its overrides, and otherwise the inherited defaults, or {@code false} for a switch that has
      * no broker config.
      */
-    public static Map<String, ConfigValue> merged(Map<String, ConfigValue> inherited, Map<String, ConfigValue> overrides) {
+    public static Map<String, ConfigValue> effectiveValues(Map<String, ConfigValue> inherited, Map<String, ConfigValue> overrides) {
         Map<String, ConfigValue> all = new HashMap<>(inherited);
         InheritedConfigs.offUnlessSet()
                 .forEach(key -> all.put(key, new ConfigValue("false", ConfigValue.Source.DEFAULT)));

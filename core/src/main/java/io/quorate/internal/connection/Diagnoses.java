@@ -55,7 +55,7 @@ public final class Diagnoses implements Diagnoser {
     }
 
     @Override
-    public Optional<Fault> fault(Duration maxAge, Duration wait) {
+    public Optional<Fault> diagnose(Duration maxAge, Duration wait) {
         return awaitFailedDiagnosis(maxAge, wait)
                 .map(diagnosis -> new Fault(
                         summaryAndRemedy(diagnosis),
@@ -68,13 +68,13 @@ public final class Diagnoses implements Diagnoser {
      * diagnosis finds no problem in time.
      */
     public Gap explain(Gap gap) {
-        return DiagnosedGap.in(gap).isPresent()
+        return DiagnosedGap.diagnosisIn(gap).isPresent()
                 ? gap
                 : awaitFailedDiagnosis(gap).map(diagnosis -> summaryAndRemedy(diagnosis).addTo(gap)).orElse(gap);
     }
 
     /** Runs the call. If it cannot observe the cluster and the diagnosis finds a problem, adds the whole diagnosis to its exception. */
-    public <T> T around(Supplier<T> call) {
+    public <T> T callWithDiagnosis(Supplier<T> call) {
         try {
             return call.get();
         } catch (ClusterObservationException e) {
@@ -86,7 +86,7 @@ public final class Diagnoses implements Diagnoser {
     private Optional<ConnectionDiagnosis> awaitFailedDiagnosis(Gap gap) {
         return AdminErrors.isClientClosed(gap)
                 ? Optional.empty()
-                : awaitFailedDiagnosis(ClientContext.KEPT, ClientContext.DIAGNOSIS.multipliedBy(2));
+                : awaitFailedDiagnosis(ClientContext.DIAGNOSIS_MAX_AGE, ClientContext.DIAGNOSIS_WAIT.multipliedBy(2));
     }
 
     /** Waits for a recent diagnosis, and returns it if it found a problem. Empty if it found none, threw, or took longer than the wait. */

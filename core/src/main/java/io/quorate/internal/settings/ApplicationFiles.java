@@ -23,7 +23,7 @@ final class ApplicationFiles {
         String name = String.valueOf(file.getFileName());
         int dot = name.lastIndexOf('.');
         if (!Files.isRegularFile(file) || !EXTENSIONS.contains(name.substring(dot + 1))) {
-            return alone(file, profiles);
+            return readAlone(file, profiles);
         }
         String base = name.substring(0, dot);
         List<Document> documents = documents(file, base);
@@ -34,7 +34,7 @@ final class ApplicationFiles {
         return withFileNameInErrors(file, () -> ApplicationSettings.of(documents, profiles));
     }
 
-    static ApplicationSettings alone(Path file, List<String> profiles) throws IOException {
+    static ApplicationSettings readAlone(Path file, List<String> profiles) throws IOException {
         List<Document> documents = SettingsFormat.documents(file);
         return withFileNameInErrors(file, () -> ApplicationSettings.of(documents, profiles));
     }

@@ -41,7 +41,7 @@ public final class ApplicationSettings {
         List<Document> counting = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (Document document : weakestFirst) {
-            if (document.countsUnder(profiles.asSet())) {
+            if (document.isActiveFor(profiles.asSet())) {
                 counting.add(0, document);
             } else {
                 others.addAll(document.profiles());
@@ -72,7 +72,7 @@ public final class ApplicationSettings {
      * @throws IllegalArgumentException if it is not in its format
      */
     public static ApplicationSettings read(Path file) throws IOException {
-        return ApplicationFiles.alone(file, List.of());
+        return ApplicationFiles.readAlone(file, List.of());
     }
 
     /**
@@ -85,7 +85,7 @@ public final class ApplicationSettings {
      */
     public static Map<String, String> readVariables(Path file) throws IOException {
         try {
-            String text = TextFile.readAllOfIt(file);
+            String text = TextFile.readReplacingInvalidBytes(file);
             SettingsFormat.requireWithinLimits(text);
             return VariableLines.read(text);
         } catch (IllegalArgumentException e) {
@@ -124,13 +124,13 @@ public final class ApplicationSettings {
     }
 
     /** {@return the profile expressions of the documents that are not active} */
-    public List<String> leftOut() {
+    public List<String> inactiveProfiles() {
         return inactiveProfiles;
     }
 
     /** {@return the setting with the highest precedence for each name, by the name's {@link SettingName#plain()} form} */
-    public Map<String, Setting> all() {
-        Map<String, Setting> all = new LinkedHashMap<>();
+    public Map<String, WrittenSetting> all() {
+        Map<String, WrittenSetting> all = new LinkedHashMap<>();
         documents.forEach(document -> document.settings().forEach(all::putIfAbsent));
         return all;
     }
@@ -148,7 +148,7 @@ public final class ApplicationSettings {
      * @param name in any spelling
      * @return the setting, if there is one
      */
-    public Optional<Setting> get(String name) {
+    public Optional<WrittenSetting> get(String name) {
         String plain = SettingName.of(name).plain();
         return documents.stream()
                 .map(document -> document.settings().get(plain))
@@ -174,10 +174,10 @@ public final class ApplicationSettings {
      * @param name the name in any spelling, without brackets
      * @return the setting with the highest precedence for each key
      */
-    public Map<String, Setting> map(String name) {
+    public Map<String, WrittenSetting> map(String name) {
         SettingName parent = SettingName.of(name);
         String prefix = parent.plain();
-        Map<String, Setting> entries = new LinkedHashMap<>();
+        Map<String, WrittenSetting> entries = new LinkedHashMap<>();
         for (Document document : documents) {
             document.settings().forEach((plain, setting) -> {
                 if (plain.startsWith(prefix + ".")) {
@@ -206,14 +206,14 @@ public final class ApplicationSettings {
                 return Optional.ofNullable(variables.get(spelling));
             }
         }
-        return get(name).map(Setting::value);
+        return get(name).map(WrittenSetting::value);
     }
 
     /**
      * A text whose placeholders were resolved as far as possible.
      *
      * @param text the text
-     * @param open whether an unresolved placeholder remains in it
+     * @param hasUnresolved whether an unresolved placeholder remains in it
      */
-    public record Filled(String text, boolean open) {}
+    public record Filled(String text, boolean hasUnresolved) {}
 }

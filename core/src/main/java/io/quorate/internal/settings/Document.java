@@ -13,15 +13,15 @@ final class Document {
     private static final String ON_PROFILE = "spring.config.activate.on-profile";
 
     private final Map<String, String> entries;
-    private final Map<String, Setting> settings = new LinkedHashMap<>();
+    private final Map<String, WrittenSetting> settings = new LinkedHashMap<>();
 
     Document(Map<String, String> entries) {
         this.entries = entries;
         entries.forEach((name, value) -> {
-            Setting setting = new Setting(name, SettingName.of(name), value);
+            WrittenSetting setting = new WrittenSetting(name, SettingName.of(name), value);
             // If a setting is written in two spellings, the one in lower case without underscores wins.
             settings.merge(
-                    setting.parsed().plain(), setting, (one, two) -> one.isUsual() || !two.isUsual() ? one : two);
+                    setting.parsed().plain(), setting, (one, two) -> one.hasCanonicalSpelling() || !two.hasCanonicalSpelling() ? one : two);
         });
     }
 
@@ -29,22 +29,22 @@ final class Document {
         return entries;
     }
 
-    Map<String, Setting> settings() {
+    Map<String, WrittenSetting> settings() {
         return settings;
     }
 
-    Optional<Setting> get(String name) {
+    Optional<WrittenSetting> get(String name) {
         return Optional.ofNullable(settings.get(SettingName.of(name).plain()));
     }
 
     /** Returns a list, which is written either as one comma-separated value or as {@code name[0]}, {@code name[1]} and so on. */
     Optional<List<String>> list(String name) {
-        Optional<Setting> text = get(name);
+        Optional<WrittenSetting> text = get(name);
         if (text.isPresent()) {
             return Optional.of(split(text.get().value()));
         }
         List<String> items = new ArrayList<>();
-        for (Optional<Setting> item = get(name + "[0]");
+        for (Optional<WrittenSetting> item = get(name + "[0]");
                 item.isPresent();
                 item = get(name + "[" + items.size() + "]")) {
             items.add(item.get().value());
@@ -67,7 +67,7 @@ final class Document {
         return list(ON_PROFILE).orElse(List.of());
     }
 
-    boolean countsUnder(Set<String> active) {
+    boolean isActiveFor(Set<String> active) {
         return profiles().isEmpty() || profiles().stream().anyMatch(one -> ProfileExpression.matches(one, active));
     }
 }

@@ -65,7 +65,7 @@ public enum SettingsFormat {
     static List<Document> documents(Path file) throws IOException {
         try {
             SettingsFormat format = of(file);
-            String text = format == PROPERTIES ? TextFile.readProperties(file) : TextFile.readAllOfIt(file);
+            String text = format == PROPERTIES ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file);
             boolean isJson = format == PROPERTIES && text.stripLeading().startsWith("{");
             return (isJson ? JSON : format).documents(text);
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -91,7 +91,7 @@ public enum SettingsFormat {
     }
 
     static void requireWithinLimits(String text) {
-        TextFile.tooLarge(text).ifPresent(why -> {
+        TextFile.sizeProblem(text).ifPresent(why -> {
             throw new IllegalArgumentException(why);
         });
     }
@@ -102,7 +102,7 @@ public enum SettingsFormat {
     }
 
     private static Map<String, String> json(String text) {
-        try (JsonParser json = JsonTree.parsers().build().createParser(text)) {
+        try (JsonParser json = JsonTree.parserFactoryBuilder().build().createParser(text)) {
             Map<String, String> settings = new LinkedHashMap<>();
             flatten("", JsonTree.parse(json).value(), settings, new SettingsLimits());
             return settings;
@@ -119,7 +119,7 @@ public enum SettingsFormat {
             String name, @Nullable Object value, Map<String, String> settings, SettingsLimits limits) {
         if (value instanceof Map<?, ?> fields) {
             String prefix = name.isEmpty() ? "" : name + ".";
-            fields.forEach((key, part) -> flatten(SettingsLimits.name(prefix + key), part, settings, limits));
+            fields.forEach((key, part) -> flatten(SettingsLimits.requireNameWithinLimit(prefix + key), part, settings, limits));
         } else if (value != null && !name.isEmpty()) {
             limits.count(name);
             settings.put(name, value.toString());

@@ -14,7 +14,7 @@ final class SettingsLimits {
     private long levels;
 
     /** Returns the name, or throws if it is too long. Prefixes are checked too, because nesting repeats a prefix in every name below it. */
-    static String name(String name) {
+    static String requireNameWithinLimit(String name) {
         if (name.length() > NAME_LENGTH) {
             throw new IllegalArgumentException("the name of a setting has more than " + NAME_LENGTH + " characters");
         }
@@ -23,7 +23,7 @@ final class SettingsLimits {
 
     void count(String name) {
         settings++;
-        characters += name(name).length();
+        characters += requireNameWithinLimit(name).length();
         levels += 1 + name.chars().filter(next -> next == '.' || next == '[').count();
         if (settings > SETTINGS) {
             throw new IllegalArgumentException("it has more than " + SETTINGS + " settings");

@@ -36,7 +36,7 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("report", JsonWriter.embedded(explain().toJson())));
     }
 

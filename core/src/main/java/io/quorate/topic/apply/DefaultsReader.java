@@ -86,7 +86,7 @@ final class DefaultsReader {
     }
 
     private CreationPreview preview(String topic, int factor) {
-        CreationPreview preview = CreationPreview.of(calls, topic, factor);
+        CreationPreview preview = CreationPreview.askController(calls, topic, factor);
         preview.error().filter(AdminErrors::isTransient).ifPresent(error -> {
             throw error;
         });
@@ -107,7 +107,7 @@ final class DefaultsReader {
             try {
                 return Optional.of(calls.within(TIMEOUT_PER_BROKER)
                         .configs()
-                        .describe(ConfigCalls.broker(broker))
+                        .describe(ConfigCalls.brokerResource(broker))
                         .get());
             } catch (KafkaException e) {
                 if (!AdminErrors.isTransient(e)) {

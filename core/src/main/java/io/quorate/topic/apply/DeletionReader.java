@@ -49,12 +49,12 @@ final class DeletionReader {
     private final LeaderCalls leaders;
 
     DeletionReader(AdminCalls calls, Set<String> names) {
-        this(calls, names, DeletionRules::compaction);
+        this(calls, names, DeletionRules::compactionObjection);
     }
 
     DeletionReader(AdminCalls calls, Set<String> names, BiFunction<ClusterState, String, Optional<String>> objection) {
         this.calls = calls;
-        this.state = new TopicLookup(calls).named(names);
+        this.state = new TopicLookup(calls).readByName(names);
         MissingTopics missing = new MissingTopics(calls);
         for (String name : new TreeSet<>(names)) {
             DeletionRules.objection(state, name, missing::describe)
@@ -65,7 +65,7 @@ final class DeletionReader {
         this.leaders = calls.leaders(topics);
     }
 
-    RecordDeletionPlan beforeOffsets(Map<TopicPartition, Long> offsets) {
+    RecordDeletionPlan planBeforeOffsets(Map<TopicPartition, Long> offsets) {
         Set<String> names = topics.stream().map(Topic::name).collect(Collectors.toSet());
         List<TopicPartition> partitions = offsets.keySet().stream()
                 .filter(one -> names.contains(one.topic()))
@@ -79,10 +79,10 @@ final class DeletionReader {
         return plan(before, lastStableOffsets);
     }
 
-    RecordDeletionPlan allRecords() {
+    RecordDeletionPlan planAllRecords() {
         // Read the log end before the last stable offset, so that a write between the two reads does not look like an
         // open transaction.
-        Map<TopicPartition, Long> ends = readOffsetsOrAddProblems(OffsetQuery.END, LeaderCalls.partitions(topics));
+        Map<TopicPartition, Long> ends = readOffsetsOrAddProblems(OffsetQuery.END, LeaderCalls.allPartitionsOf(topics));
         Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), ends.keySet());
         List<String> notes = lastStableOffsets.entrySet().stream()
                 .filter(cut -> cut.getValue() < Objects.requireNonNull(ends.get(cut.getKey())))
@@ -92,7 +92,7 @@ final class DeletionReader {
         return plan(lastStableOffsets, lastStableOffsets).withNotes(notes);
     }
 
-    RecordDeletionPlan beforeTime(Instant time, Instant now, PrecedingRecords preceding) {
+    RecordDeletionPlan planBeforeTime(Instant time, Instant now, PrecedingRecords preceding) {
         if (time.isAfter(now)) {
             problems.add("the time " + time
                     + " is in the future, so every record would be deleted; correct it, or use planPurge");
@@ -101,10 +101,10 @@ final class DeletionReader {
         // Read the last stable offset before the lookup by time: the answer that all records are older holds only for
         // the records that existed before the lookup.
         Map<TopicPartition, Long> lastStableOffsets =
-                readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.partitions(topics));
+                readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.allPartitionsOf(topics));
         Map<TopicPartition, Long> before = new HashMap<>();
         Set<String> notes = new TreeSet<>();
-        leaders.firstNotOlder(lastStableOffsets.keySet(), partition -> RecordTime.millis(time), preceding::timestamps)
+        leaders.findFirstOffsetsNotOlderThan(lastStableOffsets.keySet(), partition -> RecordTime.clampedMillis(time), preceding::timestamps)
                 .forEach((partition, found) -> {
                     long end = Objects.requireNonNull(lastStableOffsets.get(partition));
                     found.value().ifPresent(first -> before.put(partition, first < 0 ? end : Math.min(first, end)));
@@ -124,13 +124,13 @@ final class DeletionReader {
     }
 
     /** A log that cannot be read is a gap, not a problem: deleting the topic may be the only way to get rid of it. */
-    TopicDeletionPlan wholeTopic(String topic, Instant now) {
+    TopicDeletionPlan planWholeTopic(String topic, Instant now) {
         Map<TopicPartition, Long> starts = new TreeMap<>(ByPartition.ORDER);
         List<Cut> cuts = new ArrayList<>();
-        List<Gap> gaps = new ArrayList<>(leaders.offsets(OffsetQuery.START, LeaderCalls.partitions(topics))
-                .collect(partition -> "log of " + partition, starts::put));
-        gaps.addAll(leaders.offsets(OffsetQuery.END, starts.keySet())
-                .collect(
+        List<Gap> gaps = new ArrayList<>(leaders.listOffsets(OffsetQuery.START, LeaderCalls.allPartitionsOf(topics))
+                .forEachValueCollectingGaps(partition -> "log of " + partition, starts::put));
+        gaps.addAll(leaders.listOffsets(OffsetQuery.END, starts.keySet())
+                .forEachValueCollectingGaps(
                         partition -> "log of " + partition,
                         (partition, end) ->
                                 cuts.add(new Cut(partition, end, Objects.requireNonNull(starts.get(partition)), end))));
@@ -139,8 +139,8 @@ final class DeletionReader {
                 .map(Cut::partition)
                 .toList();
         List<Long> times = new ArrayList<>();
-        gaps.addAll(leaders.offsets(OffsetQuery.HIGHEST_TIMESTAMP, filled, ListOffsetsResultInfo::timestamp)
-                .collect(partition -> "last write to " + partition, (partition, time) -> times.add(time)));
+        gaps.addAll(leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, filled, ListOffsetsResultInfo::timestamp)
+                .forEachValueCollectingGaps(partition -> "last write to " + partition, (partition, time) -> times.add(time)));
         Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
@@ -148,10 +148,10 @@ final class DeletionReader {
                 .filter(group -> group.unread() > 0)
                 .toList();
         List<String> active =
-                DeletionRules.active(topic, groups.orElse(Map.of()).values());
+                DeletionRules.activeGroups(topic, groups.orElse(Map.of()).values());
         TopicReaders readers = new TopicReaders(groups, TopicReaders.topics(calls));
         var losing = behind.stream().map(AffectedGroup::groupId).collect(Collectors.toSet());
-        List<String> others = readers.of(topic).stream()
+        List<String> others = readers.groupsReading(topic).stream()
                 .filter(id -> !active.contains(id) && !losing.contains(id))
                 .map(id -> "group " + id + " has committed offsets in it, and may be running or run later")
                 .toList();
@@ -204,8 +204,8 @@ final class DeletionReader {
     /** Returns the offsets that could be read, and adds a problem for each of the others. */
     private Map<TopicPartition, Long> readOffsetsOrAddProblems(OffsetQuery query, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> offsets = new TreeMap<>(ByPartition.ORDER);
-        leaders.offsets(query, partitions)
-                .collect(partition -> query.subject() + partition, offsets::put)
+        leaders.listOffsets(query, partitions)
+                .forEachValueCollectingGaps(partition -> query.subjectPrefix() + partition, offsets::put)
                 .forEach(this::addProblem);
         return offsets;
     }

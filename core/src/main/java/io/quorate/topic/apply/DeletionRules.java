@@ -10,7 +10,7 @@ import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InternalTopics;
-import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
@@ -44,7 +44,7 @@ final class DeletionRules {
                     Reasons.typed("topic " + topic + " is one of Kafka's internal topics", InvalidTopicException::new));
         }
         if (state.topic(topic).isEmpty()) {
-            return Optional.of(GapSubjects.hidingTopic(state, topic)
+            return Optional.of(GapSubjects.gapsHidingTopic(state, topic)
                     .map(Gap::describe)
                     .findFirst()
                     .orElseGet(() -> Reasons.concat("topic ", topic, " ", describeMissing.apply(topic))));
@@ -53,7 +53,7 @@ final class DeletionRules {
     }
 
     /** Why no records may be deleted from a topic. Configs that cannot be read are left to the brokers, which check them too. */
-    static Optional<String> compaction(ClusterState state, String topic) {
+    static Optional<String> compactionObjection(ClusterState state, String topic) {
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
                 .flatMap(configs -> configs.value("cleanup.policy"))
                 .filter(policy -> policy.contains("compact") && !policy.contains("delete"))
@@ -64,14 +64,14 @@ final class DeletionRules {
     }
 
     /** Why a topic cannot be deleted by its id. */
-    static Optional<String> withoutId(ClusterState state, String topic) {
+    static Optional<String> missingIdObjection(ClusterState state, String topic) {
         return state.topic(topic)
                 .filter(found -> found.id().equals(Uuid.ZERO_UUID))
                 .map(found -> NO_TOPIC_IDS);
     }
 
     /** Returns the groups that have, or may have, members that read a topic. If a group shows no assignment, its commits decide. */
-    static List<String> active(String topic, Collection<ConsumerGroup> groups) {
+    static List<String> activeGroups(String topic, Collection<ConsumerGroup> groups) {
         return groups.stream()
                 .filter(group -> group.members().orElse(1) > 0)
                 .filter(group -> group.assignedTopics()
@@ -115,8 +115,8 @@ final class DeletionRules {
         // Drop the gaps about hidden or unreadable topics: the topics of the cuts were described, so these gaps
         // concern other topics.
         List<Gap> gaps = groups.gaps().stream()
-                .filter(gap -> !Visibility.isOfHiddenCommits(gap)
-                        && GapSubjects.topicIn(gap.subject()).isEmpty())
+                .filter(gap -> !ListingVisibility.isHiddenCommitsGap(gap)
+                        && GapSubjects.parseTopicSubject(gap.subject()).isEmpty())
                 .toList();
         return Observed.of(List.copyOf(affected), gaps);
     }
@@ -138,7 +138,7 @@ final class DeletionRules {
     }
 
     /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
-    static List<String> since(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
+    static List<String> reasonsOutdated(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
         if (!plan.clusterId().equals(replanned.clusterId())) {
             return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster " + replanned.clusterId()
                     + "; check bootstrap.servers, or plan again");
@@ -157,7 +157,7 @@ final class DeletionRules {
                 .forEach(cut -> problems.add(cut.partition() + " starts earlier than in the plan; plan again"));
         Map<List<Object>, Long> plannedUnread = plan.groups().orElse(List.of()).stream()
                 .collect(Collectors.toMap(DeletionRules::key, AffectedGroup::unread));
-        Map<TopicPartition, Long> written = written(plan, replanned);
+        Map<TopicPartition, Long> written = offsetsWrittenSince(plan, replanned);
         replanned.groups().orElse(List.of()).stream()
                 .filter(group -> group.unread()
                         > plannedUnread.getOrDefault(key(group), 0L) + written.getOrDefault(group.partition(), 0L))
@@ -173,7 +173,7 @@ final class DeletionRules {
     }
 
     /** How many more offsets a new plan deletes at the end of each log. */
-    static Map<TopicPartition, Long> written(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
+    static Map<TopicPartition, Long> offsetsWrittenSince(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
         Map<TopicPartition, Long> planned = plan.offsets();
         return replanned.cuts().stream()
                 .collect(Collectors.toMap(

@@ -7,7 +7,7 @@ import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetResult;
 import io.quorate.group.ResetTarget;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;
@@ -55,7 +55,7 @@ final class DeletionRun {
                 false,
                 Reasons.from(
                         "Did not delete records:\n  " + String.join("\n  ", Repeats.similar(problems)),
-                        Obstacles.decisive(problems)));
+                        RefusalCause.decisiveReasons(problems)));
     }
 
     OperationResult run() {
@@ -127,7 +127,7 @@ final class DeletionRun {
 
     private Observed<Map<TopicPartition, Long>> readLogStarts(List<Cut> cuts) {
         return calls.leaders(List.of())
-                .offsets(OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
+                .listOffsets(OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
                 .observed(TopicPartition::toString);
     }
 

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads the {@code --offset-json-file} of {@code kafka-delete-records.sh}. */
 final class OffsetJsonFile {
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     private OffsetJsonFile() {}
 
@@ -22,7 +22,7 @@ final class OffsetJsonFile {
         try (JsonParser json = JSON.createParser(TextFile.read(file))) {
             JsonTree document = JsonTree.parse(json);
             if (document.optional("version", JsonTree::number).orElse(1L) != 1) {
-                throw document.get("version").wrong("1");
+                throw document.get("version").unexpectedValue("1");
             }
             Map<TopicPartition, Long> offsets = new HashMap<>();
             for (JsonTree entry : document.get("partitions").list(one -> one)) {

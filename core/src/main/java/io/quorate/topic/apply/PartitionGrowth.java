@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.ReplicationFactorEvidence;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +14,6 @@ final class PartitionGrowth {
 
     /** Returns why new partitions could get a wrong replication factor, and the remedy: a clause without a final period. */
     static Optional<String> objection(Topic topic, Observed<List<OngoingReassignment>> reassignments) {
-        return ReplicaLists.growthObjection(topic, reassignments);
+        return ReplicationFactorEvidence.objectionToAddingPartitions(topic, reassignments);
     }
 }

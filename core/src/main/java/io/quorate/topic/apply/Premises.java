@@ -31,12 +31,12 @@ final class Premises {
     }
 
     /** For a topic that was not compacted at planning time, returns why adding partitions is refused: it is, or may be, compacted now. */
-    Optional<String> compaction(String topic) {
+    Optional<String> compactionObjection(String topic) {
         ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
         if (configs == null) {
             return Optional.of("its cleanup.policy could not be read, so it may be compacted now; plan again");
         }
-        return inherited.compacts(configs)
+        return inherited.isCompactedOnAnyBroker(configs)
                 ? Optional.of("the topic is compacted now, so more partitions need consent to DATA_LOSS; plan again")
                 : Optional.empty();
     }
@@ -45,27 +45,27 @@ final class Premises {
      * Describes the premises of a config change that no longer hold; empty if all hold. A config that already has the value that the step
      * sets does not count as changed.
      *
-     * <p>{@code step.before()} has the effective value of each config at planning time. Under {@link InheritedConfigs#defaultOf} it may
+     * <p>{@code step.before()} has the effective value of each config at planning time. Under {@link InheritedConfigs#recordedDefaultName} it may
      * also have the broker defaults, joined with " or " if brokers differed.
      */
-    Optional<String> changed(TopicStep.AlterConfigs step, Topic topic) {
+    Optional<String> describeChangedPremises(TopicStep.AlterConfigs step, Topic topic) {
         ConfigSet configs = now.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
         Map<String, String> plannedValues = new TreeMap<>(step.before());
-        step.before().keySet().forEach(key -> plannedValues.remove(InheritedConfigs.defaultOf(key)));
+        step.before().keySet().forEach(key -> plannedValues.remove(InheritedConfigs.recordedDefaultName(key)));
         List<String> changes = new ArrayList<>();
         plannedValues.forEach((key, planned) -> {
             ConfigValue found = configs.values().get(key);
             String value = found == null ? "" : found.value();
             boolean isOverride = found != null && found.source() == ConfigValue.Source.DYNAMIC_TOPIC;
             String target = step.set().get(key);
-            String plannedDefaults = step.before().get(InheritedConfigs.defaultOf(key));
+            String plannedDefaults = step.before().get(InheritedConfigs.recordedDefaultName(key));
             boolean isRemoved = step.removed().contains(key);
             boolean isDone = isOverride ? target != null && ConfigRisk.isSame(key, target, value) : isRemoved;
             List<String> acceptedValues = new ArrayList<>(List.of(planned));
             if (plannedDefaults != null && isRemoved) {
                 // The step removes the override, so the default that then applies must be exactly the planned one.
                 String present = inherited
-                        .describe(topic, key)
+                        .describeValueWithoutOverride(topic, key)
                         .orElse("unknown (reading it needs DESCRIBE_CONFIGS on the cluster)");
                 if (!present.equals(plannedDefaults)) {
                     changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present);
@@ -79,7 +79,7 @@ final class Premises {
                 changes.add("expected " + key + "=" + planned + ", found " + value);
             } else if (plannedDefaults != null && !isRemoved && !isOverride) {
                 // The topic was described by one broker, so also check the defaults of the others.
-                inherited.known(key).forEach((present, brokers) -> {
+                inherited.brokersByDefaultValue(key).forEach((present, brokers) -> {
                     if (!isAmong(key, present, acceptedValues)) {
                         changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present + " on brokers "
                                 + brokers);

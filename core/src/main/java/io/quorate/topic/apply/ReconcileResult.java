@@ -2,7 +2,7 @@
 package io.quorate.topic.apply;
 
 import io.quorate.internal.JsonParts;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
@@ -107,7 +107,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 before,
                 new TopicChanges(
                         changes.clusterId(),
-                        PlannedSteps.partOf(
+                        PlannedSteps.partOfTopicPlan(
                                 changes.steps(),
                                 done.stream().map(StepResult::step).toList()),
                         List.of()),
@@ -116,14 +116,14 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     }
 
     /** Merges this result with that of a later pass. The result has the steps of both, and the remaining drifts of the later one. */
-    ReconcileResult then(ReconcileResult next) {
+    ReconcileResult followedBy(ReconcileResult next) {
         List<TopicStep> steps = new ArrayList<>(changes.steps());
         steps.addAll(next.changes.steps());
         List<StepResult> all = new ArrayList<>(results);
         all.addAll(next.results);
-        var warnings = new HashMap<>(PlannedSteps.warnings(changes.steps()));
-        warnings.putAll(PlannedSteps.warnings(next.changes.steps()));
-        List<TopicStep> both = PlannedSteps.of(steps, Set.of(), Map.of(), warnings);
+        var warnings = new HashMap<>(PlannedSteps.growthWarnings(changes.steps()));
+        warnings.putAll(PlannedSteps.growthWarnings(next.changes.steps()));
+        List<TopicStep> both = PlannedSteps.withTopicBasis(steps, Set.of(), Map.of(), warnings);
         return new ReconcileResult(
                 before, new TopicChanges(changes.clusterId(), both, next.changes.leftOut()), all, next.after);
     }
@@ -199,7 +199,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("report", JsonWriter.embedded(explain().toJson())));
     }
 
@@ -215,7 +215,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                                 .filter(one -> !one.isSuccess()
                                         && topics.test(one.step().topic()))
                                 .map(StepResult::detail),
-                        Obstacles.decisiveOfTyped(changes.leftOut().stream()
+                        RefusalCause.decisiveTypedReasons(changes.leftOut().stream()
                                 .filter(left -> topics.test(left.drift().topic()))
                                 .map(TopicChanges.LeftOut::reason)),
                         violations.stream().map(TopicDrift::describe))

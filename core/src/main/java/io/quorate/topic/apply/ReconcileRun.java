@@ -26,13 +26,13 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
                         && result.outcome() == StepResult.Outcome.DONE);
         // A higher min.insync.replicas is not planned until its replicas exist, so a completed reassignment is
         // followed by a second pass.
-        return hasNewReplicas ? first.then(applyOnce(policies, mode, consents, occasion)) : first;
+        return hasNewReplicas ? first.followedBy(applyOnce(policies, mode, consents, occasion)) : first;
     }
 
     private ReconcileResult applyOnce(
             TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
         TopicReport before = reads.report(policies, mode);
-        TopicChanges changes = replicas.possible(before, before.plan(mode, consents), occasion);
+        TopicChanges changes = replicas.withoutImpossibleSteps(before, before.plan(mode, consents), occasion);
         if (changes.steps().isEmpty()) {
             return new ReconcileResult(before, changes, List.of(), before);
         }
@@ -51,7 +51,7 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
 
     @CanIgnoreReturnValue
     private ClusterState applyAndAwaitUsable(TopicChangeRun run, Supplier<ClusterState> observer, Predicate<String> withConfigs) {
-        run.change();
+        run.checkAndWriteSteps();
         ClusterState after = run.awaitUsable(observer, withConfigs, time, usableWithin);
         run.compareTopicsOfOthers(after);
         return run.reassign(replicas) ? run.awaitUsable(observer, withConfigs, time, usableWithin) : after;

@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.Durations;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.text.Reasons;
@@ -71,7 +71,7 @@ public final class RecordDeletion {
      */
     public static RecordDeletion using(Admin admin, Duration callTimeout, Time time) {
         return new RecordDeletion(
-                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
                 Objects.requireNonNull(time, "time"),
                 new PrecedingRecords(null));
     }
@@ -95,7 +95,7 @@ public final class RecordDeletion {
         return new DeletionReader(
                         calls,
                         before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()))
-                .beforeOffsets(before);
+                .planBeforeOffsets(before);
     }
 
     /**
@@ -122,7 +122,7 @@ public final class RecordDeletion {
      * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(String topic, Instant before) {
-        return new DeletionReader(calls, Set.of(topic)).beforeTime(before, time.now(), preceding);
+        return new DeletionReader(calls, Set.of(topic)).planBeforeTime(before, time.now(), preceding);
     }
 
     /**
@@ -135,7 +135,7 @@ public final class RecordDeletion {
      * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan planPurge(String topic) {
-        return new DeletionReader(calls, Set.of(topic)).allRecords();
+        return new DeletionReader(calls, Set.of(topic)).planAllRecords();
     }
 
     /**
@@ -161,8 +161,8 @@ public final class RecordDeletion {
      * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
     public RecordDeletionPlan restorePlan(String json) {
-        RecordDeletionPlan plan = StoredJson.restore(
-                json, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, stored.flag("movesGroups")));
+        RecordDeletionPlan plan = StoredPlanJson.readApplicablePlan(
+                json, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, stored.booleanField("movesGroups")));
         plan.requireSameAs(json);
         return plan;
     }
@@ -199,7 +199,7 @@ public final class RecordDeletion {
             return DeletionRun.refused(problems);
         }
         RecordDeletionPlan now = plan(plan.offsets());
-        List<String> changes = DeletionRules.since(plan, now).stream()
+        List<String> changes = DeletionRules.reasonsOutdated(plan, now).stream()
                 .map(change -> Reasons.typed(change, OutdatedPlanException::new))
                 .toList();
         return changes.isEmpty()

@@ -8,7 +8,7 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Repeats;
@@ -192,7 +192,7 @@ public final class RecordDeletionPlan implements Plan {
             lines.add("note: the consumers of a group that is moved must be stopped first");
         }
         if (!requiredConsents().isEmpty()) {
-            lines.add("note: " + TopicReaders.UNSEEN);
+            lines.add("note: " + TopicReaders.UNSEEN_READERS_NOTE);
         }
         notes.forEach(note -> lines.add("note: " + note));
         lines.addAll(Repeats.similar(
@@ -217,7 +217,7 @@ public final class RecordDeletionPlan implements Plan {
      */
     @Override
     public String toJson() {
-        return approval().write(json(this).put("movesGroups", movesGroups));
+        return approval().writeTicket(json(this).put("movesGroups", movesGroups));
     }
 
     @Override
@@ -244,7 +244,7 @@ public final class RecordDeletionPlan implements Plan {
 
     Approval approval(List<String> readers) {
         return new Approval()
-                .terms(Stream.concat(
+                .addTerms(Stream.concat(
                                 readers.stream(),
                                 groups.orElse(List.of()).stream().map(AffectedGroup::groupId))
                         .map(group -> "risk to group " + group)
@@ -253,7 +253,7 @@ public final class RecordDeletionPlan implements Plan {
 
     @Override
     public SortedMap<String, String> facts() {
-        PlanFacts facts = new PlanOrigin(clusterId, topicIds).facts(KIND).put("moves groups", movesGroups);
+        PlanFacts facts = new PlanOrigin(clusterId, topicIds).newPlanFacts(KIND).put("moves groups", movesGroups);
         cuts.forEach(cut -> facts.put("new start of " + cut.partition(), cut.before()));
         return facts.toMap();
     }
@@ -263,12 +263,12 @@ public final class RecordDeletionPlan implements Plan {
                 + group.partition();
     }
 
-    static RecordDeletionPlan read(StoredJson json, boolean movesGroups) {
+    static RecordDeletionPlan read(StoredPlanJson json, boolean movesGroups) {
         List<Cut> cuts = json.list(
                 "cuts",
                 Cut.class,
                 cut -> new Cut(
-                        StoredJson.partition(cut),
+                        StoredPlanJson.toPartition(cut),
                         cut.get("before").number(),
                         cut.get("logStart").number(),
                         cut.get("logEnd").number()));
@@ -277,14 +277,14 @@ public final class RecordDeletionPlan implements Plan {
                 AffectedGroup.class,
                 group -> new AffectedGroup(
                         group.get("groupId").text(),
-                        StoredJson.partition(group),
-                        StoredJson.offset(group.get("commit")),
+                        StoredPlanJson.toPartition(group),
+                        StoredPlanJson.toOptionalOffset(group.get("commit")),
                         group.get("unread").number(),
-                        group.get("needsMove").translated(Boolean.class)));
+                        group.get("needsMove").valueAs(Boolean.class)));
         List<Gap> gaps = json.get("gaps")
                 .list(gap -> new Gap(
                         gap.get("subject").text(),
-                        gap.get("kind").constant(Gap.Kind.class),
+                        gap.get("kind").enumConstant(Gap.Kind.class),
                         gap.get("cause").text()));
         return new RecordDeletionPlan(
                         json.get("clusterId").text(),
@@ -297,8 +297,8 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     JsonObject json(Plan plan) {
-        return PlanFacts.json(plan.isExecutable(), plan.facts())
-                .put("format", StoredJson.FORMAT)
+        return PlanFacts.beginJson(plan.isExecutable(), plan.facts())
+                .put("format", StoredPlanJson.FORMAT)
                 .put("clusterId", clusterId)
                 .put("topicIds", new TreeMap<>(topicIds))
                 .put("notes", notes)

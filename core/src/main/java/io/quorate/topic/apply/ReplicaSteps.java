@@ -57,7 +57,7 @@ final class ReplicaSteps {
      * Returns the plan without its changes of replication factors if they cannot run: there is no engine, or this is a start-up check
      * without {@code reassignWithin}. Their drifts are listed as left out, so the plan gives the reason before anything is changed.
      */
-    TopicChanges possible(TopicReport report, TopicChanges changes, Occasion occasion) {
+    TopicChanges withoutImpossibleSteps(TopicReport report, TopicChanges changes, Occasion occasion) {
         Set<TopicStep> replicas = changes.steps().stream()
                 .filter(TopicStep.ChangeReplicationFactor.class::isInstance)
                 .collect(Collectors.toSet());
@@ -73,7 +73,7 @@ final class ReplicaSteps {
                 .forEach(leftOut::add);
         return new TopicChanges(
                 changes.clusterId(),
-                PlannedSteps.partOf(
+                PlannedSteps.partOfTopicPlan(
                         changes.steps(),
                         changes.steps().stream()
                                 .filter(step -> !replicas.contains(step))
@@ -90,11 +90,11 @@ final class ReplicaSteps {
         return Optional.ofNullable(engine);
     }
 
-    Duration within() {
+    Duration reassignWithin() {
         return reassignWithin;
     }
 
-    synchronized Optional<TopicReassignment> running() {
+    synchronized Optional<TopicReassignment> latestReassignment() {
         return Optional.ofNullable(latestReassignment);
     }
 

@@ -153,7 +153,7 @@ public final class StartUpResult implements OperationResult {
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("report", JsonWriter.embedded(details().explain().toJson())));
     }
 

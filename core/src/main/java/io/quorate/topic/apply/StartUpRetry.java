@@ -53,12 +53,12 @@ final class StartUpRetry {
      * Whether to retry after the cluster could not be read, which is done only if it was unreachable. If the cause is known to be lasting,
      * such as a listener with the wrong protocol, only {@link #waitingForTopics} retries.
      */
-    boolean waitsAfter(ClusterObservationException failure) {
+    boolean retriesAfter(ClusterObservationException failure) {
         return failure.gap().kind() == Gap.Kind.UNREACHABLE && (waitsForOthers || !AdminErrors.isDefinite(failure));
     }
 
     /** Returns the reason to try again, or empty if another attempt would find the same. A call may use up one of the confirmations. */
-    Optional<String> reason(ReconcileResult result) {
+    Optional<String> reasonToRetry(ReconcileResult result) {
         List<TopicDrift> relevantDrifts =
                 result.after().violations().stream().filter(matters).toList();
         if (!waitsForOthers && relevantDrifts.isEmpty()) {

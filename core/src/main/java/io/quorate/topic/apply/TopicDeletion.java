@@ -4,8 +4,8 @@ package io.quorate.topic.apply;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.Durations;
-import io.quorate.internal.Obstacles;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.RefusalCause;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.text.Reasons;
@@ -47,7 +47,7 @@ public final class TopicDeletion {
      */
     public static TopicDeletion using(Admin admin, Duration callTimeout, Time time) {
         return new TopicDeletion(
-                new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)),
+                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
                 Objects.requireNonNull(time, "time"));
     }
 
@@ -56,7 +56,7 @@ public final class TopicDeletion {
      * @param topic the topic name
      */
     public TopicDeletionPlan plan(String topic) {
-        return new DeletionReader(calls, Set.of(topic), DeletionRules::withoutId).wholeTopic(topic, time.now());
+        return new DeletionReader(calls, Set.of(topic), DeletionRules::missingIdObjection).planWholeTopic(topic, time.now());
     }
 
     /**
@@ -69,7 +69,7 @@ public final class TopicDeletion {
      * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
     public TopicDeletionPlan restorePlan(String json) {
-        TopicDeletionPlan plan = StoredJson.restore(json, TopicDeletionPlan.KIND, TopicDeletionPlan::new);
+        TopicDeletionPlan plan = StoredPlanJson.readApplicablePlan(json, TopicDeletionPlan.KIND, TopicDeletionPlan::new);
         plan.requireSameAs(json);
         return plan;
     }
@@ -107,7 +107,7 @@ public final class TopicDeletion {
                     false,
                     Reasons.from(
                             "Did not delete topic " + topic + ":\n  " + String.join("\n  ", problems),
-                            Obstacles.decisive(problems)));
+                            RefusalCause.decisiveReasons(problems)));
         }
         try {
             new TopicEdits(calls).delete(topic, plan.topicId());

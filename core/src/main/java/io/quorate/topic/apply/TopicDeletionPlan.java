@@ -6,7 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.Approval;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
@@ -53,15 +53,15 @@ public final class TopicDeletionPlan implements Plan {
         this.idle = lastWrite.map(time -> time.isAfter(now) ? Duration.ZERO : Duration.between(time, now));
     }
 
-    TopicDeletionPlan(StoredJson json) {
+    TopicDeletionPlan(StoredPlanJson json) {
         this.topic = json.get("topic").text();
         this.records = RecordDeletionPlan.read(json, false);
         this.activeGroups = List.copyOf(json.get("activeGroups").list(JsonTree::text));
         this.streamsWarnings = json.get("streamsWarnings")
-                .ifThere(all -> List.copyOf(all.list(JsonTree::text)))
+                .mapIfPresent(all -> List.copyOf(all.list(JsonTree::text)))
                 .orElse(List.of());
-        this.lastWrite = json.get("lastWrite").ifThere(time -> time.parse(Instant::parse, "a timestamp"));
-        this.idle = json.get("idle").ifThere(time -> time.parse(Duration::parse, "a duration"));
+        this.lastWrite = json.get("lastWrite").mapIfPresent(time -> time.parse(Instant::parse, "a timestamp"));
+        this.idle = json.get("idle").mapIfPresent(time -> time.parse(Duration::parse, "a duration"));
     }
 
     /** {@return the name of the topic} */
@@ -110,12 +110,12 @@ public final class TopicDeletionPlan implements Plan {
      * running producer; otherwise a topic with a producer could never be deleted.
      */
     List<String> outdatedBy(TopicDeletionPlan now) {
-        List<String> problems = new ArrayList<>(DeletionRules.since(records, now.records));
+        List<String> problems = new ArrayList<>(DeletionRules.reasonsOutdated(records, now.records));
         now.activeGroups.stream()
                 .filter(group -> !activeGroups.contains(group))
                 .forEach(group -> problems.add("group " + group + " has started to read it; plan again"));
         if (!isBeingWritten()
-                && DeletionRules.written(records, now.records).values().stream().anyMatch(count -> count > 0)) {
+                && DeletionRules.offsetsWrittenSince(records, now.records).values().stream().anyMatch(count -> count > 0)) {
             problems.add("records were written after the plan was made; stop the producers, and plan again");
         }
         return problems;
@@ -145,7 +145,7 @@ public final class TopicDeletionPlan implements Plan {
         lines.addAll(Repeats.similar(
                 groups().gaps(), Gap::subject, gap -> "note: more may be lost; could not read " + gap.describe()));
         if (isExecutable()) {
-            lines.add("note: " + TopicReaders.UNSEEN);
+            lines.add("note: " + TopicReaders.UNSEEN_READERS_NOTE);
         }
         lines.add("needs consent to DATA_LOSS for topic " + topic);
         return String.join("\n  ", lines) + "\n";
@@ -159,7 +159,7 @@ public final class TopicDeletionPlan implements Plan {
     @Override
     public String toJson() {
         return approval()
-                .write(records.json(this)
+                .writeTicket(records.json(this)
                         .put("idle", idle)
                         .put("topic", topic)
                         .put("activeGroups", activeGroups)
@@ -188,13 +188,13 @@ public final class TopicDeletionPlan implements Plan {
     }
 
     private Approval approval() {
-        return records.approval(activeGroups).toleratingFewer("active groups", activeGroups);
+        return records.approval(activeGroups).toleratingFewerVictims("active groups", activeGroups);
     }
 
     @Override
     public SortedMap<String, String> facts() {
         return new PlanFacts(KIND, records.clusterId())
-                .topic(topic, topicId())
+                .putTopicId(topic, topicId())
                 .put("partitions of topic " + topic, records.cuts().size())
                 .put("active groups", activeGroups)
                 .toMap();

@@ -122,7 +122,7 @@ final class TopicEdits {
         try {
             AdminCalls.writeAndRecheck(
                     () -> AdminErrors.throwFirst(calls.topics().create(List.of(topic), WriteMode.APPLY)), () -> {
-                        ClusterState now = lookup.withTargets(lookup.read(name));
+                        ClusterState now = lookup.withReassignments(lookup.read(name));
                         if (now.topic(name).isEmpty()) {
                             return Recheck.NOT_APPLIED;
                         }
@@ -199,7 +199,7 @@ final class TopicEdits {
                             OutdatedPlanException::new),
                     null);
         }
-        PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
+        PartitionGrowth.objection(seen, calls.replicas().observeReassignments(List.of(seen))).ifPresent(reason -> {
             throw new TopicOperationException(
                     Reasons.from("Did not add partitions to topic " + topic + ": " + reason + ".", reason), null);
         });
@@ -209,7 +209,7 @@ final class TopicEdits {
                         calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
                 () -> lookup.find(topic)
                         .filter(now -> now.id().equals(seen.id()))
-                        .map(now -> Recheck.of(now.partitionCount() == to, now.partitionCount() == from))
+                        .map(now -> Recheck.fromAppliedOrUnchanged(now.partitionCount() == to, now.partitionCount() == from))
                         .orElse(Recheck.UNKNOWN));
         warnings.forEach(warning -> LoggerFactory.getLogger(TopicOperations.class)
                 .warn("Added partitions to topic {}: {}", topic, warning));
@@ -241,7 +241,7 @@ final class TopicEdits {
         for (AlterConfigOp operation : operations) {
             Optional<String> value = Optional.ofNullable(operation.configEntry().value())
                     .filter(any -> operation.opType() == AlterConfigOp.OpType.SET);
-            InternalTopics.objection(topic, operation.configEntry().name(), value)
+            InternalTopics.objectionToConfigChange(topic, operation.configEntry().name(), value)
                     .ifPresent(reason -> {
                         throw new TopicOperationException(
                                 "Did not change configs of topic " + topic + ": " + reason + ".", null);
@@ -251,10 +251,10 @@ final class TopicEdits {
         Set<String> keys = operations.stream()
                 .map(operation -> operation.configEntry().name())
                 .collect(Collectors.toSet());
-        ClusterState before = lookup.named(Set.of(topic));
+        ClusterState before = lookup.readByName(Set.of(topic));
         ElrImpact.objection(before, resource, keys).ifPresent(reason -> {
             throw before.topics().isComplete() && before.topic(topic).isEmpty()
-                    ? lookup.absent("change configs of", topic)
+                    ? lookup.missingTopicError("change configs of", topic)
                     : new TopicOperationException(
                             Reasons.from(
                                     "Did not change configs of topic " + topic + ": " + reason + ".",
@@ -268,18 +268,18 @@ final class TopicEdits {
                             calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY);
                     if (failures.values().stream()
                             .anyMatch(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)) {
-                        throw lookup.absent("change configs of", topic, failures.get(resource));
+                        throw lookup.missingTopicError("change configs of", topic, failures.get(resource));
                     }
                     AdminErrors.throwFirst(failures);
                 },
                 () -> {
-                    ClusterState now = lookup.named(Set.of(topic));
+                    ClusterState now = lookup.readByName(Set.of(topic));
                     ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
                     // The write may be repeated only if the configs are as before, and it still endangers no eligible
                     // leader replicas.
                     return configs == null
                             ? Recheck.UNKNOWN
-                            : Recheck.of(
+                            : Recheck.fromAppliedOrUnchanged(
                                     TopicWrites.isApplied(operations, configs),
                                     configs.equals(before.topicConfigs()
                                                     .orElse(Map.of())
@@ -292,7 +292,7 @@ final class TopicEdits {
     private Topic requireExisting(String action, String topic) {
         return lookup.read(topic, action + " topic " + topic)
                 .topic(topic)
-                .orElseThrow(() -> lookup.absent(action, topic));
+                .orElseThrow(() -> lookup.missingTopicError(action, topic));
     }
 
     private static void write(String what, Runnable write, Supplier<Recheck> recheck) {

@@ -12,8 +12,8 @@ record TopicInspector(TopicUsage usage, TopicReads reads) {
     TopicInspection inspect() {
         ClusterState state = reads.state(UsageRules.topicsToRead(usage));
         UsageRules rules = new UsageRules(usage, state);
-        List<String> warnings = new ArrayList<>(rules.topics(reads.nearestNames(rules.missing())));
-        usage.streams().forEach((application, factor) -> rules.streams(
+        List<String> warnings = new ArrayList<>(rules.topicWarnings(reads.nearestNames(rules.missingTopics())));
+        usage.streams().forEach((application, factor) -> rules.streamsWarning(
                         application, factor, () -> defaultFactor(application, state))
                 .ifPresent(warnings::add));
         if (!usage.expanded().isEmpty()) {

@@ -48,8 +48,8 @@ final class TopicLookup {
 
     /** Reads a topic, and throws if it is unreadable; a missing topic is no error. The message begins with "Did not" and the action. */
     ClusterState read(String topic, String action) {
-        ClusterState state = named(Set.of(topic));
-        complete(state.topics().gaps(), action);
+        ClusterState state = readByName(Set.of(topic));
+        requireNoGaps(state.topics().gaps(), action);
         return state;
     }
 
@@ -57,24 +57,24 @@ final class TopicLookup {
      * Returns the state with the ongoing reassignments of its topics. Only a topic with a replica out of sync can be in a reassignment, so
      * the controller is usually not asked.
      */
-    ClusterState withTargets(ClusterState state) {
+    ClusterState withReassignments(ClusterState state) {
         List<Topic> outOfSync = state.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> !topic.partitions().stream().allMatch(Partition::isFullyInSync))
                 .toList();
         return state.toBuilder()
-                .reassignments(calls.replicas().ongoing(outOfSync))
+                .reassignments(calls.replicas().observeReassignments(outOfSync))
                 .build();
     }
 
     SortedMap<Integer, Long> offsets(String topic, OffsetQuery query) {
-        return offsets(topic, query, seen -> LeaderCalls.partitions(List.of(seen)));
+        return offsets(topic, query, seen -> LeaderCalls.allPartitionsOf(List.of(seen)));
     }
 
     SortedMap<Integer, Long> offsets(
             String topic, OffsetQuery query, Function<Topic, List<TopicPartition>> partitions) {
-        Topic seen = find(topic).orElseThrow(() -> absent("read offsets of", topic));
+        Topic seen = find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic));
         SortedMap<Integer, Long> offsets = new TreeMap<>();
-        calls.leaders(List.of(seen)).offsets(query, partitions.apply(seen)).forEach((partition, reply) -> {
+        calls.leaders(List.of(seen)).listOffsets(query, partitions.apply(seen)).forEach((partition, reply) -> {
             try {
                 offsets.put(partition.partition(), reply.get());
             } catch (KafkaException e) {
@@ -85,12 +85,12 @@ final class TopicLookup {
     }
 
     SortedMap<Integer, Long> firstNotOlder(String topic, long millis) {
-        List<Topic> seen = List.of(find(topic).orElseThrow(() -> absent("read offsets of", topic)));
+        List<Topic> seen = List.of(find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic)));
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         calls.leaders(seen)
-                .firstNotOlder(LeaderCalls.partitions(seen), any -> millis)
+                .findFirstOffsetsNotOlderThan(LeaderCalls.allPartitionsOf(seen), any -> millis)
                 .forEach((partition, found) -> {
-                    complete(found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);
+                    requireNoGaps(found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);
                     offsets.put(partition.partition(), found.orElse(-1L));
                 });
         return offsets;
@@ -100,7 +100,7 @@ final class TopicLookup {
         return new TopicOperationException("Did not " + what + ": " + AdminErrors.reason(error), error);
     }
 
-    static void complete(List<Gap> gaps, String what) {
+    static void requireNoGaps(List<Gap> gaps, String what) {
         if (!gaps.isEmpty()) {
             List<String> reasons = gaps.stream().map(Gap::describe).toList();
             throw new TopicOperationException(
@@ -108,31 +108,31 @@ final class TopicLookup {
         }
     }
 
-    TopicOperationException absent(String what, String topic) {
-        return absent(what, topic, null);
+    TopicOperationException missingTopicError(String what, String topic) {
+        return missingTopicError(what, topic, null);
     }
 
-    TopicOperationException absent(String what, String topic, @Nullable KafkaException cause) {
+    TopicOperationException missingTopicError(String what, String topic, @Nullable KafkaException cause) {
         return new TopicOperationException(
                 Reasons.typed(
                         "Did not " + what + " topic " + topic + ": it does not exist. "
                                 + new MissingTopics(calls)
-                                        .nearest(topic)
+                                        .findSimilarTopic(topic)
                                         .map(name -> "Did you mean " + name + "?")
                                         .orElse("Check the name and the cluster."),
                         UnknownTopicOrPartitionException::new),
                 cause);
     }
 
-    ClusterState named(Set<String> names) {
-        return named(names, Set.of());
+    ClusterState readByName(Set<String> names) {
+        return readByName(names, Set.of());
     }
 
     /**
      * Reads topics and their configs by name. If a name yields neither a value nor a gap, the read is repeated with a listing of all
      * topics, which shows whether another broker already knows the topic.
      */
-    ClusterState named(Set<String> names, Set<String> configKeys) {
+    ClusterState readByName(Set<String> names, Set<String> configKeys) {
         ClusterObserver.Builder observer = observer(Section.TOPIC_CONFIGS, Section.FEATURES)
                 .withoutVisibilityCheck()
                 .topics(names::contains)

@@ -89,8 +89,8 @@ public final class TopicOperations {
      */
     public SortedMap<String, Topic> list() {
         ClusterState state = lookup.visible();
-        TopicLookup.complete(state.topics().gaps(), "list topics");
-        return new TreeMap<>(lookup.withTargets(state).topics().orElse(Map.of()));
+        TopicLookup.requireNoGaps(state.topics().gaps(), "list topics");
+        return new TreeMap<>(lookup.withReassignments(state).topics().orElse(Map.of()));
     }
 
     /**
@@ -116,7 +116,7 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Optional<Topic> observe(String topic) {
-        return lookup.withTargets(lookup.read(topic)).topic(topic);
+        return lookup.withReassignments(lookup.read(topic)).topic(topic);
     }
 
     /**
@@ -128,8 +128,8 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public String describeTable(String topic) {
-        ClusterState state = lookup.withTargets(lookup.read(topic));
-        return TopicSurvey.table(state, state.topic(topic).orElseThrow(() -> lookup.absent("describe", topic)));
+        ClusterState state = lookup.withReassignments(lookup.read(topic));
+        return TopicSurvey.table(state, state.topic(topic).orElseThrow(() -> lookup.missingTopicError("describe", topic)));
     }
 
     /**
@@ -187,11 +187,11 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public ConfigSet configs(String topic) {
-        ClusterState state = lookup.named(Set.of(topic), InheritedConfigs.topicKeys());
-        TopicLookup.complete(state.topicConfigs().gaps(), "read the configs of topic " + topic);
+        ClusterState state = lookup.readByName(Set.of(topic), InheritedConfigs.topicKeys());
+        TopicLookup.requireNoGaps(state.topicConfigs().gaps(), "read the configs of topic " + topic);
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
                 .map(ShownConfigs::of)
-                .orElseThrow(() -> lookup.absent("read the configs of", topic));
+                .orElseThrow(() -> lookup.missingTopicError("read the configs of", topic));
     }
 
     /**
@@ -206,7 +206,7 @@ public final class TopicOperations {
      */
     public Observed<Map<String, ConsumerGroup>> readers(String topic) {
         if (lookup.find(topic).isEmpty()) {
-            throw lookup.absent("find the readers of", topic);
+            throw lookup.missingTopicError("find the readers of", topic);
         }
         return TopicReaders.groups(calls, Set.of(topic)).observe().map(all -> {
             Map<String, ConsumerGroup> readers = new TreeMap<>(all);
@@ -239,7 +239,7 @@ public final class TopicOperations {
         if (report.state().topic(topic).isEmpty()) {
             // Throws if the topic is denied or unreadable, and not missing.
             var unused = lookup.read(topic, "add partitions to topic " + topic);
-            throw lookup.absent("add partitions to", topic);
+            throw lookup.missingTopicError("add partitions to", topic);
         }
         return reconciler.plan(
                 report,
@@ -342,7 +342,7 @@ public final class TopicOperations {
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
         // The ends come first, or a record that arrives between the two reads would count as older.
         SortedMap<Integer, Long> ends = lookup.offsets(topic, OffsetQuery.END);
-        SortedMap<Integer, Long> found = lookup.firstNotOlder(topic, RecordTime.millis(time));
+        SortedMap<Integer, Long> found = lookup.firstNotOlder(topic, RecordTime.clampedMillis(time));
         // Kafka answers -1 where no record is as young as that.
         found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
         return found;
@@ -428,7 +428,7 @@ public final class TopicOperations {
         return TopicSurvey.partitions(
                 switch (condition) {
                     case UNAVAILABLE -> lookup.all();
-                    case UNDER_REPLICATED -> lookup.withTargets(lookup.all());
+                    case UNDER_REPLICATED -> lookup.withReassignments(lookup.all());
                     case UNDER_MIN_ISR, AT_MIN_ISR -> lookup.all(Section.TOPIC_CONFIGS);
                 },
                 condition);

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Finds the visible groups and Kafka Streams applications that read a topic, for the warnings before it is deleted or gets partitions. */
 final class TopicReaders {
-    static final String UNSEEN = "readers without a group cannot be seen";
+    static final String UNSEEN_READERS_NOTE = "readers without a group cannot be seen";
 
     private final Observed<Map<String, ConsumerGroup>> groups;
     private final Observed<Set<String>> topics;
@@ -31,7 +31,7 @@ final class TopicReaders {
 
     /** Lists the topic names. This needs no ACL: Kafka leaves out what the principal may not describe. */
     static Observed<Set<String>> topics(AdminCalls calls) {
-        return calls.topics().names().observed("topics");
+        return calls.topics().listNames().observed("topics");
     }
 
     /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. */
@@ -46,27 +46,27 @@ final class TopicReaders {
     /** Reads the groups only if an internal topic of Kafka Streams is visible. For callers that need the groups for nothing else. */
     static Optional<TopicReaders> ifStreamsIsUsed(AdminCalls calls, Collection<String> names) {
         Observed<Set<String>> topics = topics(calls);
-        return topics.orElse(Set.of()).stream().anyMatch(StreamsApplications::isInternal)
+        return topics.orElse(Set.of()).stream().anyMatch(StreamsApplications::isStreamsInternalTopic)
                 ? Optional.of(new TopicReaders(groups(calls, names).observe(), topics))
                 : Optional.empty();
     }
 
     /** Describes who reads a topic, as clauses to append to the description of a step that adds partitions. */
     GrowthWarning describeGrowth(String topic) {
-        List<String> ids = of(topic).stream().map(Text::printable).toList();
+        List<String> ids = groupsReading(topic).stream().map(Text::printable).toList();
         String text = (ids.isEmpty() ? "; no visible group reads it" : "; it is read by " + Text.named("group", ids))
                 + (groups.isComplete() ? "" : " (not all groups could be read)")
-                + "; " + UNSEEN
+                + "; " + UNSEEN_READERS_NOTE
                 + growthWarnings(topic).stream().map(warning -> "; " + warning).collect(Collectors.joining());
-        return new GrowthWarning(text, streams.ofGrowth(topic, of(topic)));
+        return new GrowthWarning(text, streams.warningsForAddedPartitions(topic, groupsReading(topic)));
     }
 
     List<String> growthWarnings(String topic) {
-        return orUnchecked(streams.ofGrowth(topic, of(topic)));
+        return orUnchecked(streams.warningsForAddedPartitions(topic, groupsReading(topic)));
     }
 
     List<String> deletionWarnings(String topic) {
-        return orUnchecked(streams.ofDeletion(topic, of(topic)));
+        return orUnchecked(streams.warningsForDeletion(topic, groupsReading(topic)));
     }
 
     private List<String> orUnchecked(List<String> warnings) {
@@ -80,7 +80,7 @@ final class TopicReaders {
                 || group.assignedTopics().orElse(Set.of()).contains(topic);
     }
 
-    List<String> of(String topic) {
+    List<String> groupsReading(String topic) {
         return groups.orElse(Map.of()).values().stream()
                 .filter(group -> reads(group, topic))
                 .map(ConsumerGroup::groupId)

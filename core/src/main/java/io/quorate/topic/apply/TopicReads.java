@@ -8,7 +8,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.NearestName;
 import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.ReplicaLists;
+import io.quorate.internal.ReplicationFactorEvidence;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
@@ -128,7 +128,7 @@ final class TopicReads {
 
     /** Adds the broker configs that topics inherit. Without DESCRIBE_CONFIGS on the cluster they stay unknown. */
     ClusterState withBrokerDefaults(ClusterState state) {
-        return calls().configs().withBrokerValues(state, InheritedConfigs.brokerKeys()::contains);
+        return calls().configs().readBrokerValuesInto(state, InheritedConfigs.brokerKeys()::contains);
     }
 
     /**
@@ -151,7 +151,7 @@ final class TopicReads {
         found.ifPresent(all -> growing.forEach(drift -> readers.put(drift.topic(), all.describeGrowth(drift.topic()))));
         return new TopicReport(
                 report.state(),
-                PlannedSteps.withBasis(report.drifts(), new PlannedSteps.Readers(readers)),
+                PlannedSteps.withBasis(report.drifts(), new PlannedSteps.ReaderWarnings(readers)),
                 report.comparedTopics());
     }
 
@@ -194,7 +194,7 @@ final class TopicReads {
         if (unsettled.isEmpty() || !declaresReplicas(policies)) {
             return policies.validate(state);
         }
-        Observed<List<OngoingReassignment>> before = calls().replicas().ongoing(unsettled);
+        Observed<List<OngoingReassignment>> before = calls().replicas().observeReassignments(unsettled);
         TopicReport report =
                 policies.validate(state.toBuilder().reassignments(before).build());
         if (before.value().isEmpty() || report.drifts().stream().noneMatch(TopicReads::isAboutReplicas)) {
@@ -219,7 +219,7 @@ final class TopicReads {
      */
     private ClusterState withAccumulatedMoves(ClusterState state, Map<TopicPartition, OngoingReassignment> moves) {
         calls().replicas()
-                .ongoing(state.topics().orElse(Map.of()).values())
+                .observeReassignments(state.topics().orElse(Map.of()).values())
                 .orElse(List.of())
                 .forEach(move -> moves.put(move.partition(), move));
         return state.toBuilder()
@@ -233,7 +233,7 @@ final class TopicReads {
             Topic topic = state.topic(drift.topic()).orElse(null);
             if (topic != null
                     && drift instanceof TopicDrift.ReplicationFactor factor
-                    && ReplicaLists.unconfirmed(state, topic).stream()
+                    && ReplicationFactorEvidence.unconfirmedPartitions(state, topic).stream()
                             .anyMatch(index -> topic.targetReplicationFactor(index) > factor.declared())) {
                 return true;
             }
@@ -317,7 +317,7 @@ final class TopicReads {
         return unsettled.isEmpty()
                 ? state
                 : state.toBuilder()
-                        .reassignments(calls().replicas().ongoing(unsettled))
+                        .reassignments(calls().replicas().observeReassignments(unsettled))
                         .build();
     }
 
@@ -337,9 +337,9 @@ final class TopicReads {
         if (missing.isEmpty()) {
             return Map.of();
         }
-        Set<String> existing = calls().topics().names().observed("topics").orElse(Set.of());
+        Set<String> existing = calls().topics().listNames().observed("topics").orElse(Set.of());
         Map<String, String> nearest = new HashMap<>();
-        missing.forEach(name -> NearestName.of(name, existing).ifPresent(found -> nearest.put(name, found)));
+        missing.forEach(name -> NearestName.find(name, existing).ifPresent(found -> nearest.put(name, found)));
         return nearest;
     }
 

@@ -204,7 +204,7 @@ public final class TopicReconciler {
 
     private ValidatedPlan validated(TopicReport report, Mode mode, Set<TopicConsent> consents) {
         return ValidatedPlan.of(
-                calls(), report, replicas.possible(report, report.plan(mode, consents), Occasion.ANY_TIME));
+                calls(), report, replicas.withoutImpossibleSteps(report, report.plan(mode, consents), Occasion.ANY_TIME));
     }
 
     /**
@@ -229,7 +229,7 @@ public final class TopicReconciler {
      * may be running or finished. Use the result to await, monitor or cancel it.
      */
     public Optional<TopicReassignment> reassignment() {
-        return replicas.running();
+        return replicas.latestReassignment();
     }
 
     /**
@@ -369,8 +369,8 @@ public final class TopicReconciler {
 
     private TopicReads startUpReads(Mode mode, Duration timeout) {
         return TopicReads.atStartUp(calls(), time)
-                .within(Durations.positive("timeout", timeout)
-                        .plus(mode == Mode.REASSIGN ? replicas.within() : Duration.ZERO));
+                .within(Durations.requirePositive("timeout", timeout)
+                        .plus(mode == Mode.REASSIGN ? replicas.reassignWithin() : Duration.ZERO));
     }
 
     /**
@@ -415,7 +415,7 @@ public final class TopicReconciler {
     }
 
     private <T> T diagnosed(Supplier<T> call) {
-        return diagnoses == null ? call.get() : diagnoses.around(call);
+        return diagnoses == null ? call.get() : diagnoses.callWithDiagnosis(call);
     }
 
     /** Builds a {@link TopicReconciler}. Not thread-safe. */

@@ -121,11 +121,11 @@ public final class TopicStartUp implements AutoCloseable {
             ReconcileResult whole =
                     latest == null || latest.doneOnly().results().isEmpty()
                             ? result
-                            : latest.doneOnly().then(result);
+                            : latest.doneOnly().followedBy(result);
             latest = whole;
-            return new Attempt(() -> whole, retry.reason(result));
+            return new Attempt(() -> whole, retry.reasonToRetry(result));
         } catch (ClusterObservationException e) {
-            boolean unreachable = retry.waitsAfter(e);
+            boolean unreachable = retry.retriesAfter(e);
             // If this attempt is the last and could not reach the cluster, an earlier result says more than its error.
             Optional<ReconcileResult> earlier = Optional.ofNullable(latest).filter(result -> unreachable);
             return new Attempt(

@@ -32,7 +32,7 @@ final class TopicSurvey {
     static String table(ClusterState state, Topic topic) {
         TextTable table = new TextTable("PARTITION", "LEADER", "REPLICAS", "ISR", "ELR", "TARGET");
         for (Partition partition : topic.partitions()) {
-            table.row(
+            table.addRow(
                     partition.index(),
                     partition.isOffline() ? "none" : String.valueOf(partition.leader()),
                     ids(partition.replicas()),

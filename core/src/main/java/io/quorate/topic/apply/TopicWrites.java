@@ -28,24 +28,24 @@ final class TopicWrites {
     static Map<TopicStep, KafkaException> write(AdminCalls calls, TopicCreation creation, List<TopicStep> steps) {
         Map<TopicStep, KafkaException> failures = new HashMap<>();
         // Configs first: the others may wait for a quota, and the checks before a config change must be recent.
-        failures.putAll(alter(calls, only(TopicStep.AlterConfigs.class, steps), WriteMode.APPLY));
+        failures.putAll(alter(calls, stepsOfType(TopicStep.AlterConfigs.class, steps), WriteMode.APPLY));
 
-        List<TopicStep.GrowPartitions> growths = only(TopicStep.GrowPartitions.class, steps);
+        List<TopicStep.GrowPartitions> growths = stepsOfType(TopicStep.GrowPartitions.class, steps);
         Map<String, NewPartitions> partitions = new LinkedHashMap<>();
         growths.forEach(step -> partitions.put(step.topic(), NewPartitions.increaseTo(step.to())));
         failures.putAll(
-                AdminCalls.byKey(growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
+                AdminCalls.failuresByStep(growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
 
-        failures.putAll(creation.create(only(TopicStep.Create.class, steps)));
+        failures.putAll(creation.create(stepsOfType(TopicStep.Create.class, steps)));
         return failures;
     }
 
     static Map<TopicStep.AlterConfigs, KafkaException> alter(
             AdminCalls calls, List<TopicStep.AlterConfigs> steps, WriteMode mode) {
         Map<ConfigResource, List<AlterConfigOp>> ops = new LinkedHashMap<>();
-        steps.forEach(step -> ops.put(ConfigCalls.topic(step.topic()), operations(step)));
-        return AdminCalls.byKey(
-                steps, step -> ConfigCalls.topic(step.topic()), calls.configs().alter(ops, mode));
+        steps.forEach(step -> ops.put(ConfigCalls.topicResource(step.topic()), operations(step)));
+        return AdminCalls.failuresByStep(
+                steps, step -> ConfigCalls.topicResource(step.topic()), calls.configs().alter(ops, mode));
     }
 
     /** Whether a topic's own configs are as these operations leave them. */
@@ -76,7 +76,7 @@ final class TopicWrites {
         return operations;
     }
 
-    static <S extends TopicStep> List<S> only(Class<S> kind, List<TopicStep> steps) {
+    static <S extends TopicStep> List<S> stepsOfType(Class<S> kind, List<TopicStep> steps) {
         return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 }

@@ -24,7 +24,7 @@ final class Usability {
     private Usability() {}
 
     /** Returns why the topic is not usable yet; empty if it is. {@code withConfigs} selects the topics whose configs were requested. */
-    static Optional<String> missing(ClusterState state, StepResult result, Predicate<String> withConfigs) {
+    static Optional<String> reasonNotUsable(ClusterState state, StepResult result, Predicate<String> withConfigs) {
         String name = result.step().topic();
         Optional<Topic> topic = state.topic(name);
         if (topic.isEmpty()) {

@@ -46,19 +46,19 @@ record UsageRules(TopicUsage usage, ClusterState state) {
                         : Optional.empty());
     }
 
-    List<String> missing() {
+    List<String> missingTopics() {
         return usage.consumed().stream()
                 .filter(topic -> state.topic(topic).isEmpty() && gap(topic).isEmpty())
                 .toList();
     }
 
     private Optional<Gap> gap(String topic) {
-        return GapSubjects.hidingTopic(state, topic).findFirst();
+        return GapSubjects.gapsHidingTopic(state, topic).findFirst();
     }
 
-    List<String> topics(Map<String, String> nearestNames) {
+    List<String> topicWarnings(Map<String, String> nearestNames) {
         List<String> warnings = new ArrayList<>();
-        for (String topic : missing()) {
+        for (String topic : missingTopics()) {
             String nearest = nearestNames.get(topic);
             warnings.add("Topic " + topic + " is consumed, but does not exist. "
                     + (nearest == null ? "Create it, or correct the name." : "Did you mean " + nearest + "?"));
@@ -99,7 +99,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
     }
 
     /** Warns if the internal topics of a Streams application get, or may get, only one replica although there are several brokers. */
-    Optional<String> streams(String application, int configured, Supplier<OptionalInt> clusterDefault) {
+    Optional<String> streamsWarning(String application, int configured, Supplier<OptionalInt> clusterDefault) {
         int brokers = state.brokers().orElse(List.of()).size();
         if (brokers < 2 || configured > 1) {
             return Optional.empty();
@@ -122,7 +122,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
         Map<String, Topic> declarable = new TreeMap<>(state.topics().orElse(Map.of()));
         declarable.keySet().removeIf(InternalTopics::isHiddenByConvention);
         Map<String, TopicPolicy> policies = new TreeMap<>();
-        missing().stream()
+        missingTopics().stream()
                 .filter(name -> !InternalTopics.isHiddenByConvention(name))
                 .forEach(name -> policies.put(
                         name.replace('.', '_'),

@@ -57,11 +57,11 @@ final class ValidatedPlan {
 
     private void validate() {
         List<TopicStep> steps = planned.steps();
-        TopicWrites.only(TopicStep.GrowPartitions.class, steps)
+        TopicWrites.stepsOfType(TopicStep.GrowPartitions.class, steps)
                 .forEach(step -> report.rejection(step).ifPresent(cause -> rejections.put(step, cause)));
-        TopicWrites.alter(calls, TopicWrites.only(AlterConfigs.class, steps), WriteMode.VALIDATE_ONLY)
+        TopicWrites.alter(calls, TopicWrites.stepsOfType(AlterConfigs.class, steps), WriteMode.VALIDATE_ONLY)
                 .forEach(this::recordFailedValidation);
-        List<Create> creations = TopicWrites.only(Create.class, steps);
+        List<Create> creations = TopicWrites.stepsOfType(Create.class, steps);
         if (!creations.isEmpty()) {
             TopicCreation creation = new TopicCreation(calls, report.state(), WriteMode.VALIDATE_ONLY);
             creation.create(mayHaveMutationQuota() ? validateSamples(creation, creations) : creations)
@@ -72,7 +72,7 @@ final class ValidatedPlan {
     private boolean mayHaveMutationQuota() {
         return calls.withoutRetries()
                 .access()
-                .quotas()
+                .describeQuotas()
                 .map(quotas -> quotas.values().stream().anyMatch(limits -> limits.containsKey(MUTATION_RATE)))
                 .observed("quotas")
                 .orElse(true);
@@ -118,7 +118,7 @@ final class ValidatedPlan {
             report.rejection(step)
                     .ifPresentOrElse(
                             cause -> rejections.put(step, cause),
-                            () -> unconfirmed.put(step, Rejections.unvalidated(AdminErrors.reason(error))));
+                            () -> unconfirmed.put(step, Rejections.unvalidatedNote(AdminErrors.reason(error))));
         }
     }
 
@@ -156,10 +156,10 @@ final class ValidatedPlan {
             } else {
                 driftsToFix.getOrDefault(step.topic(), List.of()).stream()
                         .filter(drift -> fixes(step, drift))
-                        .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(drift, Rejections.reason(reason))));
+                        .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(drift, Rejections.rejectionReason(reason))));
             }
         }
-        return new TopicChanges(planned.clusterId(), PlannedSteps.partOf(planned.steps(), steps), leftOut);
+        return new TopicChanges(planned.clusterId(), PlannedSteps.partOfTopicPlan(planned.steps(), steps), leftOut);
     }
 
     private static boolean fixes(TopicStep step, TopicDrift drift) {

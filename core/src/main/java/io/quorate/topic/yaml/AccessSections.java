@@ -6,7 +6,7 @@ import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.internal.AclHosts;
-import io.quorate.internal.Slips;
+import io.quorate.internal.LikelyMistakes;
 import io.quorate.topic.Ownership;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -52,18 +52,18 @@ final class AccessSections {
             .collect(Collectors.toCollection(TreeSet::new));
 
     /** The default of all users, client ids or addresses. */
-    static final String DEFAULT = Slips.DEFAULT_NAME;
+    static final String DEFAULT = LikelyMistakes.DEFAULT_NAME;
 
     private static final Set<AccessRole> TOPIC_ROLES =
             Set.of(AccessRole.READ_TOPICS, AccessRole.WRITE_TOPICS, AccessRole.MANAGE_TOPICS);
 
     private final DeclarationReader values;
-    private final Claims inventory;
+    private final PolicyFileInventory inventory;
     private final AccessPolicy.Builder policy = AccessPolicy.builder();
     /** The owned names from all documents of the file. */
     private final Set<String> owned = new TreeSet<>();
 
-    AccessSections(DeclarationReader values, Claims inventory) {
+    AccessSections(DeclarationReader values, PolicyFileInventory inventory) {
         this.values = values;
         this.inventory = inventory;
     }
@@ -87,10 +87,10 @@ final class AccessSections {
 
     private void readOwnedNames(Declared value) {
         for (Declared name : list(value, "owns")) {
-            values.text(name, "owns", text -> Slips.name(ResourceType.ANY, text)
+            values.text(name, "owns", text -> LikelyMistakes.mistakeInResourceName(ResourceType.ANY, text)
                             .filter(any -> !text.isEmpty() && !text.contains("=")))
-                    .ifPresent(text -> values.checked(name, text, t -> {
-                        inventory.owns(t, name);
+                    .ifPresent(text -> values.applyOrReport(name, text, t -> {
+                        inventory.addOwnedName(t, name);
                         owned.add(t);
                     }));
         }
@@ -111,20 +111,20 @@ final class AccessSections {
                 read.accept(member.key(), entries);
             }
             if (value.members().isEmpty()) {
-                values.problem(value, section + " must be a list (lines that begin with '-'), or a mapping by user");
+                values.addProblem(value, section + " must be a list (lines that begin with '-'), or a mapping by user");
             }
         }
     }
 
     private void readGrant(Declared at, Map<String, Declared> entries) {
         reportUnknownKeys(entries, GRANT_KEYS, "an entry of access");
-        Optional<String> user = text(entries, "user", Slips::aclUser).map(name -> "User:" + name);
-        Optional<String> principal = text(entries, "principal", Slips::principal);
+        Optional<String> user = text(entries, "user", LikelyMistakes::mistakeInAclUser).map(name -> "User:" + name);
+        Optional<String> principal = text(entries, "principal", LikelyMistakes::mistakeInPrincipal);
         if (user.isPresent() == principal.isPresent()) {
-            values.problem(at, "an entry of access needs either 'user' or 'principal'");
+            values.addProblem(at, "an entry of access needs either 'user' or 'principal'");
             return;
         }
-        values.checked(at, user.or(() -> principal).orElse(""), who -> {
+        values.applyOrReport(at, user.or(() -> principal).orElse(""), who -> {
             AccessGrant.Builder grant = AccessGrant.to(who);
             Set<String> hosts = hosts(entries.get("hosts"));
             hosts.forEach(grant::host);
@@ -135,9 +135,9 @@ final class AccessSections {
             if (raw != null) {
                 for (Declared item : list(raw, "acls")) {
                     acls(item, who, hosts)
-                            .forEach(acl -> values.checked(item, acl, a -> {
+                            .forEach(acl -> values.applyOrReport(item, acl, a -> {
                                 grant.acl(a.pattern(), a.entry());
-                                inventory.says("an ACL of " + who, item, owned -> owned.owns(a.pattern()));
+                                inventory.addDeclaration("an ACL of " + who, item, owned -> owned.owns(a.pattern()));
                             }));
                 }
             }
@@ -146,7 +146,7 @@ final class AccessSections {
     }
 
     private Set<AclBinding> acls(Declared item, String principal, Set<String> hosts) {
-        return new HashSet<>(new AclWords(values).read(item, principal, hosts.isEmpty() ? Set.of("*") : hosts));
+        return new HashSet<>(new AclEntryFormat(values).read(item, principal, hosts.isEmpty() ? Set.of("*") : hosts));
     }
 
     private void addRole(AccessGrant.Builder grant, AccessRole role, @Nullable Declared value, String who) {
@@ -154,17 +154,17 @@ final class AccessSections {
             return;
         }
         if (role.isClusterWide()) {
-            if (values.isTrue(value, role.word())) {
+            if (values.readBoolean(value, role.word())) {
                 grant.role(role, "*");
             }
             return;
         }
         ResourceType type = TOPIC_ROLES.contains(role) ? ResourceType.TOPIC : ResourceType.ANY;
         for (Declared item : list(value, role.word())) {
-            values.text(item, role.word(), name -> Slips.name(type, name))
-                    .ifPresent(name -> values.checked(item, name, n -> {
+            values.text(item, role.word(), name -> LikelyMistakes.mistakeInResourceName(type, name))
+                    .ifPresent(name -> values.applyOrReport(item, name, n -> {
                         grant.role(role, n);
-                        inventory.says(
+                        inventory.addDeclaration(
                                 "'" + role.word() + " " + n + "' of " + who,
                                 item,
                                 owned -> role.acls(who, "*", n).stream().anyMatch(acl -> owned.owns(acl.pattern())));
@@ -177,7 +177,7 @@ final class AccessSections {
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
         new TreeMap<>(ENTITIES)
-                .forEach((word, type) -> text(entries, word, word.equals("user") ? Slips::quotaUser : Slips::clientId)
+                .forEach((word, type) -> text(entries, word, word.equals("user") ? LikelyMistakes::mistakeInQuotaUser : LikelyMistakes::mistakeInClientId)
                         .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
         new TreeMap<>(LIMITS).forEach((word, key) -> {
             Declared value = entries.get(word);
@@ -186,7 +186,7 @@ final class AccessSections {
             }
         });
         if (entity.isEmpty() || LIMITS.keySet().stream().noneMatch(entries::containsKey)) {
-            values.problem(
+            values.addProblem(
                     at,
                     "an entry of quotas needs one of " + new TreeSet<>(ENTITIES.keySet()) + ", and one of "
                             + new TreeSet<>(LIMITS.keySet()));
@@ -197,8 +197,8 @@ final class AccessSections {
             return;
         }
         QuotaBackup quota = new QuotaBackup(entity, limits);
-        values.checked(at, quota, policy::quota);
-        inventory.saysOnce("the " + quota.subject(), at, owned -> entity.values().stream()
+        values.applyOrReport(at, quota, policy::quota);
+        inventory.addUniqueDeclaration("the " + quota.subject(), at, owned -> entity.values().stream()
                 .allMatch(name -> name.filter(owned::owns).isPresent()));
     }
 
@@ -211,7 +211,7 @@ final class AccessSections {
                             ? Sizes.bytes(t.replaceFirst("/s$", "")).orElse(t)
                             : t));
         } catch (NumberFormatException e) {
-            values.problem(
+            values.addProblem(
                     value,
                     word + " must be a number" + (word.endsWith("ByteRate") ? " or a size like 10 MB" : "") + ", not '"
                             + text.orElse("") + "'");
@@ -234,16 +234,16 @@ final class AccessSections {
         String[] wanted = mechanisms.stream()
                 .flatMap(mechanism -> values.text(mechanism, "a mechanism").stream())
                 .toArray(String[]::new);
-        values.text(at, "user", Slips::user).ifPresent(name -> {
-            values.checked(at, name, n -> policy.user(n, wanted));
-            inventory.says("user " + name, at, owned -> owned.owns(name));
+        values.text(at, "user", LikelyMistakes::mistakeInUserName).ifPresent(name -> {
+            values.applyOrReport(at, name, n -> policy.user(n, wanted));
+            inventory.addDeclaration("user " + name, at, owned -> owned.owns(name));
         });
     }
 
     private void reportUnknownKeys(Map<String, Declared> entries, Set<String> known, String what) {
         entries.forEach((key, value) -> {
             if (!known.contains(key) && !key.startsWith("x-")) {
-                values.problem(value, what + " has unknown key '" + key + "'; expected one of " + known);
+                values.addProblem(value, what + " has unknown key '" + key + "'; expected one of " + known);
             }
         });
     }
@@ -256,12 +256,12 @@ final class AccessSections {
         Set<String> hosts = new TreeSet<>();
         if (value != null) {
             if (value.items().filter(List::isEmpty).isPresent()) {
-                values.problem(
+                values.addProblem(
                         value,
                         "'hosts: []' would mean every host; list the addresses, or remove 'hosts' if every host is meant");
             }
             list(value, "hosts")
-                    .forEach(item -> values.text(item, "host", AclHosts::slip).ifPresent(hosts::add));
+                    .forEach(item -> values.text(item, "host", AclHosts::likelyMistake).ifPresent(hosts::add));
         }
         return hosts;
     }
@@ -269,7 +269,7 @@ final class AccessSections {
     /** Returns the items of a list. A single value counts as a list with one item. */
     private List<Declared> list(Declared value, String what) {
         if (value.text().isEmpty() && value.items().isEmpty() && value.members().isEmpty()) {
-            values.problem(value, what + " must be a list");
+            values.addProblem(value, what + " must be a list");
         }
         return value.items().orElse(List.of(value));
     }

@@ -48,7 +48,7 @@ final class AccessWriter {
                 words,
                 "acls",
                 grant.rawAcls().stream()
-                        .map(acl -> AclWords.write(acl, grant.hosts()))
+                        .map(acl -> AclEntryFormat.write(acl, grant.hosts()))
                         .toList());
         return words;
     }

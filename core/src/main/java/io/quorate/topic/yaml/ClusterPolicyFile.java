@@ -66,7 +66,7 @@ public final class ClusterPolicyFile {
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static ClusterPolicy read(List<Path> files) {
-        return SeveralFiles.together(
+        return PolicyFileMerge.merge(
                 files.stream().map(TopicPolicyFile::readAll).toList());
     }
 

@@ -33,7 +33,7 @@ final class DeclarationReader {
         return problems;
     }
 
-    void problem(Declared at, String text) {
+    void addProblem(Declared at, String text) {
         if (problems.size() < MOST_PROBLEMS) {
             problems.add(at.place() + ": " + text);
         } else if (problems.size() == MOST_PROBLEMS) {
@@ -49,21 +49,21 @@ final class DeclarationReader {
         Map<String, Declared> entries = new LinkedHashMap<>();
         Optional<List<Declared.Member>> members = value.members();
         if (members.isEmpty()) {
-            problem(value, what + " must be a mapping of keys to values");
+            addProblem(value, what + " must be a mapping of keys to values");
             return entries;
         }
         for (Declared.Member member : members.get()) {
             Optional<String> key = member.key().text();
             if (key.isEmpty()) {
-                problem(member.key(), "a key of " + what + " must be text");
+                addProblem(member.key(), "a key of " + what + " must be text");
             } else if (!known.isEmpty() && !known.contains(key.get())) {
                 if (!key.get().startsWith("x-")) {
-                    problem(
+                    addProblem(
                             member.key(),
                             what + " has unknown key '" + key.get() + "'; expected one of " + new TreeSet<>(known));
                 }
             } else if (entries.putIfAbsent(key.get(), member.value()) != null) {
-                problem(member.key(), what + " has '" + key.get() + "' twice; keep one");
+                addProblem(member.key(), what + " has '" + key.get() + "' twice; keep one");
             }
         }
         return entries;
@@ -72,7 +72,7 @@ final class DeclarationReader {
     Optional<String> text(Declared value, String what) {
         Optional<String> text = value.text();
         if (text.isEmpty()) {
-            problem(value, what + " must be a single value");
+            addProblem(value, what + " must be a single value");
         }
         return text;
     }
@@ -83,7 +83,7 @@ final class DeclarationReader {
      */
     Optional<String> text(Declared value, String what, Function<String, Optional<String>> findMistake) {
         Optional<String> text = text(value, what);
-        text.ifPresent(found -> findMistake.apply(found).ifPresent(why -> verbatim.doubt(value, what, found, why)));
+        text.ifPresent(found -> findMistake.apply(found).ifPresent(why -> verbatim.addLikelyMistake(value, what, found, why)));
         return text;
     }
 
@@ -96,7 +96,7 @@ final class DeclarationReader {
             return text(value, key);
         }
         if (value.isBlank()) {
-            problem(
+            addProblem(
                     value,
                     key + " has no value, so Kafka would never delete or compact records; write delete or compact, or"
                             + " remove the key. If an empty policy is meant, write '[]' with the quotes");
@@ -112,16 +112,16 @@ final class DeclarationReader {
         try {
             return text.isPresent() ? OptionalInt.of(Integer.parseInt(text.get())) : OptionalInt.empty();
         } catch (NumberFormatException e) {
-            problem(value, what + " must be an integer, not '" + text.orElse("") + "'");
+            addProblem(value, what + " must be an integer, not '" + text.orElse("") + "'");
             return OptionalInt.empty();
         }
     }
 
     /** Reads a boolean. Anything but true or false is recorded as a problem, and counts as false. */
-    boolean isTrue(Declared value, String what) {
+    boolean readBoolean(Declared value, String what) {
         String text = text(value, what).orElse("false").toLowerCase(Locale.ROOT);
         if (!text.equals("true") && !text.equals("false")) {
-            problem(value, what + " must be true or false, not '" + text + "'");
+            addProblem(value, what + " must be true or false, not '" + text + "'");
         }
         return text.equals("true");
     }
@@ -129,21 +129,21 @@ final class DeclarationReader {
     /** Reads a duration such as 7d, 12h, 30m, 15s or 200ms, or one in ISO 8601 such as P7D. */
     Optional<Duration> duration(Declared value, String what) {
         Optional<String> text = text(value, what);
-        if (isAmbiguousTime(value, what)) {
+        if (reportIfAmbiguousTime(value, what)) {
             return Optional.empty();
         }
         try {
-            return text.map(Durations::parse);
+            return text.map(DurationText::parse);
         } catch (DateTimeParseException | ArithmeticException e) {
-            problem(value, what + " must be a duration such as 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
+            addProblem(value, what + " must be a duration such as 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
             return Optional.empty();
         }
     }
 
     /** Records a problem and returns true for a time such as 6M, which could mean months or minutes. */
-    boolean isAmbiguousTime(Declared value, String what) {
-        Optional<String> why = value.text().flatMap(Durations::ambiguity);
-        why.ifPresent(text -> problem(value, what + " " + text));
+    boolean reportIfAmbiguousTime(Declared value, String what) {
+        Optional<String> why = value.text().flatMap(DurationText::ambiguity);
+        why.ifPresent(text -> addProblem(value, what + " " + text));
         return why.isPresent();
     }
 
@@ -151,11 +151,11 @@ final class DeclarationReader {
      * Passes the value to the setter. If that throws an {@link IllegalArgumentException}, records its message as a problem at the node's
      * place.
      */
-    <T> void checked(Declared at, T value, Consumer<T> setter) {
+    <T> void applyOrReport(Declared at, T value, Consumer<T> setter) {
         try {
             setter.accept(value);
         } catch (IllegalArgumentException e) {
-            problem(at, String.valueOf(e.getMessage()));
+            addProblem(at, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -33,7 +33,7 @@ final class OtherTools {
     }
 
     /** The tool that a YAML document is for. None of these is a valid policy document. */
-    static Optional<String> of(Declared document) {
+    static Optional<String> detectTool(Declared document) {
         if (document.textAt("apiVersion").contains("jikkou")) {
             return Optional.of("Jikkou");
         }

@@ -28,14 +28,14 @@ final class PlacedPolicies {
         all.add(new Placed(policy, at));
     }
 
-    void check(DeclarationReader values, Ownership owned) {
+    void reportConflicts(DeclarationReader values, Ownership owned) {
         Map<String, Placed> names = new HashMap<>();
         for (Placed one : all) {
             one.policy().topic().ifPresent(name -> {
                 // Kafka refuses topic names that differ only in '.' and '_'.
                 Placed first = names.putIfAbsent(name.replace('.', '_'), one);
                 if (first != null) {
-                    values.problem(
+                    values.addProblem(
                             one.at(),
                             "topic " + name + " is already declared in "
                                     + first.at().place()
@@ -56,7 +56,7 @@ final class PlacedPolicies {
                 // Skip the message's first line, which only gives the number of problems.
                 String[] lines = String.valueOf(e.getMessage()).split("\n- ", -1);
                 for (int line = Math.min(1, lines.length - 1); line < lines.length; line++) {
-                    values.problem(one.at(), lines[line]);
+                    values.addProblem(one.at(), lines[line]);
                 }
             }
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.Slips;
+import io.quorate.internal.LikelyMistakes;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicRules;
@@ -58,7 +58,7 @@ final class PolicyReader {
     private final TopicPolicies.Builder policies = TopicPolicies.builder();
     private final Map<String, Declared> firstOccurrences = new HashMap<>();
     private final PlacedPolicies placed = new PlacedPolicies();
-    private final Claims inventory = new Claims();
+    private final PolicyFileInventory inventory = new PolicyFileInventory();
     private final AccessSections access;
     private TopicDefaults defaults = TopicDefaults.NONE;
 
@@ -78,14 +78,14 @@ final class PolicyReader {
     }
 
     /** Reads everything that a file declares; {@code values} has the problems that were found on the way to its documents. */
-    static SeveralFiles.Part readAll(String source, String text, List<Declared> documents, DeclarationReader values) {
+    static PolicyFileMerge.ParsedFile readAll(String source, String text, List<Declared> documents, DeclarationReader values) {
         PolicyReader reader = new PolicyReader(values, documents, SECTIONS);
         List<String> likelyMistakes = values.verbatim().problems().stream()
                 .map(slip -> slip + ". If it is meant as written, list it under '" + Verbatim.KEY + "'")
                 .toList();
         // An export of a release without verbatim must still open, so likely mistakes are accepted in such a file.
         if (!likelyMistakes.isEmpty() && values.problems().isEmpty()) {
-            SeveralFiles.Part part = reader.build(source, List.of());
+            PolicyFileMerge.ParsedFile part = reader.build(source, List.of());
             if (PolicyWriter.isEarlierExport(text, part.policy())) {
                 return part;
             }
@@ -94,7 +94,7 @@ final class PolicyReader {
     }
 
     /** The values of a document that would be refused unless it lists them under {@code verbatim}. */
-    static List<String> doubtful(Map<String, Object> document) {
+    static List<String> likelyMistakes(Map<String, Object> document) {
         List<Declared> documents = List.of(new SettingValue(document, List.of(), path -> ""));
         return new PolicyReader(new DeclarationReader(), documents, SECTIONS)
                 .values
@@ -102,11 +102,11 @@ final class PolicyReader {
                 .values();
     }
 
-    private SeveralFiles.Part build(String source, List<String> likelyMistakes) {
+    private PolicyFileMerge.ParsedFile build(String source, List<String> likelyMistakes) {
         List<String> problems = values.problems();
         problems.addAll(likelyMistakes);
         if (problems.isEmpty()) {
-            placed.check(values, access.owned());
+            placed.reportConflicts(values, access.owned());
         }
         if (!problems.isEmpty()) {
             throw new TopicPolicyFileException(
@@ -114,7 +114,7 @@ final class PolicyReader {
         }
         try {
             placed.addTo(policies);
-            return new SeveralFiles.Part(source, policies.owned(access.owned()).build(), access.build(), inventory);
+            return new PolicyFileMerge.ParsedFile(source, policies.owned(access.owned()).build(), access.build(), inventory);
         } catch (IllegalArgumentException e) {
             throw new TopicPolicyFileException(source, List.of(source + ": " + e.getMessage()), e);
         }
@@ -132,7 +132,7 @@ final class PolicyReader {
             switch (key) {
                 case "clusterId" -> {
                     if (value.isBlank()) {
-                        values.problem(value, "clusterId has no value; write the cluster's id, or remove the key");
+                        values.addProblem(value, "clusterId has no value; write the cluster's id, or remove the key");
                     } else if (acceptOnlyOnce(key, value)) {
                         values.text(value, key).ifPresent(policies::clusterId);
                     }
@@ -146,7 +146,7 @@ final class PolicyReader {
                 case Verbatim.KEY ->
                     value.items().orElse(List.of(value)).forEach(item -> values.text(item, key)
                             .filter(text -> !item.isBlank())
-                            .ifPresent(values.verbatim()::insistOn));
+                            .ifPresent(values.verbatim()::acceptAsWritten));
                 case "defaults" -> {
                     // already read above
                 }
@@ -169,7 +169,7 @@ final class PolicyReader {
     private boolean acceptOnlyOnce(String key, Declared value) {
         Declared first = firstOccurrences.putIfAbsent(key, value);
         if (first != null) {
-            values.problem(value, "'" + key + "' is already declared in " + first.place() + "; keep one");
+            values.addProblem(value, "'" + key + "' is already declared in " + first.place() + "; keep one");
         }
         return first == null;
     }
@@ -180,7 +180,7 @@ final class PolicyReader {
             if (name.get().equals("highly-available")) {
                 setRules(TopicRules.highlyAvailable());
             } else {
-                values.problem(value, "rules must be a mapping, or highly-available, not '" + name.get() + "'");
+                values.addProblem(value, "rules must be a mapping, or highly-available, not '" + name.get() + "'");
             }
             return;
         }
@@ -189,23 +189,23 @@ final class PolicyReader {
             switch (key) {
                 case "minReplicationFactor" ->
                     values.number(rule, key)
-                            .ifPresent(number -> values.checked(rule, number, rules::minReplicationFactor));
+                            .ifPresent(number -> values.applyOrReport(rule, number, rules::minReplicationFactor));
                 case "minInSyncReplicas" ->
                     values.number(rule, key)
-                            .ifPresent(number -> values.checked(rule, number, rules::minInSyncReplicas));
+                            .ifPresent(number -> values.applyOrReport(rule, number, rules::minInSyncReplicas));
                 case "uncleanLeaderElection" -> {
-                    if (!values.isTrue(rule, key)) {
+                    if (!values.readBoolean(rule, key)) {
                         rules.noUncleanLeaderElection();
                     }
                 }
                 case "racksSpanned" -> ifTrue(rule, key, rules::racksSpanned);
                 case "namePattern" ->
-                    values.text(rule, key, Slips::regex)
-                            .ifPresent(text -> values.checked(rule, text, rules::namePattern));
+                    values.text(rule, key, LikelyMistakes::mistakeInTopicRegex)
+                            .ifPresent(text -> values.applyOrReport(rule, text, rules::namePattern));
                 default -> readRange(rule, key, rules::partitionsBetween);
             }
         });
-        values.checked(value, rules, built -> setRules(built.build()));
+        values.applyOrReport(value, rules, built -> setRules(built.build()));
     }
 
     private void setRules(TopicRules rules) {
@@ -220,7 +220,7 @@ final class PolicyReader {
         } else if (value.members().isPresent()) {
             values.mapping(value, "topics", Set.of()).forEach((id, topic) -> readTopic(topic, Optional.of(id)));
         } else {
-            values.problem(value, "topics must be a list (lines that begin with '-'), or a mapping by name");
+            values.addProblem(value, "topics must be a list (lines that begin with '-'), or a mapping by name");
         }
     }
 
@@ -233,19 +233,19 @@ final class PolicyReader {
         Declared pattern = entries.get("matching");
         boolean isNamed = name != null || (pattern == null && mappingKey.isPresent());
         if (isNamed == (pattern != null)) {
-            values.problem(value, "a topic needs either 'name' or 'matching'");
+            values.addProblem(value, "a topic needs either 'name' or 'matching'");
             return;
         }
         List<TopicPolicy.Builder> opened = new ArrayList<>();
         if (pattern != null) {
-            values.text(pattern, "matching", Slips::regex)
-                    .ifPresent(text -> values.checked(pattern, text, t -> opened.add(TopicPolicy.matching(t))));
+            values.text(pattern, "matching", LikelyMistakes::mistakeInTopicRegex)
+                    .ifPresent(text -> values.applyOrReport(pattern, text, t -> opened.add(TopicPolicy.matching(t))));
         } else {
             Declared at = name == null ? value : name;
             (name == null ? mappingKey : values.text(name, "name"))
-                    .ifPresent(text -> values.checked(at, text, t -> {
+                    .ifPresent(text -> values.applyOrReport(at, text, t -> {
                         opened.add(TopicPolicy.named(t));
-                        inventory.saysOnce("topic " + t, at, owned -> owned.owns(t));
+                        inventory.addUniqueDeclaration("topic " + t, at, owned -> owned.owns(t));
                     }));
         }
         for (TopicPolicy.Builder policy : opened) {
@@ -253,7 +253,7 @@ final class PolicyReader {
             if (pattern == null) {
                 defaults.missingIn(entries).forEach((key, word) -> readTopicKey(policy, key, word));
             }
-            values.checked(value, policy, built -> placed.add(built.build(), value));
+            values.applyOrReport(value, policy, built -> placed.add(built.build(), value));
         }
     }
 
@@ -263,7 +263,7 @@ final class PolicyReader {
             case "replicationFactor" -> readReplicationFactor(policy, value);
             case "coPartitionedWith" -> readCoPartitionedWith(policy, value);
             case "minInSyncReplicas" ->
-                values.number(value, key).ifPresent(number -> values.checked(value, number, policy::minInSyncReplicas));
+                values.number(value, key).ifPresent(number -> values.applyOrReport(value, number, policy::minInSyncReplicas));
             case "retention" -> readRetention(policy, value);
             case "retentionBytes" -> readConfig(policy, "retention.bytes", value);
             case "compression" -> readConfig(policy, "compression.type", value);
@@ -275,7 +275,7 @@ final class PolicyReader {
             case "pinDefaults" -> ifTrue(value, key, policy::pinDefaults);
             case "id" ->
                 values.text(value, key)
-                        .ifPresent(text -> values.checked(value, text, t -> policy.id(Uuid.fromString(t))));
+                        .ifPresent(text -> values.applyOrReport(value, text, t -> policy.id(Uuid.fromString(t))));
             case "owner" -> values.text(value, key).ifPresent(policy::owner);
             default -> {
                 // name and matching were read when the builder was created
@@ -292,7 +292,7 @@ final class PolicyReader {
             policy.defaultReplicationFactor();
         } else {
             values.number(value, "replicationFactor")
-                    .ifPresent(number -> values.checked(value, number, policy::replicationFactor));
+                    .ifPresent(number -> values.applyOrReport(value, number, policy::replicationFactor));
         }
     }
 
@@ -300,7 +300,7 @@ final class PolicyReader {
         for (Declared item : value.items().orElse(List.of(value))) {
             values.text(item, "coPartitionedWith").stream()
                     .flatMap(names -> Stream.of(names.split(",", -1)))
-                    .forEach(name -> values.checked(item, name.trim(), policy::coPartitionedWith));
+                    .forEach(name -> values.applyOrReport(item, name.trim(), policy::coPartitionedWith));
         }
     }
 
@@ -308,20 +308,20 @@ final class PolicyReader {
         if (values.text(value, "retention").filter("forever"::equals).isPresent()) {
             policy.retainForever();
         } else {
-            values.duration(value, "retention").ifPresent(time -> values.checked(value, time, policy::retention));
+            values.duration(value, "retention").ifPresent(time -> values.applyOrReport(value, time, policy::retention));
         }
     }
 
     private void readConfig(TopicPolicy.Builder policy, String key, Declared value) {
-        if (key.endsWith(".ms") && values.isAmbiguousTime(value, key)) {
+        if (key.endsWith(".ms") && values.reportIfAmbiguousTime(value, key)) {
             return;
         }
         values.config(value, key)
-                .ifPresent(text -> values.checked(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
+                .ifPresent(text -> values.applyOrReport(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
     }
 
     private void ifTrue(Declared value, String key, Runnable setter) {
-        if (values.isTrue(value, key)) {
+        if (values.readBoolean(value, key)) {
             setter.run();
         }
     }
@@ -341,9 +341,9 @@ final class PolicyReader {
                 int minimum = Integer.parseInt(ends[0].trim());
                 String last = ends[ends.length - 1].trim();
                 int maximum = last.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(last);
-                values.checked(value, minimum, least -> range.set(least, maximum));
+                values.applyOrReport(value, minimum, least -> range.set(least, maximum));
             } catch (NumberFormatException e) {
-                values.problem(
+                values.addProblem(
                         value, key + " must be a number like 12 or a range like 12..24 or 12.., not '" + text + "'");
             }
         });

@@ -30,11 +30,11 @@ final class PolicyWriter {
     }
 
     private static String text(Map<String, Object> root) {
-        List<String> doubtful = PolicyReader.doubtful(root);
+        List<String> doubtful = PolicyReader.likelyMistakes(root);
         if (!doubtful.isEmpty()) {
             root.put(Verbatim.KEY, doubtful);
         }
-        return YamlText.of(root);
+        return YamlPolicyText.of(root);
     }
 
     /**
@@ -43,7 +43,7 @@ final class PolicyWriter {
      * identifies them.
      */
     static boolean isEarlierExport(String text, ClusterPolicy policy) {
-        return comparable(text).equals(comparable(YamlText.of(root(policy))));
+        return comparable(text).equals(comparable(YamlPolicyText.of(root(policy))));
     }
 
     /** Returns the lines of a text, sorted from {@code quotas:} on, because earlier releases wrote the keys of a quota in any order. */
@@ -82,7 +82,7 @@ final class PolicyWriter {
         }
         List<Map<String, Object>> topics =
                 policies.policies().stream().map(PolicyWriter::topic).toList();
-        Map<String, Object> defaults = CommonWords.takeOut(
+        Map<String, Object> defaults = SharedTopicValues.extractDefaults(
                 topics.stream().filter(topic -> topic.containsKey("name")).toList());
         if (!defaults.isEmpty()) {
             root.put("defaults", defaults);
@@ -153,7 +153,7 @@ final class PolicyWriter {
             words.put("retention", "forever");
             configs.keySet().removeAll(List.of("retention.ms", "retention.bytes"));
         } else if (configs.getOrDefault("retention.ms", "").matches("[1-9]\\d{0,17}")) {
-            words.put("retention", Durations.format(Long.parseLong(configs.getOrDefault("retention.ms", ""))));
+            words.put("retention", DurationText.format(Long.parseLong(configs.getOrDefault("retention.ms", ""))));
             configs.remove("retention.ms");
         }
         moveConfigToShorthand(configs, "cleanup.policy", words, "cleanupPolicy");

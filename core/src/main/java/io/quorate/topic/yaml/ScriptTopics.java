@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Translates the literal {@code kafka-topics --create} commands of scripts into the topics of a policy document, for {@link Imports}.
+ * Translates the literal {@code kafka-topics --create} commands of scripts into the topics of a policy document, for {@link PolicyDocuments}.
  * Nothing is executed. Any other command that may create or change a topic is recorded as a problem, so that no topic is silently lost.
  *
  * <p>{@link ShellText} splits a script into commands, {@link ShellConditions} passes them to this class in the order in which they would
@@ -58,16 +58,16 @@ final class ScriptTopics {
     }
 
     /** Reads a script that begins in a line of the file. */
-    void script(String text, int line) {
-        script(new Word(text, mentions.before(line)));
+    void readScript(String text, int line) {
+        readScript(new Word(text, mentions.before(line)));
     }
 
     /** Reads a command that is split into words already, as that of a container. */
-    void arguments(List<Word> words) {
+    void readArguments(List<Word> words) {
         readCommand(new Command(words, List.of(), ShellText.Link.NONE, false), words);
     }
 
-    private void script(Word script) {
+    private void readScript(Word script) {
         if (!Mentions.areIn(script.text())) {
             return;
         }
@@ -88,7 +88,7 @@ final class ScriptTopics {
      */
     private boolean readCommands(Word script) {
         ShellConditions outer = conditions;
-        conditions = new ShellConditions(outer.doubt(), this::readCommand);
+        conditions = new ShellConditions(outer.whyMayNotRun(), this::readCommand);
         boolean isClosed = ShellText.split(script, conditions::next);
         conditions.end();
         conditions = outer;
@@ -134,7 +134,7 @@ final class ScriptTopics {
                 && !texts.contains("--create")
                 && !topics.isEmpty()) {
             // This line has no mention by which to find it, so the problem is reported at the last topic.
-            values.problem(
+            values.addProblem(
                     topics.get(topics.size() - 1),
                     "a later line begins with " + texts.get(0) + "; end the line before it with a backslash");
             return;
@@ -151,13 +151,13 @@ final class ScriptTopics {
                     ? !NO_PROGRAM.matcher(text).lookingAt()
                     : runsNext || (runsLast && index == words.size() - 1);
             if (isRun && text.chars().anyMatch(Character::isWhitespace)) {
-                script(words.get(index));
+                readScript(words.get(index));
             } else {
                 rest.add(words.get(index));
             }
             runsNext = RUNS_NEXT.matcher(text).matches() || (runsNext && text.startsWith("-"));
         }
-        documents.forEach(hasShell ? this::script : this::reportIndirectTopicChange);
+        documents.forEach(hasShell ? this::readScript : this::reportIndirectTopicChange);
         if (!rest.isEmpty()) {
             reportIndirectTopicChange(new Word(
                     rest.stream().map(Word::text).collect(Collectors.joining(" ")),
@@ -229,8 +229,8 @@ final class ScriptTopics {
         if (wordsBeforeTool.stream()
                 .anyMatch(word -> word.equals("xargs") || word.equals("parallel") || PRINTS.contains(word))) {
             reportNeedsShell(at, "its arguments or its text pass through another command");
-        } else if (conditions.doubt().isPresent()) {
-            reportNeedsShell(at, conditions.doubt().get());
+        } else if (conditions.whyMayNotRun().isPresent()) {
+            reportNeedsShell(at, conditions.whyMayNotRun().get());
         } else if (unknownProgram.isPresent()) {
             addProblem(
                     at,
@@ -249,6 +249,6 @@ final class ScriptTopics {
     }
 
     private void addProblem(Word at, String text) {
-        values.problem(Translated.text(mentions.place(at.mentions()), ""), text);
+        values.addProblem(Translated.text(mentions.place(at.mentions()), ""), text);
     }
 }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * whether the current command is certain to run. Nothing is executed.
  *
  * <p>A command may be skipped if it depends on a <em>test</em>, as in {@code if [ "$ENV" = prod ]}, or follows an {@code exit} that may be
- * taken. {@link #doubt} then gives the reason, and a {@code --create} is refused. A <em>probe</em>, which checks whether a broker is up or
+ * taken. {@link #whyMayNotRun} then gives the reason, and a {@code --create} is refused. A <em>probe</em>, which checks whether a broker is up or
  * a topic exists, does not count as such a condition, because it makes no difference to which topics the script declares.
  */
 final class ShellConditions {
@@ -101,7 +101,7 @@ final class ShellConditions {
 
     /** Takes the next command of the text. */
     void next(Command command) {
-        if (!functions.keeps(command)) {
+        if (!functions.storeIfInDefinition(command)) {
             followCommand(command);
         }
     }
@@ -118,7 +118,7 @@ final class ShellConditions {
     }
 
     /** Why the current command may not run. */
-    Optional<String> doubt() {
+    Optional<String> whyMayNotRun() {
         if (isTooDeep) {
             return Optional.of("blocks are nested more than " + MAX_NESTING + " deep");
         }
@@ -263,7 +263,7 @@ final class ShellConditions {
 
     /** Follows a function, and returns what its status depends on. */
     private Guard followCall(ShellFunctions.Body body) {
-        List<Object> key = List.of(body, currentGuard(), doubt().isPresent(), openBlocks.element().isHelp);
+        List<Object> key = List.of(body, currentGuard(), whyMayNotRun().isPresent(), openBlocks.element().isHelp);
         Guard known = calls.putIfAbsent(key, Guard.NONE);
         if (known != null || (isTooDeep && !openBlocks.element().opener.isEmpty())) {
             return known == null ? Guard.NONE : known;

@@ -24,7 +24,7 @@ final class ShellFunctions {
     private int depth;
 
     /** If the command begins or continues a function definition, stores it in that function's body and returns true. */
-    boolean keeps(Command command) {
+    boolean storeIfInDefinition(Command command) {
         List<Word> words = command.words();
         Body body = open;
         if (body == null) {

@@ -21,7 +21,7 @@ final class Sizes {
             return Optional.empty();
         }
         long unit =
-                Optional.ofNullable(matcher.group(2)).flatMap(ByteUnits::bytes).orElse(1L);
+                Optional.ofNullable(matcher.group(2)).flatMap(ByteUnits::bytesPerUnit).orElse(1L);
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit));
             return Optional.of(String.valueOf(bytes.longValueExact()));

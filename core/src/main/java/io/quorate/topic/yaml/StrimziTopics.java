@@ -44,7 +44,7 @@ final class StrimziTopics {
                 .map(found -> values.mapping(found, "the spec of a KafkaTopic", SPEC))
                 .orElse(Map.of()));
         if (name.isEmpty()) {
-            values.problem(resource, "a KafkaTopic needs metadata.name or spec.topicName");
+            values.addProblem(resource, "a KafkaTopic needs metadata.name or spec.topicName");
             return;
         }
         spec.values().removeIf(value -> present(Optional.of(value)).isEmpty());
@@ -67,7 +67,7 @@ final class StrimziTopics {
                 .map(Declared.Member::key)
                 .forEach(key -> key.text()
                         .filter(SPEC::contains)
-                        .ifPresent(word -> values.problem(
+                        .ifPresent(word -> values.addProblem(
                                 key, "'" + word + "' has no effect outside the spec; indent it under 'spec'")));
     }
 
@@ -75,7 +75,7 @@ final class StrimziTopics {
         resource.at("metadata", "annotations", annotation)
                 .filter(found -> found.text().filter(value::equalsIgnoreCase).isPresent())
                 .ifPresent(
-                        found -> values.problem(
+                        found -> values.addProblem(
                                 found,
                                 "Strimzi does not apply a KafkaTopic with " + annotation + ": " + value
                                         + "; remove the annotation to declare the topic, or remove the resource from this file"));
@@ -86,7 +86,7 @@ final class StrimziTopics {
         if (cluster.isEmpty()) {
             cluster = own;
         } else if (!own.isEmpty() && !own.equals(cluster)) {
-            values.problem(
+            values.addProblem(
                     resource,
                     "this KafkaTopic is for cluster " + own + ", an earlier one for " + cluster
                             + "; keep one file for each cluster");

@@ -106,7 +106,7 @@ public final class TopicPolicyFile {
         return readAll(file).topics();
     }
 
-    static SeveralFiles.Part readAll(Path file) {
+    static PolicyFileMerge.ParsedFile readAll(Path file) {
         try {
             if (Files.size(file) > MAX_FILE_SIZE) {
                 throw new TopicPolicyFileException(
@@ -116,7 +116,7 @@ public final class TopicPolicyFile {
             }
             return parseAll(TextFile.read(file), file.toString());
         } catch (IOException e) {
-            throw new TopicPolicyFileException(file.toString(), List.of(file + ": " + TextFile.why(e)), e);
+            throw new TopicPolicyFileException(file.toString(), List.of(file + ": " + TextFile.describeReadFailure(e)), e);
         }
     }
 
@@ -133,10 +133,10 @@ public final class TopicPolicyFile {
         return parseAll(text, name).topics();
     }
 
-    static SeveralFiles.Part parseAll(String text, String name) {
+    static PolicyFileMerge.ParsedFile parseAll(String text, String name) {
         OptionalJar.SNAKEYAML_ENGINE.require("Cannot read " + name);
         DeclarationReader values = new DeclarationReader();
-        return PolicyReader.readAll(name, text, Imports.documents(text, name, MAX_FILE_SIZE, values), values);
+        return PolicyReader.readAll(name, text, PolicyDocuments.documents(text, name, MAX_FILE_SIZE, values), values);
     }
 
     /**

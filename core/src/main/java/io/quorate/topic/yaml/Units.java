@@ -14,7 +14,7 @@ final class Units {
         }
         if (config.endsWith(".ms") && !text.matches("\\s*-?\\d+\\s*")) {
             try {
-                return String.valueOf(Durations.parse(text).toMillis());
+                return String.valueOf(DurationText.parse(text).toMillis());
             } catch (DateTimeParseException | ArithmeticException e) {
                 return text;
             }

@@ -15,33 +15,33 @@ final class Verbatim {
 
     private static final int MOST_PROBLEMS = 1_000;
 
-    private record Doubt(Declared at, String what, String value, String why) {
+    private record LikelyMistake(Declared at, String what, String value, String why) {
         String message() {
             return at.place() + ": " + what + " '" + value + "' " + why;
         }
     }
 
-    private final List<Doubt> likelyMistakes = new ArrayList<>();
+    private final List<LikelyMistake> likelyMistakes = new ArrayList<>();
     private final Set<String> acceptedValues = new HashSet<>();
 
-    void doubt(Declared at, String what, String value, String why) {
-        likelyMistakes.add(new Doubt(at, what, value, why));
+    void addLikelyMistake(Declared at, String what, String value, String why) {
+        likelyMistakes.add(new LikelyMistake(at, what, value, why));
     }
 
-    void insistOn(String value) {
+    void acceptAsWritten(String value) {
         acceptedValues.add(value);
     }
 
     /** Returns the values that are likely mistakes, sorted, whether or not the file lists them. */
     List<String> values() {
-        return likelyMistakes.stream().map(Doubt::value).distinct().sorted().toList();
+        return likelyMistakes.stream().map(LikelyMistake::value).distinct().sorted().toList();
     }
 
     /** Returns a message for each likely mistake that the file does not list under {@code verbatim}. */
     List<String> problems() {
         return likelyMistakes.stream()
                 .filter(doubt -> !acceptedValues.contains(doubt.value()))
-                .map(Doubt::message)
+                .map(LikelyMistake::message)
                 .distinct()
                 .limit(MOST_PROBLEMS)
                 .toList();

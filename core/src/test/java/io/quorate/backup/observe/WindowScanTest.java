@@ -48,7 +48,7 @@ class WindowScanTest {
         assertThat(scan.poll(any -> Map.of(A, 4L, B, 0L))).isTrue();
         fetch(A, 4, 90);
         assertThat(read).isEqualTo(Map.of("wide", List.of(4L), "inner", List.of(), "far", List.of(90L)));
-        assertThat(scan.isReading()).isFalse();
+        assertThat(scan.dropFinishedAndHasMore()).isFalse();
     }
 
     @Test
@@ -58,11 +58,11 @@ class WindowScanTest {
         assertThat(scan.poll(any -> Map.of())).isFalse();
         fetch(B, 7);
         assertThat(read).containsOnlyKeys("other");
-        assertThat(scan.isReading()).isFalse();
+        assertThat(scan.dropFinishedAndHasMore()).isFalse();
     }
 
     private void fetch(TopicPartition log, long... offsets) {
-        assertThat(scan.isReading()).isTrue();
+        assertThat(scan.dropFinishedAndHasMore()).isTrue();
         for (long offset : offsets) {
             consumer.addRecord(new ConsumerRecord<>(log.topic(), 0, offset, new byte[0], new byte[0]));
         }

@@ -328,7 +328,7 @@ class OffsetRulesTest {
         GroupBackup billing =
                 Objects.requireNonNull(source.backup().groups().orElse(Map.of()).get("billing"));
         ClusterBackup partial = target.backup().toBuilder()
-                .groups(Observed.of(Map.of(), List.of(UnknownGroups.gap(List.of("jobs")))))
+                .groups(Observed.of(Map.of(), List.of(UnknownGroups.gapFor(List.of("jobs")))))
                 .build();
         assertThat(target.backup().isComplete()).isTrue();
         assertThat(partial.isComplete()).isFalse();

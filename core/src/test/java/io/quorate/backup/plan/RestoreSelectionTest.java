@@ -46,13 +46,13 @@ class RestoreSelectionTest {
 
     @Test
     void selectsTheOffsetsWhoseTopicOrGroupIsNamed() {
-        assertThat(selection.of(backup, RestoreSection.OFFSETS).groups().orElse(Map.of()))
+        assertThat(selection.selectFrom(backup, RestoreSection.OFFSETS).groups().orElse(Map.of()))
                 .isEqualTo(Map.of("named", ofBoth, "reader", group(Map.of(ORDERS, offset))));
     }
 
     @Test
     void leavesOutBrokersAndOtherTopicsWithTheirGaps() {
-        ClusterBackup selected = selection.of(backup, RestoreSection.CONFIGS);
+        ClusterBackup selected = selection.selectFrom(backup, RestoreSection.CONFIGS);
 
         assertThat(selected.topics()).isEqualTo(Observed.present(Map.of("orders", topic)));
         assertThat(selected.configs(ConfigScope.BROKER).value()).contains(Map.of());
@@ -62,7 +62,7 @@ class RestoreSelectionTest {
     @Test
     void refusesANameThatIsNotInTheBackup() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new RestoreSelection(Set.of("ordres"), Set.of()).of(backup, RestoreSection.TOPICS))
+                .isThrownBy(() -> new RestoreSelection(Set.of("ordres"), Set.of()).selectFrom(backup, RestoreSection.TOPICS))
                 .withMessageContaining("topic ordres: not in the partial backup");
     }
 }

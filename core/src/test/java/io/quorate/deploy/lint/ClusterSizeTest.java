@@ -67,7 +67,7 @@ class ClusterSizeTest {
 
         assertThat(one.verdicts()).containsExactly("WARNING K12", "ERROR K11");
         assertThat(one.fixedBy(LintRule.K11))
-                .containsExactly("Set KAFKA_MIN_INSYNC_REPLICAS=1" + Remedies.STORED_MIN_ISR);
+                .containsExactly("Set KAFKA_MIN_INSYNC_REPLICAS=1" + LintRemedies.STORED_MIN_ISR);
     }
 
     @Test

@@ -71,7 +71,7 @@ class OtherImagesTest {
     void noVolumeIsToBeMountedInATemporaryDirectory() {
         assertThat(compose("apache/kafka:4.1.0", "    environment: [KAFKA_NODE_ID=1]\n")
                         .fixedBy(LintRule.K28))
-                .containsExactly(Remedies.afterMove("mount a named volume at /var/lib/kafka/data"));
+                .containsExactly(LintRemedies.afterMove("mount a named volume at /var/lib/kafka/data"));
     }
 
     @Test

@@ -71,7 +71,7 @@ class PodCasesTest {
         EditedFile beside = EditedFile.found("claim-beside-the-data.yaml");
 
         assertThat(beside.fixedBy(LintRule.K17))
-                .containsExactly(Remedies.afterDrain(
+                .containsExactly(LintRemedies.afterDrain(
                         "set KAFKA_CFG_LOG_DIRS=/tmp/kafka/records, or mount the volume at /bitnami/kafka"));
         assertThat(beside.saidBy(LintRule.K09))
                 .as("a pod of a set knows its own name")

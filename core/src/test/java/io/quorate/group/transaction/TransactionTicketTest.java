@@ -14,7 +14,7 @@ class TransactionTicketTest {
     @Test
     void theDecisionToAbortDespiteAnUnknownCoordinatorMayFollowTheTicket() {
         String ticket = TransactionPlan.of(despiteUnknown(4).ends())
-                .orDespiteUnknown(despiteUnknown(4))
+                .withOriginAndApprovalOf(despiteUnknown(4))
                 .toJson();
 
         despiteUnknown(4).requireSameAs(ticket);

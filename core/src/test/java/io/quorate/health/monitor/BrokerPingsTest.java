@@ -22,12 +22,12 @@ class BrokerPingsTest {
         for (int racks : List.of(1, 2, 3, 4)) {
             Set<Integer> ofAllMonitors = new HashSet<>();
             for (long seed = 0; seed < 50; seed++) {
-                Set<Integer> chosen = BrokerPings.someLeaders(state(racks, LEADERS), seed);
+                Set<Integer> chosen = BrokerPings.chooseLeadersToPing(state(racks, LEADERS), seed);
                 List<Integer> fewer = LEADERS.stream()
                         .filter(id -> id > 4 || chosen.contains(id))
                         .toList();
 
-                assertThat(chosen).hasSize(3).isEqualTo(BrokerPings.someLeaders(state(racks, fewer), seed));
+                assertThat(chosen).hasSize(3).isEqualTo(BrokerPings.chooseLeadersToPing(state(racks, fewer), seed));
                 assertThat(chosen.stream().map(id -> id % racks).distinct()).hasSize(Math.min(3, racks));
                 ofAllMonitors.addAll(chosen);
             }
@@ -37,7 +37,7 @@ class BrokerPingsTest {
 
     @Test
     void aFollowerIsNotPinged() {
-        assertThat(BrokerPings.someLeaders(state(3, List.of(1)), 0)).containsExactly(1);
+        assertThat(BrokerPings.chooseLeadersToPing(state(3, List.of(1)), 0)).containsExactly(1);
     }
 
     /** Broker 9 follows every partition. */

@@ -72,11 +72,11 @@ class CertificateWatchTest {
             return Optional.of(() -> first ? Observed.present(Map.of(1, certificate)) : failed);
         })) {
             for (int poll = 0; poll < 30; poll++) {
-                assertThat(watch.addTo(HEALTH, STATE, Instant.EPOCH).findings()).isEqualTo(HEALTH.findings());
+                assertThat(watch.refreshAndAddFindings(HEALTH, STATE, Instant.EPOCH).findings()).isEqualTo(HEALTH.findings());
             }
             assertThat(reads).hasValue(1);
             Live.until(
-                    () -> watch.addTo(HEALTH, STATE, end).findingIds(),
+                    () -> watch.refreshAndAddFindings(HEALTH, STATE, end).findingIds(),
                     ids -> ids.containsAll(List.of("certificates-expiring", "certificates-unread")));
         }
     }
@@ -86,7 +86,7 @@ class CertificateWatchTest {
         CompletableFuture<Observed<Map<Integer, X509Certificate>>> hanging = new CompletableFuture<>();
         try (CertificateWatch watch = new CertificateWatch(state -> Optional.of(hanging::join))) {
             for (int poll = 0; poll < 100; poll++) {
-                assertThat(watch.addTo(HEALTH, STATE, Instant.EPOCH).findings()).isEqualTo(HEALTH.findings());
+                assertThat(watch.refreshAndAddFindings(HEALTH, STATE, Instant.EPOCH).findings()).isEqualTo(HEALTH.findings());
             }
         } finally {
             hanging.cancel(false);

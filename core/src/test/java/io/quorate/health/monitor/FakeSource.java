@@ -69,17 +69,17 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public boolean responds() {
+    public boolean bootstrapServerResponds() {
         return !silent;
     }
 
     @Override
-    public boolean rejectsSettings() {
+    public boolean failedBecauseOfSettings() {
         return rejects;
     }
 
     @Override
-    public void ping() {
+    public void pingCluster() {
         calls.add("ping");
         answer();
     }
@@ -125,7 +125,7 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public Set<Integer> unresponsive(ClusterState state, Set<Integer> asked, Duration limit) {
+    public Set<Integer> findUnresponsiveBrokers(ClusterState state, Set<Integer> asked, Duration limit) {
         return asked.stream().filter(dead::contains).collect(Collectors.toSet());
     }
 
@@ -140,13 +140,13 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public Map<String, Set<AclOperation>> authorizedOperations(Set<String> names, Duration limit) {
+    public Map<String, Set<AclOperation>> readAuthorizedOperations(Set<String> names, Duration limit) {
         calls.add("authorized operations");
         return authorized;
     }
 
     @Override
-    public Supplier<Observed<Map<String, ConsumerGroup>>> groups() {
+    public Supplier<Observed<Map<String, ConsumerGroup>>> prepareGroupRead() {
         calls.add("groups");
         return () -> {
             beforeGroups.run();
@@ -155,23 +155,23 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public Observed<List<OpenTransaction>> transactions(ClusterState state) {
+    public Observed<List<OpenTransaction>> readTransactions(ClusterState state) {
         return transactions.get();
     }
 
     @Override
-    public Observed<List<TieredPartition>> tieredStorage(ClusterState state) {
+    public Observed<List<TieredPartition>> readTieredStorage(ClusterState state) {
         return tiered;
     }
 
     @Override
-    public Optional<ProbeReport> probe() {
+    public Optional<ProbeReport> runProbe() {
         beforeProbe.run();
         return probe;
     }
 
     @Override
-    public void renew() {
+    public void discardClients() {
         calls.add("renew");
         silentUntilRenewed = false;
     }

@@ -39,9 +39,9 @@ class GroupDifferTest {
         look(GroupStatus.STOPPED);
         Gap gap = new Gap("groups", Gap.Kind.UNREACHABLE, "TimeoutException");
 
-        assertThat(differ.differences(Observed.unavailable(gap), NOW)).isEmpty();
+        assertThat(differ.updateAndListChanges(Observed.unavailable(gap), NOW)).isEmpty();
         assertThat(look(GroupStatus.STOPPED)).isEmpty();
-        assertThat(differ.differences(Observed.present(Map.of()), NOW)).isEmpty();
+        assertThat(differ.updateAndListChanges(Observed.present(Map.of()), NOW)).isEmpty();
         assertThat(look(GroupStatus.STOPPED)).hasSize(1);
     }
 
@@ -54,7 +54,7 @@ class GroupDifferTest {
                 OptionalLong.empty(),
                 Optional.empty(),
                 OptionalInt.empty());
-        return differ.differences(Observed.present(Map.of("billing", health)), NOW);
+        return differ.updateAndListChanges(Observed.present(Map.of("billing", health)), NOW);
     }
 
     private static HealthEvent changed(GroupStatus before, GroupStatus after) {

@@ -281,14 +281,14 @@ class HealthMonitorTest {
     }
 
     private void look() {
-        monitor.look();
+        monitor.pollOnce();
         time.advance(Duration.ofMillis(1));
     }
 
     private void look(int times) {
         for (int i = 0; i < times; i++) {
             time.advance(INTERVAL);
-            monitor.look();
+            monitor.pollOnce();
         }
     }
 }

@@ -46,7 +46,7 @@ class OwnTopicsTest {
         HealthMonitor whole = monitor();
         assertThat(whole.topicReadiness()).isEmpty();
 
-        whole.look();
+        whole.pollOnce();
 
         assertThat(whole.topicReadiness()).isEmpty();
         assertThat(source.calls).doesNotContain("authorized operations");
@@ -153,7 +153,7 @@ class OwnTopicsTest {
     private ClusterHealth withoutBrokers8And9(List<Integer> replicas, List<Integer> isr) {
         source.topics =
                 List.of(topic("orders", partition(0, replicas, isr), partition(1, List.of(2, 3, 8), List.of(2, 3))));
-        monitor.look();
+        monitor.pollOnce();
         return monitor.latest().orElseThrow().health();
     }
 
@@ -182,16 +182,16 @@ class OwnTopicsTest {
     void pausesAreShortUntilTheTopicsAreThereButNotForever() {
         OwnTopics found = new OwnTopics(Set.of("orders"), source, INTERVAL);
         OwnTopics missing = new OwnTopics(Set.of("typo"), source, INTERVAL);
-        monitor.look();
+        monitor.pollOnce();
         HealthSnapshot snapshot = monitor.latest().orElseThrow();
 
-        found.check(snapshot);
-        assertThat(found.nextPause(INTERVAL)).isEqualTo(INTERVAL);
+        found.updateReadiness(snapshot);
+        assertThat(found.takeNextPause(INTERVAL)).isEqualTo(INTERVAL);
         for (int poll = 0; poll < OwnTopics.EARLY_POLLS; poll++) {
-            missing.check(snapshot);
-            assertThat(missing.nextPause(INTERVAL)).isEqualTo(Duration.ofSeconds(1));
+            missing.updateReadiness(snapshot);
+            assertThat(missing.takeNextPause(INTERVAL)).isEqualTo(Duration.ofSeconds(1));
         }
-        assertThat(missing.nextPause(INTERVAL)).isEqualTo(INTERVAL);
+        assertThat(missing.takeNextPause(INTERVAL)).isEqualTo(INTERVAL);
     }
 
     private HealthMonitor monitor() {
@@ -209,7 +209,7 @@ class OwnTopicsTest {
 
     private void poll(TopicReadiness.Status status, String reason) {
         time.advance(INTERVAL);
-        monitor.look();
+        monitor.pollOnce();
         expect(status, reason);
     }
 

@@ -127,7 +127,7 @@ class PartitionSurveyTest {
     }
 
     private HealthSnapshot looks(int count) {
-        HealthSnapshot snapshot = cycle.look().snapshot();
+        HealthSnapshot snapshot = cycle.poll().snapshot();
         time.advance(INTERVAL);
         return count == 1 ? snapshot : looks(count - 1);
     }

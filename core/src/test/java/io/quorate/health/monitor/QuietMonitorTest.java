@@ -103,7 +103,7 @@ class QuietMonitorTest {
         source.groups = Observed.unavailable(new Gap("groups", Gap.Kind.DENIED, "Missing ACL"));
         poll(100);
         assertThat(source.calls).filteredOn("groups"::equals).hasSizeLessThan(10);
-        assertThat(cycle.look().snapshot().groups().gaps()).isEqualTo(source.groups.gaps());
+        assertThat(cycle.poll().snapshot().groups().gaps()).isEqualTo(source.groups.gaps());
 
         source.groups = Observed.present(Map.of());
         poll(100);
@@ -126,7 +126,7 @@ class QuietMonitorTest {
 
     @CanIgnoreReturnValue
     private ClusterHealth poll(int count) {
-        MonitorCycle.Look look = cycle.look();
+        MonitorCycle.PollResult look = cycle.poll();
         events.addAll(look.events());
         time.advance(INTERVAL);
         return count == 1 ? look.snapshot().health() : poll(count - 1);

@@ -63,7 +63,7 @@ class SlowGroupsTest {
         var settings = new MonitorSettings(
                 INTERVAL, Duration.ofMillis(500), hour, hour, HealthPolicy.defaults(), true, 1, time);
         try (HealthMonitor whole = new HealthMonitor(source, settings, new Listeners(), health -> true)) {
-            whole.look();
+            whole.pollOnce();
 
             assertThat(whole.latest().orElseThrow().groups().isComplete()).isTrue();
         }
@@ -110,7 +110,7 @@ class SlowGroupsTest {
 
     /** Returns the time of the quick read that precedes it. */
     private Optional<Instant> startSlowRead() {
-        monitor.look();
+        monitor.pollOnce();
         source.beforeGroups = () -> {
             try {
                 reads.acquire();
@@ -125,7 +125,7 @@ class SlowGroupsTest {
 
     private HealthSnapshot poll() {
         time.advance(INTERVAL);
-        monitor.look();
+        monitor.pollOnce();
         return monitor.latest().orElseThrow();
     }
 

@@ -127,13 +127,13 @@ class StateDifferTest {
                 .id(SECOND)
                 .partition(partition(0, ALL, List.of(2)))
                 .build());
-        differ.differences(first);
+        differ.updateAndListChanges(first);
 
-        assertThat(differ.differences(second))
+        assertThat(differ.updateAndListChanges(second))
                 .containsExactly(new HealthEvent.TopicRecreated(NOW, "orders", FIRST, SECOND));
-        assertThat(differ.differences(second)).isEmpty();
-        assertThat(differ.differences(first)).as("a broker that is behind").isEmpty();
-        assertThat(differ.differences(second)).isEmpty();
+        assertThat(differ.updateAndListChanges(second)).isEmpty();
+        assertThat(differ.updateAndListChanges(first)).as("a broker that is behind").isEmpty();
+        assertThat(differ.updateAndListChanges(second)).isEmpty();
     }
 
     @Test
@@ -144,7 +144,7 @@ class StateDifferTest {
                 .topics(Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "TimeoutException")))
                 .build();
 
-        assertThat(differ.differences(blind)).isEmpty();
+        assertThat(differ.updateAndListChanges(blind)).isEmpty();
         assertThat(look(1, List.of(1, 2))).hasSize(1);
     }
 
@@ -152,13 +152,13 @@ class StateDifferTest {
     void aTopicThatIsGoneIsForgottenUnlessTheListIsNotComplete() {
         look(1, ALL);
         Gap gap = new Gap("topic orders", Gap.Kind.UNREACHABLE, "TimeoutException");
-        differ.differences(ClusterState.builder("c", NOW)
+        differ.updateAndListChanges(ClusterState.builder("c", NOW)
                 .topics(Observed.of(Map.of(), List.of(gap)))
                 .build());
         look(2, ALL);
         assertThat(look(2, ALL)).hasSize(1);
 
-        differ.differences(state());
+        differ.updateAndListChanges(state());
         look(3, ALL);
         assertThat(look(3, ALL)).isEmpty();
     }
@@ -168,8 +168,8 @@ class StateDifferTest {
         look(1, ALL);
         Topic grown = Clusters.topic("orders", partition(0, ALL, ALL), partition(1, ALL, List.of(1)));
 
-        assertThat(differ.differences(state(grown))).isEmpty();
-        assertThat(differ.differences(state(grown))).isEmpty();
+        assertThat(differ.updateAndListChanges(state(grown))).isEmpty();
+        assertThat(differ.updateAndListChanges(state(grown))).isEmpty();
     }
 
     @Test
@@ -184,7 +184,7 @@ class StateDifferTest {
         assertThat(brokers(1, 3)).isEmpty();
         assertThat(brokers(1, 2, 3)).isEmpty();
         assertThat(brokers(1, 2, 3)).containsExactly(new HealthEvent.BrokerReturned(NOW, 2));
-        assertThat(differ.differences(ClusterState.builder("c", NOW).build())).isEmpty();
+        assertThat(differ.updateAndListChanges(ClusterState.builder("c", NOW).build())).isEmpty();
     }
 
     @Test
@@ -215,7 +215,7 @@ class StateDifferTest {
     }
 
     private List<HealthEvent> look(int leader, List<Integer> isr) {
-        return differ.differences(state(Clusters.topic(
+        return differ.updateAndListChanges(state(Clusters.topic(
                 "orders",
                 Partition.builder(0).replicas(ALL).isr(isr).leader(leader).build())));
     }
@@ -232,7 +232,7 @@ class StateDifferTest {
                         null,
                         Arrays.stream(online).noneMatch(id -> id == nodeId)))
                 .toList();
-        return differ.differences(ClusterState.builder("c", NOW)
+        return differ.updateAndListChanges(ClusterState.builder("c", NOW)
                 .brokers(Observed.present(brokers))
                 .build());
     }
@@ -249,7 +249,7 @@ class StateDifferTest {
         var voters = Clusters.quorum(3);
         var quorum = new MetadataQuorum(
                 new MetadataQuorum.Leadership(leader, epoch, 100), voters.voters(), List.of(), Map.of());
-        return differ.differences(ClusterState.builder(clusterId, NOW)
+        return differ.updateAndListChanges(ClusterState.builder(clusterId, NOW)
                 .quorum(Observed.present(quorum))
                 .build());
     }

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 class ProbeTopicTest {
     @Test
     void eachBrokerIsThePreferredLeaderOfOnePartition() {
-        assertThat(ProbeTopic.missing(List.of(1, 2, 3, 4), Optional.empty(), 3))
+        assertThat(ProbeTopic.missingAssignments(List.of(1, 2, 3, 4), Optional.empty(), 3))
                 .containsExactly(List.of(1, 2, 3), List.of(2, 3, 4), List.of(3, 4, 1), List.of(4, 1, 2));
     }
 
     @Test
     void aSingleBrokerHasASingleReplica() {
-        assertThat(ProbeTopic.missing(List.of(7), Optional.empty(), 1)).containsExactly(List.of(7));
+        assertThat(ProbeTopic.missingAssignments(List.of(7), Optional.empty(), 1)).containsExactly(List.of(7));
     }
 
     @Test
@@ -28,7 +28,7 @@ class ProbeTopicTest {
                 partition(0, List.of(1, 2), List.of(1, 2)),
                 partition(1, List.of(2, 1), List.of(2, 1)));
 
-        assertThat(ProbeTopic.missing(List.of(1, 2, 5), Optional.of(seen), 2)).containsExactly(List.of(5, 1));
-        assertThat(ProbeTopic.missing(List.of(1, 2), Optional.of(seen), 2)).isEmpty();
+        assertThat(ProbeTopic.missingAssignments(List.of(1, 2, 5), Optional.of(seen), 2)).containsExactly(List.of(5, 1));
+        assertThat(ProbeTopic.missingAssignments(List.of(1, 2), Optional.of(seen), 2)).isEmpty();
     }
 }

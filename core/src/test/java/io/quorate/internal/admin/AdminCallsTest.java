@@ -103,7 +103,7 @@ class AdminCallsTest {
     @Test
     void aDenialIsNotRepeatedAndNamesTheAclWithoutQuotingTheRequest() {
         var call = failing(new ClusterAuthorizationException("Request Request(password=secret) needs ALTER"))
-                .needsOnCluster(AclOperation.ALTER);
+                .needsClusterAcl(AclOperation.ALTER);
 
         assertThatThrownBy(calls.read(List.of("b"), call)::all)
                 .isInstanceOf(ClusterAuthorizationException.class)
@@ -122,7 +122,7 @@ class AdminCallsTest {
     @Test
     void aWriteThatTimesOutIsNotRepeatedAndHoldsBackLaterBatches() {
         assertThat(calls.write(
-                        List.of("a", "b", "c"), failing(new TimeoutException()).maxKeys(1)))
+                        List.of("a", "b", "c"), failing(new TimeoutException()).maxKeysPerBatch(1)))
                 .containsOnlyKeys("b", "c");
         assertThat(sent).containsExactly(List.of("a"), List.of("b"));
     }
@@ -171,7 +171,7 @@ class AdminCallsTest {
         List<Integer> timeouts = new ArrayList<>();
         Reply<String> never = new AdminCalls(calls.admin(), Duration.ofHours(1))
                 .within(Duration.ofMillis(300))
-                .read(Call.single("DescribeTopics", timeoutMs -> {
+                .read(Call.withoutKeys("DescribeTopics", timeoutMs -> {
                     timeouts.add(timeoutMs);
                     return new KafkaFutureImpl<>();
                 }));
@@ -207,7 +207,7 @@ class AdminCallsTest {
 
     @Test
     void anInterruptIsKept() {
-        Reply<String> never = calls.read(Call.single("Metadata", timeoutMs -> new KafkaFutureImpl<>()));
+        Reply<String> never = calls.read(Call.withoutKeys("Metadata", timeoutMs -> new KafkaFutureImpl<>()));
         Thread.currentThread().interrupt();
 
         assertThatThrownBy(never::get)
@@ -220,7 +220,7 @@ class AdminCallsTest {
     void aClosedClientIsRecognized() {
         calls.admin().close(Duration.ZERO);
 
-        assertThat(calls.topics().names().observed("topics").gaps())
+        assertThat(calls.topics().listNames().observed("topics").gaps())
                 .singleElement()
                 .matches(AdminErrors::isClientClosed);
     }

@@ -20,9 +20,9 @@ class AdminClientsTest {
         assertThat(AdminClients.withTimeouts(Map.of(TRIGGER, 300_000), Duration.ofSeconds(10)))
                 .containsEntry("request.timeout.ms", 5_000)
                 .containsEntry(TRIGGER, 9_500L);
-        assertThat(AdminClients.leavingFrozenBrokers(Map.of("request.timeout.ms", "1000")))
+        assertThat(AdminClients.withRebootstrapTrigger(Map.of("request.timeout.ms", "1000")))
                 .containsEntry(TRIGGER, 1_900L);
-        assertThat(AdminClients.leavingFrozenBrokers(Map.of())).isEmpty();
+        assertThat(AdminClients.withRebootstrapTrigger(Map.of())).isEmpty();
     }
 
     @Test
@@ -31,7 +31,7 @@ class AdminClientsTest {
                 ServerSocket other = frozen()) {
             String servers = "127.0.0.1:" + one.getLocalPort() + ",127.0.0.1:" + other.getLocalPort();
             Admin admin =
-                    ClientSettings.of(Map.of("bootstrap.servers", servers)).admin("test", Duration.ofMillis(400));
+                    ClientSettings.of(Map.of("bootstrap.servers", servers)).createAdmin("test", Duration.ofMillis(400));
             try {
                 admin.describeCluster(new DescribeClusterOptions().timeoutMs(30_000));
                 try (Socket first = one.accept();

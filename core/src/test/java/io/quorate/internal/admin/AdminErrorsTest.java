@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AdminErrorsTest {
     @Test
     void aDiagnosedLoginFailureIsNoTimeout() {
-        assertThat(AdminErrors.definite(new Diagnoser.Fault(
+        assertThat(AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(
                         new DiagnosedGap("No login.", "Correct it."), true, SaslAuthenticationException::new)))
                 .isInstanceOf(SaslAuthenticationException.class)
                 .hasMessageContaining("Correct it.");
-        assertThat(AdminErrors.definite(
+        assertThat(AdminErrors.errorForDefiniteFault(
                         new Diagnoser.Fault(new DiagnosedGap("No TLS.", "Correct it."), true, TimeoutException::new)))
                 .isInstanceOf(TimeoutException.class)
                 .matches(AdminErrors::isDefinite);
@@ -39,9 +39,9 @@ class AdminErrorsTest {
     @Test
     void aGroupChangeBlamesReplicasOnlyIfItMayHaveReachedItsCoordinator() {
         DiagnosedGap diagnosis = new DiagnosedGap("It does not work.", "Correct it.");
-        var failures = AdminErrors.ofGroupWrite(Map.of(
+        var failures = AdminErrors.explainGroupWriteTimeouts(Map.of(
                 "unsent",
-                AdminErrors.definite(new Diagnoser.Fault(diagnosis, true, TimeoutException::new)),
+                AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(diagnosis, true, TimeoutException::new)),
                 "sent",
                 new TimeoutException(diagnosis.addTo("Timed out."))));
 
@@ -71,7 +71,7 @@ class AdminErrorsTest {
 
     @Test
     void aChangeToAGroupThatTimedOutMayStillApplyAndARefusedOneMayNot() {
-        var failures = AdminErrors.ofGroupWrite(
+        var failures = AdminErrors.explainGroupWriteTimeouts(
                 Map.of("late", new TimeoutException("late"), "bad", new InvalidRequestException("bad")));
 
         assertThat(failures.get("late"))

@@ -35,7 +35,7 @@ class ClientSettingsTest {
 
     private static String servers(String stated, int failures) {
         return String.valueOf(ClientSettings.of(Map.of("bootstrap.servers", stated))
-                .afterFailures(failures)
+                .withBootstrapAfterFailures(failures)
                 .forAdmin(Duration.ofSeconds(1))
                 .get("bootstrap.servers"));
     }

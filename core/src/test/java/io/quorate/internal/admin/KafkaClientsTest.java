@@ -39,9 +39,9 @@ class KafkaClientsTest {
     private static List<Throwable> failures(Map<String, Object> settings) {
         return List.of(
                 catchThrowable(() -> Quorate.connect(settings)),
-                catchThrowable(() -> KafkaClients.admin("test", settings)),
-                catchThrowable(() -> KafkaClients.producer("test", settings, new StringSerializer())),
-                catchThrowable(() -> KafkaClients.consumer("test", settings, new StringDeserializer())));
+                catchThrowable(() -> KafkaClients.createAdmin("test", settings)),
+                catchThrowable(() -> KafkaClients.createProducer("test", settings, new StringSerializer())),
+                catchThrowable(() -> KafkaClients.createConsumer("test", settings, new StringDeserializer())));
     }
 
     private static String trace(Throwable failure) {
@@ -94,7 +94,7 @@ class KafkaClientsTest {
     void aStackTraceInAMessageIsReducedToItsCauses() {
         String message = trace(new IllegalStateException("no token", new RuntimeException(new Exception("code 401"))));
 
-        assertThat(catchThrowable(() -> KafkaClients.explained(Map.of(), () -> {
+        assertThat(catchThrowable(() -> KafkaClients.runAndExplainFailure(Map.of(), () -> {
                     throw new IllegalStateException(message);
                 })))
                 .hasMessage(
@@ -171,7 +171,7 @@ class KafkaClientsTest {
         ClientSettings settings = ClientSettings.of(Map.of("request.timeout.ms", "30000"));
         Duration brief = Duration.ofSeconds(2);
 
-        assertThat(List.of(settings.forPolling(brief), settings.forProducerWithin(brief, brief)))
+        assertThat(List.of(settings.forPolling(brief), settings.forSingleRecordProducer(brief, brief)))
                 .allSatisfy(own -> assertThat(own).containsEntry("request.timeout.ms", 30_000));
     }
 

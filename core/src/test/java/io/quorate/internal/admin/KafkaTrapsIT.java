@@ -180,7 +180,7 @@ class KafkaTrapsIT {
         long before = requests(cluster, "Metadata");
 
         var offsets = calls().leaders(List.of())
-                .offsets(OffsetQuery.END, List.of(new TopicPartition("short0", 7), new TopicPartition("typo", 0)))
+                .listOffsets(OffsetQuery.END, List.of(new TopicPartition("short0", 7), new TopicPartition("typo", 0)))
                 .observed(TopicPartition::toString);
 
         assertThat(offsets.gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.VANISHED, Gap.Kind.VANISHED);
@@ -242,7 +242,7 @@ class KafkaTrapsIT {
 
             var offsets = new AdminCalls(admin, Duration.ofSeconds(6))
                     .leaders(observed)
-                    .offsets(OffsetQuery.END, LeaderCalls.partitions(observed))
+                    .listOffsets(OffsetQuery.END, LeaderCalls.allPartitionsOf(observed))
                     .observed(TopicPartition::toString);
 
             assertThat(offsets.orElse(Map.of())).containsOnlyKeys(new TopicPartition("orders", 0));
@@ -289,7 +289,7 @@ class KafkaTrapsIT {
                                 .timeout(Duration.ofMinutes(1))
                                 .until(
                                         "the deletion",
-                                        () -> calls().topics().names().get(),
+                                        () -> calls().topics().listNames().get(),
                                         names -> !names.contains(name));
                     }
                     return true;
@@ -375,7 +375,7 @@ class KafkaTrapsIT {
                 .get();
         assertThat(Poller.every(Duration.ofMillis(50), Time.system())
                         .timeout(Duration.ofMinutes(1))
-                        .until("the quota", () -> calls().access().quotas().get(), quotas -> quotas.containsKey(entity))
+                        .until("the quota", () -> calls().access().describeQuotas().get(), quotas -> quotas.containsKey(entity))
                         .isMet())
                 .isTrue();
         return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers(), "client.id", clientId));

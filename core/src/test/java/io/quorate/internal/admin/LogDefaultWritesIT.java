@@ -56,7 +56,7 @@ class LogDefaultWritesIT {
 
     private static Map<ConfigResource, KafkaException> write(Admin admin, String key) {
         return new LogDefaultWrites(new AdminCalls(admin, Duration.ofSeconds(30)))
-                .apply(Map.of(Configs.cluster(), set(key, "2000000")));
+                .applyAndPinIfNeeded(Map.of(Configs.cluster(), set(key, "2000000")));
     }
 
     private static List<AlterConfigOp> set(String key, String value) {

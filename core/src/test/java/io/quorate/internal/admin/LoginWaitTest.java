@@ -17,7 +17,7 @@ class LoginWaitTest {
         LoginWait logins = new LoginWait(ManualTime.startingAt(Instant.EPOCH));
         logins.allowWhile(() -> true, heard::add);
 
-        Object result = logins.repeat(
+        Object result = logins.repeatWhileLoginFails(
                 () -> heard.size() < 2 ? new SaslAuthenticationException("expired") : "done", same -> same);
 
         assertThat(result).isEqualTo("done");

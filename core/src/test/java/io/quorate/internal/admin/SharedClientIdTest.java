@@ -62,11 +62,11 @@ class SharedClientIdTest {
     }
 
     private List<AutoCloseable> ours() {
-        var admin = KafkaClients.admin("test", settings);
-        var producer = KafkaClients.producer("test", settings, new StringSerializer());
-        var transactional = KafkaClients.transactionalProducer("test", settings, new StringSerializer(), "tx");
-        var consumer = KafkaClients.consumer("test", settings, new StringDeserializer());
-        var another = KafkaClients.consumer("test", settings, new StringDeserializer());
+        var admin = KafkaClients.createAdmin("test", settings);
+        var producer = KafkaClients.createProducer("test", settings, new StringSerializer());
+        var transactional = KafkaClients.createTransactionalProducer("test", settings, new StringSerializer(), "tx");
+        var consumer = KafkaClients.createConsumer("test", settings, new StringDeserializer());
+        var another = KafkaClients.createConsumer("test", settings, new StringDeserializer());
         assertThat(Stream.of(admin.metrics(), producer.metrics(), transactional.metrics(), consumer.metrics())
                         .flatMap(metrics -> metrics.keySet().stream())
                         .<Object>map(name -> name.tags().get("client-id")))
@@ -130,9 +130,9 @@ class SharedClientIdTest {
         settings.put("security.protocol", "SSL");
         settings.put("ssl.protocol", "unknown");
 
-        assertThatThrownBy(() -> KafkaClients.producer("test", settings, new StringSerializer()))
+        assertThatThrownBy(() -> KafkaClients.createProducer("test", settings, new StringSerializer()))
                 .isInstanceOf(KafkaException.class);
-        assertThatThrownBy(() -> KafkaClients.consumer("test", settings, new StringDeserializer()))
+        assertThatThrownBy(() -> KafkaClients.createConsumer("test", settings, new StringDeserializer()))
                 .isInstanceOf(KafkaException.class);
 
         assertThat(beans()).isEqualTo(before);
@@ -144,7 +144,7 @@ class SharedClientIdTest {
         List<AutoCloseable> application = theirs();
         Map<ObjectName, Object> before = beans();
         Set<Thread> earlier = Thread.getAllStackTraces().keySet();
-        Admin admin = KafkaClients.admin("test", settings);
+        Admin admin = KafkaClients.createAdmin("test", settings);
         assertThat(admin.listTopics().names().isDone()).isFalse();
         // The call has replaced the first client, which could not connect. So only now do all threads exist.
         List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
@@ -174,9 +174,9 @@ class SharedClientIdTest {
         var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
 
-        guard.close(() -> {
-            guard.close(producer::close);
-            new AppInfoGuard("").close(() -> {});
+        guard.closeGuarded(() -> {
+            guard.closeGuarded(producer::close);
+            new AppInfoGuard("").closeGuarded(() -> {});
             consumer.close();
         });
 

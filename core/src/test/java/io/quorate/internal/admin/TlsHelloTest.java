@@ -38,6 +38,6 @@ class TlsHelloTest {
     private static boolean responds(ServerSocket server, Duration timeout) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", "127.0.0.1:" + server.getLocalPort(), "security.protocol", "SSL");
-        return new PollingAdmin("test", () -> settings, timeout).responds();
+        return new PollingAdmin("test", () -> settings, timeout).anyBootstrapServerResponds();
     }
 }

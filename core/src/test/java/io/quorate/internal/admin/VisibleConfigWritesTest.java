@@ -85,8 +85,8 @@ class VisibleConfigWritesTest {
                 "DescribeConfigs",
                 (batch, timeoutMs) -> broker -> KafkaFuture.completedFuture(broker.name())
                         .thenApply(name -> answers.apply(name, time.now().toEpochMilli())));
-        return VisibleConfigWrites.await(
-                Map.of(ConfigCalls.broker(1), change, ConfigCalls.broker(2), change),
+        return VisibleConfigWrites.awaitConfirmation(
+                Map.of(ConfigCalls.brokerResource(1), change, ConfigCalls.brokerResource(2), change),
                 brokers -> calls.read(brokers, read),
                 time);
     }

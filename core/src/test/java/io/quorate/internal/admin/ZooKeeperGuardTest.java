@@ -62,7 +62,7 @@ class ZooKeeperGuardTest {
         usesZooKeeper = false;
         outage.end = Duration.ZERO;
         assertThat(write()).isEmpty();
-        assertThat(probe.allowsRequest()).isTrue();
+        assertThat(probe.allowRequestOrStartProbe()).isTrue();
     }
 
     static List<KafkaException> conflicts() {
@@ -113,7 +113,7 @@ class ZooKeeperGuardTest {
     }
 
     private Map<String, KafkaException> write() {
-        var call = Call.single("CreateTopics", this::respond)
+        var call = Call.withoutKeys("CreateTopics", this::respond)
                 .writesZooKeeper(key -> true, (client, keys) -> KafkaFuture.completedFuture(""));
         Throwable error =
                 catchThrowable(guard.send(call, List.of("orders"), ofMinutes(1)).get(0)::get);

@@ -70,8 +70,8 @@ class ZooKeeperProbeTest {
         outage.idle = ofSeconds(2);
         outage.end = ofSeconds(5);
         outage.stopped = broker -> outage.isPast(ofSeconds(10)) && !outage.isPast(ofSeconds(13));
-        probe.suspect("CreateTopics", counterpart);
-        assertThat(probe.allowsRequest()).isFalse();
+        probe.holdBackRequests("CreateTopics", counterpart);
+        assertThat(probe.allowRequestOrStartProbe()).isFalse();
         outage.sleep(ofSeconds(5));
         assertThat(outage.probes).hasSize(1);
         assertThat(recovery()).isLessThan(ofSeconds(1));
@@ -80,8 +80,8 @@ class ZooKeeperProbeTest {
 
     @Test
     void aClientWithoutCallsSendsNoFurtherProbe() {
-        probe.suspect("CreateTopics", counterpart);
-        assertThat(probe.allowsRequest()).isFalse();
+        probe.holdBackRequests("CreateTopics", counterpart);
+        assertThat(probe.allowRequestOrStartProbe()).isFalse();
         assertThat(outage.probes).hasSize(1);
         assertThat(probe.explain(new TimeoutException()).orElseThrow())
                 .hasMessageContainingAll("ZooKeeper is probably down", "a later probe");
@@ -96,21 +96,21 @@ class ZooKeeperProbeTest {
     @Test
     void aPreferredReadThatFailsProvesNothing() {
         ZooKeeperProbe.Request read = client -> KafkaFuture.allOf();
-        probe.prefer(read);
+        probe.preferAsProbe(read);
         outage.meanwhile =
                 () -> outage.probes.get(0).response().completeExceptionally(new UnknownTopicOrPartitionException());
-        probe.suspect("CreateTopics", counterpart);
-        assertThat(probe.allowsRequest()).isFalse();
-        assertThat(probe.allowsRequest()).isFalse();
+        probe.holdBackRequests("CreateTopics", counterpart);
+        assertThat(probe.allowRequestOrStartProbe()).isFalse();
+        assertThat(probe.allowRequestOrStartProbe()).isFalse();
         assertThat(outage.probes).extracting(Probe::request).containsExactly(read, counterpart);
     }
 
     /** How long a client that calls all the time is held back. */
     private Duration recovery() {
         Duration start = outage.elapsed();
-        outage.meanwhile = probe::allowsRequest;
-        probe.suspect("CreateTopics", counterpart);
-        while (!probe.allowsRequest()) {
+        outage.meanwhile = probe::allowRequestOrStartProbe;
+        probe.holdBackRequests("CreateTopics", counterpart);
+        while (!probe.allowRequestOrStartProbe()) {
             assertThat(outage.probes).hasSizeLessThan(8);
         }
         return outage.elapsed().minus(start);

@@ -56,21 +56,21 @@ class DeletionRulesTest {
     void aPlanHoldsWhileGroupsOnlyAdvance() {
         RecordDeletionPlan plan = plan("a", IDS, affected(GroupType.CLASSIC, 20, 80));
 
-        assertThat(DeletionRules.since(plan, plan("a", IDS, affected(GroupType.CLASSIC, 30, 70))))
+        assertThat(DeletionRules.reasonsOutdated(plan, plan("a", IDS, affected(GroupType.CLASSIC, 30, 70))))
                 .isEmpty();
-        assertThat(DeletionRules.since(plan, plan("a", IDS, affected(GroupType.CLASSIC, 19, 81))))
+        assertThat(DeletionRules.reasonsOutdated(plan, plan("a", IDS, affected(GroupType.CLASSIC, 19, 81))))
                 .singleElement()
                 .asString()
                 .contains("would lose 41");
-        assertThat(DeletionRules.since(plan, plan("a", IDS, Observed.unavailable(Clusters.gap("groups")))))
+        assertThat(DeletionRules.reasonsOutdated(plan, plan("a", IDS, Observed.unavailable(Clusters.gap("groups")))))
                 .singleElement()
                 .asString()
                 .contains("could not check the groups");
-        assertThat(DeletionRules.since(plan, plan("b", IDS, plan.groups())))
+        assertThat(DeletionRules.reasonsOutdated(plan, plan("b", IDS, plan.groups())))
                 .singleElement()
                 .asString()
                 .contains("this is cluster b");
-        assertThat(DeletionRules.since(plan, plan("a", Map.of("orders", new Uuid(2, 2)), plan.groups())))
+        assertThat(DeletionRules.reasonsOutdated(plan, plan("a", Map.of("orders", new Uuid(2, 2)), plan.groups())))
                 .singleElement()
                 .asString()
                 .contains("recreated");

@@ -189,7 +189,7 @@ class DuringReassignmentIT {
                 .contains("replication factor of topic orders");
         assertThat(new AdminCalls(root, Live.CALL)
                         .replicas()
-                        .ongoing(List.of(orders))
+                        .observeReassignments(List.of(orders))
                         .orElse(List.of()))
                 .map(ongoing -> ongoing.partition().topic())
                 .containsExactly("orders");

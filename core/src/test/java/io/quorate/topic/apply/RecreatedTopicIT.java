@@ -54,7 +54,7 @@ class RecreatedTopicIT {
                     .isFalse();
 
             createAndBeginToDelete(admin, "journal");
-            assertThat(new CompactedTopic(new AdminCalls(admin, LONG), "journal", Time.system()).ensure())
+            assertThat(new CompactedTopic(new AdminCalls(admin, LONG), "journal", Time.system()).ensureExists())
                     .isEqualTo("compact");
             assertPartitions(admin, "journal", 1);
 

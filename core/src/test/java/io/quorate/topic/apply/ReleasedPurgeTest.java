@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class ReleasedPurgeTest {
         String ticket = ReleasedFile.of("bb4c173/ticket-purge.json").text();
 
         RecordDeletionPlan plan =
-                StoredJson.restore(ticket, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, false));
+                StoredPlanJson.readApplicablePlan(ticket, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, false));
 
         plan.requireSameAs(ticket);
         ReleasedFile.assertWhole(ticket, plan.toJson());

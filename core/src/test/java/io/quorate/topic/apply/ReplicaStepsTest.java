@@ -32,7 +32,7 @@ class ReplicaStepsTest {
         run.result = new TopicReassignment.Result(true, "copied", Map.of());
         assertThat(outcomes(steps, "c")).containsExactly(StepResult.Outcome.DONE);
         assertThat(started).containsExactly(Map.of("a", 3, "b", 3), Map.of("c", 3));
-        assertThat(steps.running()).contains(run);
+        assertThat(steps.latestReassignment()).contains(run);
     }
 
     @Test

@@ -36,7 +36,7 @@ class BlankValuesTest {
                         each("quotas: [{<<: {user: a, producerByteRate: 1 MB}, @: }]", AccessSections.QUOTA_KEYS),
                         each("quotas: [{connectionCreationRate: 5, @: }]", List.of("ip")),
                         each("{verbatim: , quotas: [{producerByteRate: 1 MB, @: }]}", List.of("user", "clientId")),
-                        each("access: {a: {acls: [{allow: DESCRIBE, @: }]}}", AclWords.KEYS),
+                        each("access: {a: {acls: [{allow: DESCRIBE, @: }]}}", AclEntryFormat.KEYS),
                         each("access: {a: {acls: [{topic: a, @: }]}}", List.of("allow", "deny")),
                         each("access: {a: {acls: [{allow: READ, topic: a, @: }]}}", List.of("host")),
                         each("@:\n  -\n", List.of("owns", "users", "topics", "access", "quotas")))

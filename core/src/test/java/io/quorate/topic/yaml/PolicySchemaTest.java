@@ -53,7 +53,7 @@ class PolicySchemaTest {
         assertThat(words(SCHEMA)).isEqualTo(sections);
         assertThat(words(parts.get("access"))).isEqualTo(AccessSections.GRANT_KEYS);
         assertThat(words(parts.get("quota"))).isEqualTo(AccessSections.QUOTA_KEYS);
-        assertThat(words(parts.get("acl"))).isEqualTo(AclWords.KEYS);
+        assertThat(words(parts.get("acl"))).isEqualTo(AclEntryFormat.KEYS);
         assertThat(words(parts.get("rules"))).isEqualTo(PolicyReader.RULE_KEYS);
         assertThat(words(parts.get("topic"))).isEqualTo(PolicyReader.TOPIC_KEYS);
         assertThat(words(parts.get("defaults"))).isEqualTo(PolicyReader.DEFAULT_KEYS);
@@ -88,7 +88,7 @@ class PolicySchemaTest {
         words.addAll(AccessSections.KEYS);
         words.addAll(AccessSections.GRANT_KEYS);
         words.addAll(AccessSections.QUOTA_KEYS);
-        words.addAll(AclWords.KEYS);
+        words.addAll(AclEntryFormat.KEYS);
         return words;
     }
 

@@ -190,7 +190,7 @@ class TopicPolicyFileTest {
     @ParameterizedTest
     @CsvSource({"200ms,200", "15s,15000", "30m,1800000", "12h,43200000", "7d,604800000", "PT36H,129600000"})
     void timesAreReadAsPeopleWriteThem(String text, long millis) {
-        assertThat(Durations.parse(text).toMillis()).isEqualTo(millis);
+        assertThat(DurationText.parse(text).toMillis()).isEqualTo(millis);
     }
 
     @Test

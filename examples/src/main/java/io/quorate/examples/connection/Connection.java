@@ -158,7 +158,7 @@ public final class Connection {
             try {
                 file = commandConfig == null ? Map.of() : DataFile.parse(TextFile.readProperties(commandConfig));
             } catch (IOException e) {
-                throw bad("--command-config " + commandConfig + " could not be read: " + TextFile.why(e));
+                throw bad("--command-config " + commandConfig + " could not be read: " + TextFile.describeReadFailure(e));
             } catch (IllegalArgumentException e) {
                 throw bad("--command-config " + commandConfig + " could not be read: " + e.getMessage());
             }

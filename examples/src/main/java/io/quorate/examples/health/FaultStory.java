@@ -28,7 +28,7 @@ final class FaultStory {
     }
 
     /** Returns whether the monitor reported every expected state in time. */
-    boolean tell(TestCluster cluster, Duration pause) throws InterruptedException {
+    boolean run(TestCluster cluster, Duration pause) throws InterruptedException {
         boolean good = await("The cluster is healthy", health -> health.status() == HealthStatus.HEALTHY);
         time.sleep(pause);
         out.println("\n== Broker " + VICTIM + " is killed");

@@ -149,7 +149,7 @@ public final class Health implements Callable<Integer> {
             System.out.println("Health:  " + server.url() + "health");
             System.out.println("Metrics: " + server.url() + "metrics");
             if (fault && cluster != null) {
-                return new FaultStory(System.out, Time.system(), monitor).tell(cluster, pause) ? 0 : 1;
+                return new FaultStory(System.out, Time.system(), monitor).run(cluster, pause) ? 0 : 1;
             }
             Time.system().sleep(howLong);
             return 0;

@@ -73,7 +73,7 @@ final class ClusterFiles {
             int id = (int) rows.number(fields[0], "broker", Integer.MAX_VALUE);
             String rack = fields[1];
             if (found.put(id, PlacementBroker.available(id, rack.isEmpty() ? null : rack)) != null) {
-                throw rows.wrong("broker " + id + " is listed twice");
+                throw rows.invalidRow("broker " + id + " is listed twice");
             }
         });
         if (found.isEmpty()) {
@@ -88,7 +88,7 @@ final class ClusterFiles {
         rows.forEach(fields -> {
             var partition = new TopicPartition(fields[0], (int) rows.number(fields[1], "partition", Integer.MAX_VALUE));
             if (found.put(partition, rows.number(fields[2], "bytes", Long.MAX_VALUE / 1_000_000)) != null) {
-                throw rows.wrong(partition + " is listed twice");
+                throw rows.invalidRow(partition + " is listed twice");
             }
         });
         return (topic, partition) -> found.getOrDefault(new TopicPartition(topic, partition), ReplicaMap.UNKNOWN_SIZE);

@@ -80,6 +80,6 @@ public final class Lint implements Callable<Integer> {
 
     private static String text(Path file) throws IOException {
         boolean anyEncoding = file.toString().matches(".*\\.(properties|env)");
-        return anyEncoding ? TextFile.readProperties(file) : TextFile.readAllOfIt(file);
+        return anyEncoding ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file);
     }
 }

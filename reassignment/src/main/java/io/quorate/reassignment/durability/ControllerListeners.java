@@ -22,7 +22,7 @@ final class ControllerListeners {
     private ControllerListeners() {}
 
     /** Returns one endpoint for each controller listener, or none at all if any listener has no usable address. */
-    static List<ControllerEndpoint> of(ConfigSet configs) {
+    static List<ControllerEndpoint> endpoints(ConfigSet configs) {
         String names = configs.value("controller.listener.names").orElse("");
         String advertised = configs.value("advertised.listeners").orElse("");
         String bound = configs.value("listeners").orElse("");

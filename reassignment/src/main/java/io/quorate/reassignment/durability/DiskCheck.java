@@ -27,7 +27,7 @@ final class DiskCheck {
         for (DurabilityStep.GrowReplicas step : steps) {
             for (PartitionMove move : step.moves()) {
                 for (int node : move.adding()) {
-                    long missing = ReplicaGrowth.missing(state, move.partition(), node);
+                    long missing = ReplicaGrowth.bytesLeftToCopy(state, move.partition(), node);
                     incoming.computeIfAbsent(node, id -> new ArrayList<>()).add(missing);
                     if (missing == state.sizeOf(move.partition()).orElse(0)) {
                         largestNew.merge(node, missing, Math::max);

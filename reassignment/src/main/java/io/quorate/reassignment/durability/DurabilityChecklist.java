@@ -68,7 +68,7 @@ public record DurabilityChecklist(List<Line> lines) {
         Set<Integer> dead = Preconditions.deadBrokers(policy, state).keySet();
         lines.add(line(
                 "brokers ready",
-                Preconditions.seesOnlineBrokers(state) ? Observed.present(List.of()) : state.brokers(),
+                Preconditions.areOnlineBrokersKnown(state) ? Observed.present(List.of()) : state.brokers(),
                 online >= factor && dead.isEmpty(),
                 online + " online, " + factor + " needed"
                         + (dead.isEmpty() ? "" : "; replicas are on brokers " + dead + ", which are offline")));

@@ -209,13 +209,13 @@ public final class DurabilityPlan implements Plan {
     @Override
     public String toJson() {
         return approval()
-                .write(StoredDurability.write(this, scope, PlanFacts.json(isExecutable(), facts()))
+                .writeTicket(StoredDurability.write(this, scope, PlanFacts.beginJson(isExecutable(), facts()))
                         .put("clusterId", clusterId())
-                        .put("steps", JsonParts.each(steps(), DurabilityStep::describe))
+                        .put("steps", JsonParts.array(steps(), DurabilityStep::describe))
                         .put("bytes", bytesToCopy())
-                        .put("problems", JsonParts.each(problems(), problem -> JsonObject.of("text", problem.describe())
+                        .put("problems", JsonParts.array(problems(), problem -> JsonObject.of("text", problem.describe())
                                 .put("remedy", problem.remedy())))
-                        .put("advice", JsonParts.each(advice(), DurabilityAdvice::describe))
+                        .put("advice", JsonParts.array(advice(), DurabilityAdvice::describe))
                         .put("notes", Optional.of(notes).filter(all -> !all.isEmpty())));
     }
 
@@ -239,7 +239,7 @@ public final class DurabilityPlan implements Plan {
     private Approval approval() {
         // The steps of a topic that was deleted since are no longer needed.
         return new Approval()
-                .terms(policy.dataLossAllowedOn().stream()
+                .addTerms(policy.dataLossAllowedOn().stream()
                         .map(node -> "data loss on broker " + node)
                         .toList())
                 .tolerating((subject, approved) -> isExecutable()

@@ -7,7 +7,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.DiskRemedies;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -86,7 +86,7 @@ public final class DurabilityPlanner {
      * @throws IllegalArgumentException if it is not the JSON of an executable durability plan
      */
     public static DurabilityPlanner following(String json) {
-        StoredDurability stored = StoredJson.restore(json, StoredDurability.KIND, StoredDurability::read);
+        StoredDurability stored = StoredPlanJson.readApplicablePlan(json, StoredDurability.KIND, StoredDurability::read);
         return new DurabilityPlanner(stored.policy(), Optional.of(stored));
     }
 
@@ -161,7 +161,7 @@ public final class DurabilityPlanner {
         List<DurabilityAdvice> advice = new ArrayList<>(quorum.advice());
         advice.addAll(minIsr.advice());
         advice.addAll(ConfigAdvice.of(policy, state));
-        ClaimWarning.of(state, claim -> true, "The run is refused")
+        ClaimWarning.describeClaimObstacle(state, claim -> true, "The run is refused")
                 .ifPresent(text -> advice.add(new DurabilityAdvice.Claimed(text)));
         if (DurabilityPlan.needAllTopics(steps)) {
             state.topicVisibility().gap().ifPresent(gap -> problems.add(new DurabilityProblem.NotObserved(gap)));
@@ -185,7 +185,7 @@ public final class DurabilityPlanner {
         KafkaBugWarnings.warningForMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
                 .ifPresent(notes::add);
         if (problems.stream().anyMatch(DurabilityProblem.NotEnoughDisk.class::isInstance)) {
-            DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
+            DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
                     .ifPresent(notes::add);
         }
         // A broker that receives nothing still applies its min ISR.

@@ -3,7 +3,7 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiskRemedies;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
@@ -134,7 +134,7 @@ public sealed interface DurabilityProblem extends Finding {
 
         @Override
         public String remedy() {
-            return "Start it and wait until it is in sync. " + LostBroker.REMOVE;
+            return "Start it and wait until it is in sync. " + LostNodeRemedies.REMOVE_BROKER;
         }
     }
 
@@ -159,7 +159,7 @@ public sealed interface DurabilityProblem extends Finding {
 
         @Override
         public String remedy() {
-            return "Start one of the brokers " + candidates + " first. " + LostBroker.ELECT;
+            return "Start one of the brokers " + candidates + " first. " + LostNodeRemedies.ELECT_UNCLEANLY;
         }
     }
 
@@ -201,7 +201,7 @@ public sealed interface DurabilityProblem extends Finding {
 
         @Override
         public String remedy() {
-            return DiskRemedies.FAILED + " Or decommission the broker and stop it.";
+            return DiskRemedies.FAILED_LOG_DIR + " Or decommission the broker and stop it.";
         }
     }
 

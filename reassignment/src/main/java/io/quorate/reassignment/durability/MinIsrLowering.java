@@ -30,7 +30,7 @@ final class MinIsrLowering {
     }
 
     /** Returns the cluster as it will be after these steps. Replicas are planned on that state. */
-    static ClusterState applied(DurabilityPolicy policy, ClusterState state) {
+    static ClusterState stateAfterLowering(DurabilityPolicy policy, ClusterState state) {
         Map<String, ConfigSet> configs = new HashMap<>(state.topicConfigs().orElse(Map.of()));
         for (DurabilityStep.LowerMinIsr step : steps(policy, state)) {
             Map<String, ConfigValue> values = new HashMap<>(

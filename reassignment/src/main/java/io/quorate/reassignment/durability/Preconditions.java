@@ -26,7 +26,7 @@ final class Preconditions {
     static List<DurabilityProblem> check(DurabilityPolicy policy, ClusterState state) {
         List<DurabilityProblem> problems = new ArrayList<>();
         List<Observed<?>> needed = List.of(
-                seesOnlineBrokers(state) ? Observed.present(List.of()) : state.brokers(),
+                areOnlineBrokersKnown(state) ? Observed.present(List.of()) : state.brokers(),
                 state.topics(),
                 state.topicConfigs(),
                 state.brokerConfigs(),
@@ -60,7 +60,7 @@ final class Preconditions {
      * Whether the online brokers are known, even if the fenced ones are not. Before Kafka 4.0, fenced brokers cannot be listed. That is
      * acceptable: only online brokers receive replicas, and a dead broker that holds replicas shows in the replica lists.
      */
-    static boolean seesOnlineBrokers(ClusterState state) {
+    static boolean areOnlineBrokersKnown(ClusterState state) {
         return state.brokers().value().isPresent()
                 && state.brokers().gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
     }
@@ -88,7 +88,7 @@ final class Preconditions {
     }
 
     private static List<Integer> candidates(Partition partition) {
-        List<Integer> eligible = Partitions.eligible(partition);
+        List<Integer> eligible = Partitions.electableReplicas(partition);
         return eligible.isEmpty() ? partition.replicas() : eligible;
     }
 

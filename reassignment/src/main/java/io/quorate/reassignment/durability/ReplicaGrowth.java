@@ -43,7 +43,7 @@ record ReplicaGrowth(
         if (observed.brokers().value().isEmpty() || observed.topics().value().isEmpty()) {
             return new ReplicaGrowth(List.of(), List.of(), List.of(), Optional.empty());
         }
-        ClusterState state = MinIsrLowering.applied(policy, observed);
+        ClusterState state = MinIsrLowering.stateAfterLowering(policy, observed);
         Map<TopicPartition, OngoingReassignment> ongoing = new HashMap<>();
         state.reassignments().orElse(List.of()).forEach(found -> ongoing.put(found.partition(), found));
         Map<String, DurabilityProblem> belowMinIsr = belowMinIsr(policy, state);
@@ -105,7 +105,7 @@ record ReplicaGrowth(
             Topic topic = state.topic(step.topic()).orElseThrow();
             for (PartitionMove move : step.moves()) {
                 int leader = topic.leader(move.partition().partition());
-                move.adding().forEach(node -> advice.addCopy(leader, node, missing(state, move.partition(), node), 0));
+                move.adding().forEach(node -> advice.addCopy(leader, node, bytesLeftToCopy(state, move.partition(), node), 0));
             }
         }
         return advice.describe();
@@ -171,7 +171,7 @@ record ReplicaGrowth(
     }
 
     /** The bytes of a partition that are still to be copied to a node. The part that is already there does not count. */
-    static long missing(ClusterState state, TopicPartition partition, int node) {
+    static long bytesLeftToCopy(ClusterState state, TopicPartition partition, int node) {
         long there = state.logDirs().orElse(Map.of()).getOrDefault(node, List.of()).stream()
                 .mapToLong(dir -> dir.size(partition).orElse(0))
                 .max()
@@ -181,7 +181,7 @@ record ReplicaGrowth(
 
     private static long bytes(ClusterState state, List<PartitionMove> moves) {
         return moves.stream()
-                .flatMapToLong(move -> move.adding().stream().mapToLong(node -> missing(state, move.partition(), node)))
+                .flatMapToLong(move -> move.adding().stream().mapToLong(node -> bytesLeftToCopy(state, move.partition(), node)))
                 .sum();
     }
 }

@@ -7,7 +7,7 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.reassignment.plan.PartitionMove;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ record StoredDurability(
                         JsonObject.of("listener", all.get(0).listener())
                                 .put("host", all.get(0).endpoint().host())
                                 .put("port", all.get(0).endpoint().port())));
-        return json.put("format", StoredJson.FORMAT)
+        return json.put("format", StoredPlanJson.FORMAT)
                 .put(
                         "policy",
                         JsonObject.of("replicationFactor", policy.replicationFactor())
@@ -66,15 +66,15 @@ record StoredDurability(
                                         "dataLossAllowedOn",
                                         Optional.of(policy.dataLossAllowedOn()).filter(all -> !all.isEmpty()))
                                 .put("inScope", scope))
-                .put("moves", JsonParts.each(moves, StoredDurability::write))
-                .put("reorders", JsonParts.each(reorders, StoredDurability::write));
+                .put("moves", JsonParts.array(moves, StoredDurability::write))
+                .put("reorders", JsonParts.array(reorders, StoredDurability::write));
     }
 
     private static JsonObject write(PartitionMove move) {
         return JsonParts.partition(move.partition()).put("from", move.from()).put("to", move.to());
     }
 
-    static StoredDurability read(StoredJson stored) {
+    static StoredDurability read(StoredPlanJson stored) {
         JsonTree json = stored.get("policy");
 
         DurabilityPolicy.Builder policy = DurabilityPolicy.builder()
@@ -97,18 +97,18 @@ record StoredDurability(
         Map<TopicPartition, List<Integer>> targets = new HashMap<>();
         moves(stored, "moves").forEach(move -> targets.put(move.partition(), move.to()));
         return new StoredDurability(
-                (json.get("exact").translated(Boolean.class) ? policy.exactly() : policy).build(),
+                (json.get("exact").valueAs(Boolean.class) ? policy.exactly() : policy).build(),
                 targets,
                 moves(stored, "reorders"),
                 stored.facts().keySet());
     }
 
-    private static List<PartitionMove> moves(StoredJson stored, String name) {
+    private static List<PartitionMove> moves(StoredPlanJson stored, String name) {
         return stored.list(
                 name,
                 PartitionMove.class,
                 move -> new PartitionMove(
-                        StoredJson.partition(move),
+                        StoredPlanJson.toPartition(move),
                         move.get("from").list(JsonTree::integer),
                         move.get("to").list(JsonTree::integer)));
     }
@@ -118,28 +118,28 @@ record StoredDurability(
         PlanFacts facts = new PlanFacts(KIND, plan.clusterId());
         for (DurabilityStep step : plan.steps()) {
             if (step instanceof DurabilityStep.ReplicaChange change) {
-                facts.topic(change.topic(), change.topicId());
-                change.moves().forEach(move -> facts.change("replicas of " + move.partition(), move.from(), move.to()));
+                facts.putTopicId(change.topic(), change.topicId());
+                change.moves().forEach(move -> facts.putChange("replicas of " + move.partition(), move.from(), move.to()));
             } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
                 leaders.reorders()
-                        .forEach(move -> facts.change("order of " + move.partition(), move.from(), move.to()));
+                        .forEach(move -> facts.putChange("order of " + move.partition(), move.from(), move.to()));
             } else if (step instanceof DurabilityStep.RaiseMinIsr raise) {
-                facts.topic(raise.topic(), raise.topicId())
-                        .change("min.insync.replicas of topic " + raise.topic(), raise.from(), raise.to());
+                facts.putTopicId(raise.topic(), raise.topicId())
+                        .putChange("min.insync.replicas of topic " + raise.topic(), raise.from(), raise.to());
             } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
-                facts.topic(lower.topic(), lower.topicId())
-                        .change("min.insync.replicas of topic " + lower.topic(), lower.from(), lower.to());
+                facts.putTopicId(lower.topic(), lower.topicId())
+                        .putChange("min.insync.replicas of topic " + lower.topic(), lower.from(), lower.to());
             } else if (step instanceof DurabilityStep.RaiseDefaultMinIsr raise) {
-                facts.change("default min.insync.replicas", raise.from(), raise.to());
+                facts.putChange("default min.insync.replicas", raise.from(), raise.to());
             } else if (step instanceof DurabilityStep.AddVoter add) {
-                facts.change("voter " + add.nodeId(), null, add.directoryId());
+                facts.putChange("voter " + add.nodeId(), null, add.directoryId());
             } else if (step instanceof ReplaceVoter replace) {
-                facts.change(
+                facts.putChange(
                         "voter " + replace.successor().nodeId(),
                         replace.replaced(),
                         replace.successor().directoryId());
             } else if (step instanceof ForgetNode gone) {
-                facts.put("node " + gone.nodeId(), "unregister").change("voter " + gone.nodeId(), gone.voter(), null);
+                facts.put("node " + gone.nodeId(), "unregister").putChange("voter " + gone.nodeId(), gone.voter(), null);
             }
         }
         return facts.toMap();

@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
@@ -113,10 +113,10 @@ public final class DurabilityExecutor {
     public DurabilityExecution start(DurabilityPlan plan) {
         Set<Integer> online = requireStartable(plan).onlineBrokers();
         // A resumed run is not refused, because its copies would continue: it cancels them and stops.
-        RunControl control = executor.control();
+        RunControl control = executor.newControl();
         var receivers = new ReceiverGuard(
                 executor.leftovers().gateway(), control.time(), plan.policy().dataLossAllowedOn());
-        List<String> losses = control.retryOnce(() -> receivers.beforeStart(online, plan.moves(), plan.elections()));
+        List<String> losses = control.retryOnce(() -> receivers.refusalsBeforeStart(online, plan.moves(), plan.elections()));
         if (!losses.isEmpty()) {
             throw new PlanRejectedException(losses);
         }
@@ -147,7 +147,7 @@ public final class DurabilityExecutor {
                 .topicVisibility(executor.leftovers().gateway().topicVisibility())
                 .build();
         DurabilityPlan rest = DurabilityPlanner.following(approved).plan(state);
-        Map<String, String> facts = StoredJson.facts(approved);
+        Map<String, String> facts = StoredPlanJson.facts(approved);
         // Kafka reorders the replicas of a copy in flight, and the run may have rerouted it.
         Set<String> inFlight = state.reassignments().orElse(List.of()).stream()
                 .map(copy -> "replicas of " + copy.partition())
@@ -169,7 +169,7 @@ public final class DurabilityExecutor {
     /** The facts of approved moves whose receiver is offline. The run would have chosen another one if it had not been interrupted. */
     private static Set<String> rerouted(String approved, DurabilityPlan rest, Set<Integer> online) {
         Map<TopicPartition, List<Integer>> origins = new HashMap<>();
-        for (PartitionMove move : StoredJson.read(
+        for (PartitionMove move : StoredPlanJson.read(
                 approved, json -> json.list("moves", PartitionMove.class, DurabilityExecutor::readMove))) {
             if (!online.containsAll(move.adding())) {
                 origins.put(move.partition(), move.from());
@@ -183,7 +183,7 @@ public final class DurabilityExecutor {
 
     private static PartitionMove readMove(JsonTree move) {
         return new PartitionMove(
-                StoredJson.partition(move),
+                StoredPlanJson.toPartition(move),
                 move.get("from").list(JsonTree::integer),
                 move.get("to").list(JsonTree::integer));
     }
@@ -195,7 +195,7 @@ public final class DurabilityExecutor {
         }
         ClusterState state = executor.observe(plan.clusterId(), Set.of());
         if (plan.needsAllTopics()) {
-            executor.control()
+            executor.newControl()
                     .retryOnce(executor.leftovers().gateway()::topicVisibility)
                     .gap()
                     .ifPresent(gap -> {
@@ -215,7 +215,7 @@ public final class DurabilityExecutor {
                 executor.leftovers().time());
         var own = new ReassignmentExecutor(
                 executor, claims, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
-        DurabilityRun run = new DurabilityRun(plan, own, executor.control(), listener);
+        DurabilityRun run = new DurabilityRun(plan, own, executor.newControl(), listener);
         return new DurabilityExecution(
                 runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
     }

@@ -82,13 +82,13 @@ public record DurabilityResult(
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("outcome", outcome.name())
                 .put("took", took)
                 .put(
                         "checklist",
                         checklist.map(
-                                list -> JsonParts.each(list.lines(), line -> JsonObject.of("question", line.question())
+                                list -> JsonParts.array(list.lines(), line -> JsonObject.of("question", line.question())
                                         .put("met", line.met())
                                         .put("seen", line.seen()))))
                 .put("failure", failure.map(Throwable::getMessage)));

@@ -75,7 +75,7 @@ final class DurabilityRun {
 
     DurabilityRun(DurabilityPlan plan, ReassignmentExecutor executor, RunControl control, DurabilityListener listener) {
         this.plan = plan;
-        this.gateway = control.waiting(executor.leftovers().gateway());
+        this.gateway = control.withLoginWaits(executor.leftovers().gateway());
         this.control = control;
         this.listener = listener;
         this.executor = executor;
@@ -229,7 +229,7 @@ final class DurabilityRun {
         RunReporter reporter = new RunReporter(executor.listener());
         control.awaitWindow(reasons -> {
             executor.claims().release();
-            reporter.holding(reasons);
+            reporter.reportHolding(reasons);
             if (!reasons.isEmpty()) {
                 report(new DurabilityEvent.StepWaiting(position, reasons));
             }
@@ -240,11 +240,11 @@ final class DurabilityRun {
         DurabilityStep step = first.step();
         List<DurabilityStep> steps = group.stream().map(Position::step).toList();
         if (step instanceof ReplicaChange) {
-            replicas.change(steps.stream().map(ReplicaChange.class::cast).toList())
+            replicas.planChanges(steps.stream().map(ReplicaChange.class::cast).toList())
                     .ifPresent(
                             moves -> throwIfMovesFailed(step, runReassignment(moves, new StepMeter(group, moves, this::report))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
-            replicas.reorder(leaders)
+            replicas.planReorder(leaders)
                     .ifPresent(moves -> runReassignment(moves, event -> {
                         if (event instanceof ReassignmentEvent.Holding holding) {
                             reportWaiting(holding.reasons());
@@ -265,7 +265,7 @@ final class DurabilityRun {
                 }
             }
         } else {
-            var look = new ClusterSteps(plan.clusterId(), gateway).look(steps);
+            var look = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps);
             return control.until(
                     ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), look);
         }

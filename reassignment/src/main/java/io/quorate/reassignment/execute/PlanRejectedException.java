@@ -2,7 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public final class PlanRejectedException extends KafkaOperationException {
                 Reasons.from(
                         "The plan was rejected, and nothing was changed. "
                                 + String.join(" ", Repeats.similar(problems)),
-                        Obstacles.decisiveOfTyped(problems.stream())),
+                        RefusalCause.decisiveTypedReasons(problems.stream())),
                 null);
         this.problems = new ArrayList<>(problems);
     }

@@ -54,7 +54,7 @@ public final class ReassignmentExecution implements AutoCloseable {
      * @throws IllegalArgumentException if the rate is below the executor's minimum throttle; nothing was changed
      */
     public void throttle(DataRate rate) {
-        context.throttle().want(rate);
+        context.throttle().setWantedRate(rate);
     }
 
     /**

@@ -290,11 +290,11 @@ public final class ReassignmentExecutor {
     }
 
     private ClusterState observeBrokers() {
-        return control().retryOnce(() -> gateway.observe(Set.of(), name -> false));
+        return newControl().retryOnce(() -> gateway.observe(Set.of(), name -> false));
     }
 
     ClusterState observeAll() {
-        return control().retryOnce(() -> gateway.observe(EnumSet.allOf(Section.class), name -> true));
+        return newControl().retryOnce(() -> gateway.observe(EnumSet.allOf(Section.class), name -> true));
     }
 
     /**
@@ -309,7 +309,7 @@ public final class ReassignmentExecutor {
      */
     public void unregister(int broker) {
         try (HeldClaim claim = claimToUnregister(broker)) {
-            Unregistration.runRetrying(gateway.guarded(() -> {}, claim::requireHeld), control(), broker);
+            Unregistration.runRetrying(gateway.guarded(() -> {}, claim::requireHeld), newControl(), broker);
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("unregistering broker " + broker, e);
         }
@@ -337,7 +337,7 @@ public final class ReassignmentExecutor {
     private ReassignmentRun prepare(
             ReassignmentPlan plan, String planId, ClusterState state, List<String> problemsUnlessResumed) {
         try {
-            return openRun(plan, startCheck.run(plan, planId, state, control(), problemsUnlessResumed), control(), event -> {});
+            return openRun(plan, startCheck.run(plan, planId, state, newControl(), problemsUnlessResumed), newControl(), event -> {});
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("starting a reassignment", e);
         }
@@ -372,7 +372,7 @@ public final class ReassignmentExecutor {
                 listener.onEvent(event);
             });
             Leftovers owned = leftovers.guarded(session::requireOwnership, session::requireOwnership);
-            ClusterGateway waiting = control.waiting(owned.gateway());
+            ClusterGateway waiting = control.withLoginWaits(owned.gateway());
             var keeper = new ThrottleKeeper(
                     new WaitingThrottles(owned.throttles(), control.logins()), session, rates, control, reporter);
             keeper.watch(found.throttles());
@@ -394,12 +394,12 @@ public final class ReassignmentExecutor {
 
     /** Reads the cluster, and refuses it if a plan was made for another one. */
     ClusterState observe(String clusterId, Set<Section> sections) {
-        ClusterState state = control().retryOnce(() -> gateway.observe(sections, name -> false));
+        ClusterState state = newControl().retryOnce(() -> gateway.observe(sections, name -> false));
         StartCheck.refuseOtherCluster(clusterId, state);
         return state;
     }
 
-    RunControl control() {
+    RunControl newControl() {
         RunControl control = new RunControl(leftovers.time(), stallTimeout, pollInterval, rates.window());
         control.stallWarningAfter(limits.stalledAfter());
         return control;
@@ -549,7 +549,7 @@ public final class ReassignmentExecutor {
          * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder pollInterval(Duration interval) {
-            this.pollInterval = Durations.positive("pollInterval", interval);
+            this.pollInterval = Durations.requirePositive("pollInterval", interval);
             return this;
         }
 
@@ -572,7 +572,7 @@ public final class ReassignmentExecutor {
          * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder stallTimeout(Duration timeout) {
-            this.stallTimeout = Durations.positive("stallTimeout", timeout);
+            this.stallTimeout = Durations.requirePositive("stallTimeout", timeout);
             return this;
         }
 
@@ -594,7 +594,7 @@ public final class ReassignmentExecutor {
          * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder stallWarningAfter(Duration time) {
-            this.stalledAfter = Durations.positive("stallWarningAfter", time);
+            this.stalledAfter = Durations.requirePositive("stallWarningAfter", time);
             return this;
         }
 
@@ -625,7 +625,7 @@ public final class ReassignmentExecutor {
          * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder brokerGrace(Duration grace) {
-            this.brokerGrace = Durations.positive("brokerGrace", grace);
+            this.brokerGrace = Durations.requirePositive("brokerGrace", grace);
             return this;
         }
 

@@ -163,12 +163,12 @@ public record ReassignmentResult(
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("outcome", outcome.name())
                 .put("took", took)
                 .put("moves", new TreeMap<>(progress.moves()))
                 .put("copiedBytes", progress.copied().bytes())
-                .put("unfinished", JsonParts.each(unfinished, move -> JsonParts.partition(move.partition())
+                .put("unfinished", JsonParts.array(unfinished, move -> JsonParts.partition(move.partition())
                         .put("state", move.state().name())
                         .put("detail", move.detail())))
                 .put("facts", facts)

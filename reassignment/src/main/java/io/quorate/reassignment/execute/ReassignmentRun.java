@@ -150,7 +150,7 @@ final class ReassignmentRun {
         Ending end = new Ending(Outcome.FAILED, List.of(), Optional.empty());
         ReassignmentProgress progress;
         Duration took;
-        context.control().reportStallsTo(context.reporter()::stalled);
+        context.control().reportStallsTo(context.reporter()::reportStall);
         context.control().allowLoginWaits();
         try {
             try (JournalSession journal = context.journal()) {
@@ -169,7 +169,7 @@ final class ReassignmentRun {
                             lastProgress.orElseGet(
                                     () -> new ProgressMeter(table).progress(context.now(), ReassignmentPhase.ENDED)),
                             table);
-            context.reporter().tell(new ReassignmentEvent.Ended(end.outcome().name(), took));
+            context.reporter().report(new ReassignmentEvent.Ended(end.outcome().name(), took));
         }
         facts.addAll(context.throttle().keptRates());
         logDirs.summary().ifPresent(facts::add);
@@ -198,10 +198,10 @@ final class ReassignmentRun {
             } catch (JournalOwnershipException | ClaimException e) {
                 // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
                 // handlers below.
-                return endAfterFailedLogin(context.control().logins().givenUp().orElseThrow(() -> e));
+                return endAfterFailedLogin(context.control().logins().givenUpReason().orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
-                Optional<String> login = context.control().logins().givenUp();
+                Optional<String> login = context.control().logins().givenUpReason();
                 if (login.isPresent()) {
                     return endAfterFailedLogin(login.get());
                 } else if (context.control().hasLostSight(e)) {
@@ -247,7 +247,7 @@ final class ReassignmentRun {
 
     /** The caller may have changed the throttle, or cancelled, just before it detached. The next process must know. */
     private void recordRequests() {
-        context.throttle().record();
+        context.throttle().journalChangedRates();
         if (context.control().wasCancelled()) {
             enter(ReassignmentPhase.GOING_BACK);
         }
@@ -264,16 +264,16 @@ final class ReassignmentRun {
         }
         RunHistory.amend(
                 context.journal(), table, table.adopted().stream().mapToInt(step -> table.find(step.partition())));
-        ReassignmentRequests.journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
+        ReassignmentRequests.journalIntents(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
         int moves =
                 table.size() > 0 ? table.size() : context.plan().logDirMoves().size();
-        context.reporter().tell(new ReassignmentEvent.Started(moves, resumed));
-        context.reporter().holding(takeover.facts());
+        context.reporter().report(new ReassignmentEvent.Started(moves, resumed));
+        context.reporter().reportHolding(takeover.facts());
         context.reporter()
-                .holding(takeover.pending().stream()
+                .reportHolding(takeover.pending().stream()
                         .map(item -> "cleanup of an earlier run is pending: " + item)
                         .toList());
-        context.reporter().holding(List.of());
+        context.reporter().reportHolding(List.of());
         if (resumed && before.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
             return rollBack();
         }
@@ -361,7 +361,7 @@ final class ReassignmentRun {
 
     private void cordonLeavingBrokers() {
         if (!drain.leaving().isEmpty()) {
-            context.control().complete("cordoning brokers", () -> cordons.set(readOnline()));
+            context.control().retryUntilAnswered("cordoning brokers", () -> cordons.cordonLeavingBrokers(readOnline()));
         }
     }
 
@@ -381,7 +381,7 @@ final class ReassignmentRun {
                 .retry(
                         MAX_DRAIN_ROUNDS,
                         () -> context.control()
-                                .complete(
+                                .retryUntilAnswered(
                                         "checking that brokers are empty", () -> drain.remainder(table, replacements)),
                         found -> found.map(left -> left.isEmpty() || !moveLatecomers(left.moves()))
                                 .orElse(true));
@@ -408,7 +408,7 @@ final class ReassignmentRun {
     private Outcome rollBack() {
         enter(ReassignmentPhase.GOING_BACK);
         cordons.rollBack();
-        table = withLatecomers().back();
+        table = withLatecomers().forRollback();
         latecomers.clear();
         // Copies that already lead back to the original replicas continue: an earlier process may have begun the
         // rollback.
@@ -423,7 +423,7 @@ final class ReassignmentRun {
             return Outcome.DETACHED;
         }
         goal.electMoved(table);
-        takeover.notUndone().ifPresent(facts::add);
+        takeover.describeMovesNotRolledBack().ifPresent(facts::add);
         if (!noMoveFailed()) {
             facts.add(
                     "The run was cancelled, but not every move could be rolled back. The moves counted as done were rolled back.");
@@ -446,7 +446,7 @@ final class ReassignmentRun {
         MoveTable all = withLatecomers();
         Map<TopicPartition, String> left =
                 new InFlightCancellation(context.gateway(), context.control()).run(all.topicIds(), all::owns);
-        table.takenBack(left.keySet());
+        table.markCancelled(left.keySet());
         return Stream.concat(left.values().stream(), logDirs.cancel().stream()).toList();
     }
 
@@ -491,7 +491,7 @@ final class ReassignmentRun {
         try {
             return readOnline();
         } catch (ClusterObservationException | KafkaException e) {
-            if (!CallErrors.mayPass(e)) {
+            if (!CallErrors.isRetriable(e)) {
                 throw e;
             }
             LOGGER.debug("Could not determine which brokers are online", e);
@@ -500,7 +500,7 @@ final class ReassignmentRun {
     }
 
     private Set<Integer> readOnline() {
-        brokers.look(context.gateway().observe(Set.of(), name -> false).onlineBrokers(), context.nanos());
+        brokers.recordPoll(context.gateway().observe(Set.of(), name -> false).onlineBrokers(), context.nanos());
         return brokers.online();
     }
 

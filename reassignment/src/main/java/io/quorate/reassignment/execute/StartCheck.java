@@ -64,14 +64,14 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         if (history.isEmpty()) {
             var receivers = new ReceiverGuard(
                     leftovers.gateway(), control.time(), plan.request().dataLossAllowedOn());
-            problems.addAll(control.retryOnce(() -> receivers.beforeStart(
+            problems.addAll(control.retryOnce(() -> receivers.refusalsBeforeStart(
                     state.onlineBrokers(), plan.moves(), plan.elections().keySet())));
         }
         // Refuse before inFlight opens the journals of other plans, which may take them from their runs.
         refuseUnlessResumed(history, problems);
 
         var own = leftovers.inFlight(state);
-        MoveTable table = Adoption.of(
+        MoveTable table = Adoption.adoptInFlight(
                 plan,
                 history.map(run -> run.table(plan)).orElseGet(() -> MoveTable.of(plan)),
                 own,
@@ -108,11 +108,11 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         Set<Integer> brokers = new HashSet<>(
                 throttled && plan.moves().isEmpty() && plan.logDirMoves().isEmpty() ? state.onlineBrokers() : Set.of());
         for (OngoingReassignment found : state.reassignments().orElse(List.of())) {
-            resources.add(ConfigCalls.topic(found.partition().topic()));
+            resources.add(ConfigCalls.topicResource(found.partition().topic()));
             brokers.addAll(found.replicas());
         }
         brokers.retainAll(state.onlineBrokers());
-        brokers.forEach(broker -> resources.add(ConfigCalls.broker(broker)));
+        brokers.forEach(broker -> resources.add(ConfigCalls.brokerResource(broker)));
         if (resources.isEmpty()
                 || !leftovers.journal().unfinished(plan.clusterId()).isEmpty()) {
             return Map.of();

@@ -81,7 +81,7 @@ final class Takeover {
     }
 
     /** Describes the moves of earlier runs that a cancellation of the new run does not roll back; empty if there are none. */
-    Optional<String> notUndone() {
+    Optional<String> describeMovesNotRolledBack() {
         if (moved.isEmpty()) {
             return Optional.empty();
         }
@@ -192,7 +192,7 @@ final class Takeover {
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
             // The pre-images follow the records of the earlier run's own values. Without those records, that run's
             // throttle would be mistaken for another client's.
-            ReassignmentRequests.journal(session, JournalRecord.Intent.Action.REASSIGN, table.adopted());
+            ReassignmentRequests.journalIntents(session, JournalRecord.Intent.Action.REASSIGN, table.adopted());
             List<JournalRecord> records = new ArrayList<>(inheritance.values());
             Set<JournalRecord> known =
                     new HashSet<>(asRestored(JournalState.of(session).throttlesOwed()));

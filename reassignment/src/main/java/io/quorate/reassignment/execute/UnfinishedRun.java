@@ -2,7 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalSession;
@@ -48,6 +48,6 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
     }
 
     Optional<String> field(String name) {
-        return StoredJson.read(stored, json -> json.get(name).ifThere(JsonTree::text));
+        return StoredPlanJson.read(stored, json -> json.get(name).mapIfPresent(JsonTree::text));
     }
 }

@@ -14,12 +14,12 @@ import org.apache.kafka.common.config.ConfigResource;
 record WaitingThrottles(ThrottleGateway gateway, LoginWait logins) implements ThrottleGateway {
     @Override
     public Reading read(Collection<ConfigResource> resources) {
-        return logins.repeat(() -> gateway.read(resources), Reading::failed);
+        return logins.repeatWhileLoginFails(() -> gateway.read(resources), Reading::failed);
     }
 
     @Override
     public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
-        return logins.repeat(() -> gateway.alter(changes), failed -> failed);
+        return logins.repeatWhileLoginFails(() -> gateway.alter(changes), failed -> failed);
     }
 
     @Override

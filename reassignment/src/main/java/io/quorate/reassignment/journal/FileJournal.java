@@ -50,7 +50,7 @@ public final class FileJournal implements ReassignmentJournal {
     @Override
     public JournalSession open(String clusterId, String planId) {
         Path cluster = cluster(clusterId);
-        Path file = cluster.resolve(JournalFile.name(planId) + SUFFIX);
+        Path file = cluster.resolve(JournalFile.fileNameFor(planId) + SUFFIX);
         try {
             return new FileSession(JournalFile.open(file, "plan " + planId, JournalException::new), clusterId, planId);
         } catch (FileLease.HeldException e) {
@@ -97,7 +97,7 @@ public final class FileJournal implements ReassignmentJournal {
     }
 
     private Path cluster(String clusterId) {
-        return directory.resolve(JournalFile.name(clusterId));
+        return directory.resolve(JournalFile.fileNameFor(clusterId));
     }
 
     private static String planId(Path file) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Converts journal records to and from single-line JSON objects. The format is released, and must not change. */
 final class JournalJson {
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     private static final String PLAN_BEGUN = "plan-begun";
     private static final String PLANNED_MOVES = "planned-moves";

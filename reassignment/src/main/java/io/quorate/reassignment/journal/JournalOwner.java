@@ -20,10 +20,10 @@ record JournalOwner(ClaimLog log, Lease lease) implements AutoCloseable {
      * Takes the lease. If another process holds it, waits until it expires, or throws once that process renews it. A process that restarts
      * after a crash is therefore not refused.
      */
-    static JournalOwner become(ClaimLog log, String clusterId, String planId, Duration expiry) {
-        Claim claim = Claim.on(Set.of(), FileLease.thisProcess(), "plan " + planId, Instant.EPOCH);
+    static JournalOwner acquire(ClaimLog log, String clusterId, String planId, Duration expiry) {
+        Claim claim = Claim.on(Set.of(), FileLease.describeThisProcess(), "plan " + planId, Instant.EPOCH);
         try {
-            List<Claim> earlier = log.claims();
+            List<Claim> earlier = log.readLiveClaims();
             Lease.Attempt attempt = Poller.every(Duration.ofMillis(250), Time.system())
                     .timeout(expiry.multipliedBy(2))
                     .until(
@@ -39,7 +39,7 @@ record JournalOwner(ClaimLog log, Lease lease) implements AutoCloseable {
                                     + ". Wait for it to finish, or stop it; its lease then ends at "
                                     + attempt.rivals().get(0).expires() + ".",
                             null));
-            lease.persist();
+            lease.keepRenewingAfterLoss();
             return new JournalOwner(log, lease);
         } catch (RuntimeException e) {
             log.close();

@@ -80,13 +80,13 @@ final class JournalTopic {
 
     ClaimLog owners(String clusterId) {
         ClaimLog log = new ClaimLog(clientConfig, topic, clusterId, callTimeout);
-        log.prefer(online);
+        log.preferBrokers(online);
         return log;
     }
 
     /** Creates the topic if it does not exist, and refuses one whose cleanup policy would delete records. */
-    void ensure() {
-        String policy = withAdmin(calls -> new CompactedTopic(calls, topic, time).ensure());
+    void ensureCompactedTopic() {
+        String policy = withAdmin(calls -> new CompactedTopic(calls, topic, time).ensureExists());
         if (!policy.equals(CompactedTopic.COMPACT)) {
             throw new JournalException(
                     "Cannot use topic " + topic + " as a journal: its cleanup.policy is " + policy
@@ -106,7 +106,7 @@ final class JournalTopic {
         try {
             return end == 0
                     ? Map.of()
-                    : CompactedTopic.withGrowingPatience(limit, patience -> read(clusterId, end, patience));
+                    : CompactedTopic.retryWithGrowingTimeout(limit, patience -> read(clusterId, end, patience));
         } catch (KafkaException e) {
             throw !AdminErrors.isTransient(e)
                     ? unreachable(e)
@@ -148,14 +148,14 @@ final class JournalTopic {
     }
 
     /** The end of the log, or 0 without a topic. A former leader that is cut off from the cluster may report an outdated one. */
-    long end() {
-        return withAdmin(calls -> exists(calls) ? end(calls) : 0);
+    long endOffset() {
+        return withAdmin(calls -> exists(calls) ? endOffset(calls) : 0);
     }
 
-    private long end(AdminCalls calls) {
+    private long endOffset(AdminCalls calls) {
         // A broker may not know the new topic or its new leader yet.
         Supplier<Reply<Long>> read = () -> calls.leaders(List.of())
-                .offsets(OffsetQuery.END, List.of(partition()))
+                .listOffsets(OffsetQuery.END, List.of(partition()))
                 .only();
         Predicate<KafkaException> mayPass =
                 error -> AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
@@ -191,7 +191,7 @@ final class JournalTopic {
     private <T> T withAdmin(Function<AdminCalls, T> work) {
         AtomicInteger attempts = new AtomicInteger();
         try {
-            return CompactedTopic.withGrowingPatience(callTimeout, patience -> {
+            return CompactedTopic.retryWithGrowingTimeout(callTimeout, patience -> {
                 Admin admin = admin(attempts.getAndIncrement());
                 try {
                     online = List.copyOf(new AdminCalls(admin, patience)
@@ -212,16 +212,16 @@ final class JournalTopic {
 
     /** Creates an Admin client from the configured bootstrap servers, because the brokers that were online at the last call may be gone. */
     private Admin admin(int failures) {
-        return ClientSettings.of(clientConfig).afterFailures(failures).admin("journal", callTimeout);
+        return ClientSettings.of(clientConfig).withBootstrapAfterFailures(failures).createAdmin("journal", callTimeout);
     }
 
     private Consumer<String, String> consumer() {
-        Map<String, Object> config = ClientSettings.of(CompactedTopic.via(online, clientConfig))
+        Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(online, clientConfig))
                 .forConsumer(callTimeout, IsolationLevel.READ_COMMITTED, FETCH_WAIT);
         config.remove("client.rack"); // a follower may lag, or be cut off
         config.put("auto.offset.reset", "earliest");
         config.putIfAbsent("default.api.timeout.ms", String.valueOf(callTimeout.toMillis()));
-        return KafkaClients.consumer("journal", config, new StringDeserializer());
+        return KafkaClients.createConsumer("journal", config, new StringDeserializer());
     }
 
     Producer<String, String> producer(String transactionalId) {
@@ -229,10 +229,10 @@ final class JournalTopic {
         // balancer, which outlives the addresses of the brokers.
         boolean several =
                 String.valueOf(clientConfig.get(ClientSettings.BOOTSTRAP)).contains(",");
-        Map<String, Object> config = ClientSettings.of(CompactedTopic.via(several ? online : List.of(), clientConfig))
-                .forProducerWithin(callTimeout, callTimeout.dividedBy(4));
+        Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(several ? online : List.of(), clientConfig))
+                .forSingleRecordProducer(callTimeout, callTimeout.dividedBy(4));
         config.put("compression.type", "gzip");
-        return KafkaClients.transactionalProducer("journal", config, new StringSerializer(), transactionalId);
+        return KafkaClients.createTransactionalProducer("journal", config, new StringSerializer(), transactionalId);
     }
 
     JournalException unreachable(KafkaException e) {
@@ -249,7 +249,7 @@ final class JournalTopic {
                         + AdminErrors.reason(ClientContext.of(clientConfig).explain(e))
                         + ". No step runs unless it is recorded there; "
                         + (AdminErrors.isFailedLogin(e)
-                                ? FailedLogins.REMEDY
+                                ? FailedLogins.REMEDY_CLAUSE
                                 : "try again when the topic has a leader and enough in-sync replicas")
                         + ".",
                 e);

@@ -53,14 +53,14 @@ public final class TopicJournal implements ReassignmentJournal {
     @Override
     public JournalSession open(String clusterId, String planId) {
 
-        topic.ensure();
+        topic.ensureCompactedTopic();
         return TopicSession.open(topic, clusterId, planId, lease);
     }
 
     @Override
     public List<String> unfinished(String clusterId) {
         Map<String, JournalState> plans = new LinkedHashMap<>();
-        topic.read(clusterId, topic.end())
+        topic.read(clusterId, topic.endOffset())
                 .forEach((key, record) -> plans.computeIfAbsent(key.planId(), id -> new JournalState())
                         .accept(record));
         plans.values().removeIf(JournalState::isSettled);
@@ -114,7 +114,7 @@ public final class TopicJournal implements ReassignmentJournal {
          * @return this builder
          */
         public Builder lease(Duration duration) {
-            this.lease = Lease.checkedExpiry(duration);
+            this.lease = Lease.requireValidExpiry(duration);
             return this;
         }
 

@@ -58,12 +58,12 @@ final class TopicSession implements JournalSession {
         Producer<String, String> producer = topic.producer("quorate-reassignment-" + clusterId);
         JournalOwner owner = null;
         try {
-            owner = JournalOwner.become(topic.owners(clusterId), clusterId, planId, lease);
+            owner = JournalOwner.acquire(topic.owners(clusterId), clusterId, planId, lease);
             // Ends any open transaction of the earlier owner, and fences its producer.
             producer.initTransactions();
             TopicSession session = new TopicSession(topic, owner, producer, clusterId, planId);
             // Only a write finds the true end: a former leader that is cut off still answers reads.
-            topic.read(clusterId, owner.lease().barrier() + 1).forEach((key, record) -> {
+            topic.read(clusterId, owner.lease().appendBarrier() + 1).forEach((key, record) -> {
                 if (key.planId().equals(planId)) {
                     session.written.add(record);
                     // Continue above the highest number, not at the count: there may be gaps, and reusing a key would
@@ -97,7 +97,7 @@ final class TopicSession implements JournalSession {
             List.copyOf(written).forEach(reader);
             return;
         }
-        topic.read(clusterId, topic.end()).forEach((key, record) -> {
+        topic.read(clusterId, topic.endOffset()).forEach((key, record) -> {
             if (key.planId().equals(planId)) {
                 reader.accept(record);
             }
@@ -131,7 +131,7 @@ final class TopicSession implements JournalSession {
     /** After a lapse of the lease, only a transaction can show that nobody has taken over. */
     @Override
     public void requireOwnership() {
-        long lapses = owner.lease().lapses();
+        long lapses = owner.lease().lapseCount();
         if (fenced || lapses != checkedLapses) {
             send(List.of(record(next, null)));
             checkedLapses = lapses;

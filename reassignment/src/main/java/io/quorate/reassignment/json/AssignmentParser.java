@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AssignmentParser implements AutoCloseable {
     private static final JsonFactory JSON =
-            JsonTree.parsers().disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
+            JsonTree.parserFactoryBuilder().disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
     private static final String SHAPE = "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,"
             + "\"replicas\":[1,2,3],\"log_dirs\":[\"any\",\"any\",\"any\"]}]}";
 
@@ -202,7 +202,7 @@ final class AssignmentParser implements AutoCloseable {
         expect(JsonToken.START_ARRAY, "log_dirs as a list of paths");
         while (json.nextToken() != JsonToken.END_ARRAY) {
             String path = text("a log dir");
-            logDirs.add(path.equals(TargetReplicas.ANY_LOG_DIR) ? 0 : entries.logDir(path));
+            logDirs.add(path.equals(TargetReplicas.ANY_LOG_DIR) ? 0 : entries.internLogDir(path));
             requireWithinLimits();
         }
     }

@@ -35,7 +35,7 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
      * @throws IOException if it cannot be read
      */
     public static GeneratedAssignments read(Path file) throws IOException {
-        try (InputStream in = TextFile.open(file)) {
+        try (InputStream in = TextFile.openAsUtf8(file)) {
             return read(in);
         }
     }
@@ -56,7 +56,7 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
                 : new GeneratedAssignments(text.marked(current), Optional.empty());
     }
 
-    static PartitionAssignment first(InputStream in) throws IOException {
+    static PartitionAssignment readFirst(InputStream in) throws IOException {
         Text text = new Text(in);
         PartitionAssignment assignment = text.readAssignment();
         if (text.headed) {

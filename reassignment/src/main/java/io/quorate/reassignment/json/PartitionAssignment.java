@@ -88,7 +88,7 @@ public final class PartitionAssignment {
      * @throws ReassignmentJsonException if the input is not valid JSON of this format
      */
     public static PartitionAssignment read(Path file) throws IOException {
-        try (InputStream in = TextFile.open(file)) {
+        try (InputStream in = TextFile.openAsUtf8(file)) {
             return read(in);
         }
     }
@@ -108,7 +108,7 @@ public final class PartitionAssignment {
      * @throws ReassignmentJsonException if the input is not valid JSON of this format
      */
     public static PartitionAssignment read(InputStream in) throws IOException {
-        return GeneratedAssignments.first(in);
+        return GeneratedAssignments.readFirst(in);
     }
 
     /** {@return the number of partitions; 1 or more} */

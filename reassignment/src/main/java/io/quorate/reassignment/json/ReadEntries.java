@@ -43,7 +43,7 @@ final class ReadEntries {
         return count;
     }
 
-    /** Adds an entry; {@code dirs} holds ids of {@link #logDir}, or is empty. */
+    /** Adds an entry; {@code dirs} holds ids of {@link #internLogDir}, or is empty. */
     void add(String topic, int partition, IntBuffer nodes, IntBuffer dirs) {
         if (count == partitions.length) {
             topicOf = Arrays.copyOf(topicOf, count * 2);
@@ -70,7 +70,7 @@ final class ReadEntries {
     }
 
     /** Returns the id of a log dir, and assigns one if the path is new. Ids start at 1, because 0 stands for any log dir. */
-    int logDir(String path) {
+    int internLogDir(String path) {
         return logDirIds.computeIfAbsent(path, name -> {
             characters += name.length();
             logDirs.add(name);

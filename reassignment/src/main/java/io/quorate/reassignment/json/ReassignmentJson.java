@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class ReassignmentJson {
     private static final JsonFactory JSON =
-            JsonTree.parsers().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
+            JsonTree.parserFactoryBuilder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
 
     private ReassignmentJson() {}
 
@@ -88,7 +88,7 @@ public final class ReassignmentJson {
         try (JsonParser json = JSON.createParser(TextFile.read(file))) {
             JsonTree document = JsonTree.parse(json);
             if (document.optional("version", JsonTree::number).orElse(1L) != 1) {
-                throw document.get("version").wrong("1");
+                throw document.get("version").unexpectedValue("1");
             }
             Set<String> topics = new TreeSet<>();
             for (String topic :

@@ -80,14 +80,14 @@ public final class TrafficCsv {
         });
         rows.forEach(fields -> {
             if (!TOPIC.matcher(fields[0]).matches()) {
-                throw rows.wrong(CsvRows.quoted(fields[0]) + " is not a valid topic name");
+                throw rows.invalidRow(CsvRows.quoted(fields[0]) + " is not a valid topic name");
             }
             var partition = new TopicPartition(topics.computeIfAbsent(fields[0], name -> name), (int)
                     rows.number(fields[1], "partition", Integer.MAX_VALUE));
             var rate = new TrafficRates.Rate(
                     rows.decimal(fields[2], "bytes_in", MAX_RATE), rows.decimal(fields[3], "bytes_out", MAX_RATE));
             if (rates.put(partition, rate) != null) {
-                throw rows.wrong(partition + " is listed twice");
+                throw rows.invalidRow(partition + " is listed twice");
             }
         });
         if (rates.isEmpty() && limitations.isEmpty()) {

@@ -85,7 +85,7 @@ public final class TrafficSampler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TrafficRates sample(Duration duration) {
-        Durations.positive("duration", duration);
+        Durations.requirePositive("duration", duration);
         ClusterState cluster = observer()
                 .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.LOG_DIRS))
                 .topicConfigKeys(TrafficEstimator.CONFIG_KEYS)
@@ -144,19 +144,19 @@ public final class TrafficSampler {
         // All three are sent before any is awaited, so that sizes and offsets are of nearly the same moment. The time
         // is taken as each reply arrives: a broker that hangs must not distort the rates of the others.
         LeaderCalls leaders = calls.leaders(topics);
-        var endReplies = leaders.offsets(
+        var endReplies = leaders.listOffsets(
                 OffsetQuery.END,
                 leaderOf.keySet(),
                 info -> new End(info.offset(), quorate.time().nanos()));
-        var sizeReplies = calls.replicas().logDirs(brokers, TrafficSampler::sizes);
-        var startReplies = leaders.offsets(OffsetQuery.START, leaderOf.keySet());
+        var sizeReplies = calls.replicas().describeLogDirs(brokers, TrafficSampler::sizes);
+        var startReplies = leaders.listOffsets(OffsetQuery.START, leaderOf.keySet());
 
         Map<TopicPartition, End> ends = new HashMap<>();
         Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
-        List<Gap> gaps = endReplies.collect(partition -> "offsets of " + partition, ends::put);
-        sizeGaps.addAll(sizeReplies.collect(broker -> "log dirs of broker " + broker, sizes::put));
+        List<Gap> gaps = endReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, ends::put);
+        sizeGaps.addAll(sizeReplies.forEachValueCollectingGaps(broker -> "log dirs of broker " + broker, sizes::put));
         Map<TopicPartition, LogReading> logs = new HashMap<>();
-        gaps.addAll(startReplies.collect(partition -> "offsets of " + partition, (partition, start) -> {
+        gaps.addAll(startReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, (partition, start) -> {
             End end = ends.get(partition);
             if (end != null) {
                 int leader = leaderOf.getOrDefault(partition, Partition.NO_LEADER);

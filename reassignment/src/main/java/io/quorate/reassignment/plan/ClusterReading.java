@@ -157,7 +157,7 @@ final class ClusterReading {
         // Warn of a claim on one of the plan's brokers, or of unreadable claims. Either would stop the run.
         if (!state.claims().equals(Observed.present(List.of()))) {
             Set<Integer> brokers = StoredPlan.brokers(plan);
-            ClaimWarning.of(state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
+            ClaimWarning.describeClaimObstacle(state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
                     .filter(any -> !brokers.isEmpty())
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
@@ -179,7 +179,7 @@ final class ClusterReading {
             warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
             StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);
             // Where the user may shorten retention to save space, point out that tiered topics need the local keys.
-            DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
+            DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
                     .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
                             || CopyAdvice.advisesShorterRetention(plan))
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));

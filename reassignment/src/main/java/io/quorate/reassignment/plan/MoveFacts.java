@@ -66,12 +66,12 @@ final class MoveFacts {
         plan.before().topics().forEach(topic -> existingOrNamedTopics.add(topic.name()));
         Set<String> swept = topicsSweptByRun(plan);
         return new Approval()
-                .terms(request.dataLossAllowedOn().stream()
+                .addTerms(request.dataLossAllowedOn().stream()
                         .map(node -> "data loss on broker " + node)
                         .toList())
-                .terms(List.of(
+                .addTerms(List.of(
                         "racks " + request.racks().name(), "excluded brokers " + new TreeSet<>(request.excluded())))
-                .terms(plan.warnings().stream()
+                .addTerms(plan.warnings().stream()
                         .filter(warning -> warning.kind() == PlanWarning.Kind.MIN_ISR)
                         .map(warning -> "risk MIN_ISR")
                         .toList())
@@ -126,7 +126,7 @@ final class MoveFacts {
         for (PartitionMove move : plan.moves()) {
             ReplicaMap.Topic topic =
                     Objects.requireNonNull(topics.get(move.partition().topic()));
-            facts.topic(topic.name(), topic.id()).change("replicas of " + move.partition(), move.from(), move.to());
+            facts.putTopicId(topic.name(), topic.id()).putChange("replicas of " + move.partition(), move.from(), move.to());
             if (move.to().size() < move.from().size()) {
                 facts.put("min.insync.replicas of topic " + topic.name(), topic.minInSyncReplicas());
             }
@@ -136,8 +136,8 @@ final class MoveFacts {
         for (LogDirMove move : plan.logDirMoves()) {
             ReplicaMap.Topic topic = topics.get(move.topic());
             if (topic != null && move.partition() < topic.partitionCount()) {
-                facts.topic(topic.name(), topic.id())
-                        .change(
+                facts.putTopicId(topic.name(), topic.id())
+                        .putChange(
                                 "log dir of " + move.topic() + "-" + move.partition() + " on broker " + move.broker(),
                                 currentLogDir(topic.firstPartition() + move.partition(), move.broker()),
                                 move.logDir());

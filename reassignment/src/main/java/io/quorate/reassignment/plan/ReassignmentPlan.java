@@ -201,14 +201,14 @@ public final class ReassignmentPlan implements Plan {
     @Override
     public String toJson() {
         return approval()
-                .write(StoredPlan.header(this, PlanFacts.json(isExecutable(), facts()))
-                        .put("moves", JsonParts.each(moves(), move -> JsonParts.partition(move.partition())
+                .writeTicket(StoredPlan.addHeader(this, PlanFacts.beginJson(isExecutable(), facts()))
+                        .put("moves", JsonParts.array(moves(), move -> JsonParts.partition(move.partition())
                                 .put("from", move.from())
                                 .put("to", move.to())))
-                        .put("warnings", JsonParts.each(warnings(), warning -> JsonObject.of(
+                        .put("warnings", JsonParts.array(warnings(), warning -> JsonObject.of(
                                         "kind", warning.kind().name())
                                 .put("text", warning.text())))
-                        .put("problems", JsonParts.each(problems(), PlanProblem::describe))
+                        .put("problems", JsonParts.array(problems(), PlanProblem::describe))
                         .put("text", describe()));
     }
 

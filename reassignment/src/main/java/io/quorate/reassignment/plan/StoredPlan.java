@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.json.JsonWriter;
 import java.time.Instant;
 import java.util.Collections;
@@ -32,13 +32,13 @@ public final class StoredPlan {
     private StoredPlan() {}
 
     /** Adds everything that a run needs to {@code json}, except the moves between brokers. */
-    static JsonObject header(ReassignmentPlan plan, JsonObject json) {
+    static JsonObject addHeader(ReassignmentPlan plan, JsonObject json) {
         MovementBound bound = plan.bound();
-        return json.put("format", StoredJson.FORMAT)
+        return json.put("format", StoredPlanJson.FORMAT)
                 .put("clusterId", plan.clusterId())
                 .put("request", StoredRequest.write(plan.request(), plan.before()))
                 .put("placements", StoredRequest.writePlacements(plan.request().goal()))
-                .put("logDirMoves", JsonParts.each(plan.logDirMoves(), move -> JsonObject.of("topic", move.topic())
+                .put("logDirMoves", JsonParts.array(plan.logDirMoves(), move -> JsonObject.of("topic", move.topic())
                         .put("partition", move.partition())
                         .put("broker", move.broker())
                         .put("logDir", move.logDir())))
@@ -60,7 +60,7 @@ public final class StoredPlan {
     public static String forJournal(ReassignmentPlan plan, Map<String, String> more) {
         JsonObject json = new JsonObject();
         more.forEach(json::put);
-        return JsonWriter.line(header(plan, json)
+        return JsonWriter.line(addHeader(plan, json)
                 .put(
                         "offline",
                         plan.before().brokers().stream()
@@ -90,7 +90,7 @@ public final class StoredPlan {
             String json,
             ClusterState state,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
-        return StoredJson.restore(json, MoveFacts.KIND, stored -> {
+        return StoredPlanJson.readApplicablePlan(json, MoveFacts.KIND, stored -> {
             ReassignmentRequest request = StoredRequest.read(stored);
             if (!ClusterReading.findMissingObservations(state, request).isEmpty()) {
                 return ReassignmentPlanner.plan(state, request);
@@ -99,7 +99,7 @@ public final class StoredPlan {
                     "moves",
                     PartitionMove.class,
                     move -> new PartitionMove(
-                            StoredJson.partition(move),
+                            StoredPlanJson.toPartition(move),
                             move.get("from").list(JsonTree::integer),
                             move.get("to").list(JsonTree::integer)));
             ReplicaMap cluster = ReplicaMap.of(state);
@@ -123,7 +123,7 @@ public final class StoredPlan {
      */
     public static ReassignmentPlan resume(
             String json, List<PartitionMove> moves, Map<String, Uuid> topicIds, ClusterState state) {
-        return StoredJson.read(
+        return StoredPlanJson.read(
                 json,
                 stored -> plan(
                         stored.requireFormat(),
@@ -139,7 +139,7 @@ public final class StoredPlan {
 
     /** A move whose partition or target does not exist is left out, which the facts then show. */
     private static ReassignmentPlan plan(
-            StoredJson json,
+            StoredPlanJson json,
             ReassignmentRequest request,
             String clusterId,
             ReplicaMap before,
@@ -179,10 +179,10 @@ public final class StoredPlan {
      * @param json the JSON returned by {@link #forJournal}
      */
     public static List<LogDirMove> logDirMoves(String json) {
-        return StoredJson.read(json, StoredPlan::logDirMoves);
+        return StoredPlanJson.read(json, StoredPlan::logDirMoves);
     }
 
-    private static List<LogDirMove> logDirMoves(StoredJson json) {
+    private static List<LogDirMove> logDirMoves(StoredPlanJson json) {
         return json.list(
                 "logDirMoves",
                 LogDirMove.class,
@@ -193,14 +193,14 @@ public final class StoredPlan {
                         move.get("logDir").text()));
     }
 
-    private static MovementBound bound(StoredJson json) {
+    private static MovementBound bound(StoredPlanJson json) {
         JsonTree bound = json.get("bound");
         return new MovementBound(
                 bound.get("moves").number(),
                 bound.get("leastMoves").number(),
                 json.get("bytes").number(),
                 bound.get("leastBytes").number(),
-                bound.get("proof").constant(MovementBound.Proof.class),
+                bound.get("proof").enumConstant(MovementBound.Proof.class),
                 bound.get("cut").list(JsonTree::integer));
     }
 

@@ -5,7 +5,7 @@ import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
 import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
@@ -56,7 +56,7 @@ final class StoredRequest {
         }
         Map<String, Object> capacities = new TreeMap<>();
         request.capacities()
-                .forEach((broker, capacity) -> capacities.put(broker.toString(), PlanFacts.decimal(capacity)));
+                .forEach((broker, capacity) -> capacities.put(broker.toString(), PlanFacts.formatDecimal(capacity)));
         return JsonObject.of("goal", writeGoal(request.goal()))
                 .put("movement", request.movement())
                 .put("weight", request.weight())
@@ -67,7 +67,7 @@ final class StoredRequest {
                         Optional.of(request.dataLossAllowedOn()).filter(all -> !all.isEmpty()))
                 .put("maxReplicasPerBroker", request.limits().replicasPerBroker())
                 .put("maxReplicasPerTopicAndBroker", request.limits().replicasPerTopicAndBroker())
-                .put("byteTolerance", PlanFacts.decimal(request.limits().byteTolerance()))
+                .put("byteTolerance", PlanFacts.formatDecimal(request.limits().byteTolerance()))
                 .put("capacities", capacities)
                 .put("inScope", Optional.of(inScope).filter(all -> request.hasTopicFilter()))
                 .put("outOfScope", outOfScope)
@@ -87,9 +87,9 @@ final class StoredRequest {
             json.put("factor", change.replicationFactor());
             json.put("byTopic", new TreeMap<>(change.byTopic()));
         } else if (goal instanceof RelieveBrokers relieve) {
-            json.put("limit", PlanFacts.decimal(relieve.maxShare()));
+            json.put("limit", PlanFacts.formatDecimal(relieve.maxShare()));
         } else if (goal instanceof RelieveDisks relieve) {
-            json.put("limit", PlanFacts.decimal(relieve.maxDiskUsage()));
+            json.put("limit", PlanFacts.formatDecimal(relieve.maxDiskUsage()));
         } else if (goal instanceof EmptyLogDir empty) {
             json.put("logDir", empty.logDir());
         }
@@ -134,7 +134,7 @@ final class StoredRequest {
     }
 
     /** Reads the request that is run. Its topic filter matches only the topics that the original filter matched when the plan was stored. */
-    static ReassignmentRequest read(StoredJson stored) {
+    static ReassignmentRequest read(StoredPlanJson stored) {
         ReassignmentRequest.Builder request = readWithoutScope(stored);
         stored.get("request")
                 .optional("inScope", all -> Set.copyOf(all.list(JsonTree::text)))
@@ -146,7 +146,7 @@ final class StoredRequest {
      * Reads the request with every topic in scope that the original filter did not reject. A restored plan for a goal about whole brokers
      * is checked with it, because the original filter might match a topic that was created later.
      */
-    static ReassignmentRequest readWithWidestScope(StoredJson stored) {
+    static ReassignmentRequest readWithWidestScope(StoredPlanJson stored) {
         Set<String> outOfScope =
                 Set.copyOf(stored.get("request").get("outOfScope").list(JsonTree::text));
         return readWithoutScope(stored)
@@ -154,7 +154,7 @@ final class StoredRequest {
                 .build();
     }
 
-    private static ReassignmentRequest.Builder readWithoutScope(StoredJson stored) {
+    private static ReassignmentRequest.Builder readWithoutScope(StoredPlanJson stored) {
         JsonTree json = stored.get("request");
         Map<String, Set<Integer>> pinned = json.get("pinned").fields(some -> Set.copyOf(some.list(JsonTree::integer)));
         ReassignmentRequest.Builder request = ReassignmentRequest.builder(readGoal(json.get("goal"), stored));
@@ -166,9 +166,9 @@ final class StoredRequest {
         json.optional("byteTolerance", StoredRequest::readDecimal).ifPresent(request::byteTolerance);
         json.optional("capacities", all -> all.fields(Integer::valueOf, "a node id", StoredRequest::readDecimal))
                 .ifPresent(request::capacities);
-        return request.movement(json.get("movement").constant(MovementPolicy.class))
-                .weight(json.get("weight").constant(BalanceWeight.class))
-                .racks(json.get("racks").constant(RackRule.class))
+        return request.movement(json.get("movement").enumConstant(MovementPolicy.class))
+                .weight(json.get("weight").enumConstant(BalanceWeight.class))
+                .racks(json.get("racks").enumConstant(RackRule.class))
                 .exclude(Set.copyOf(json.get("excluded").list(JsonTree::integer)))
                 .pin((topic, partition) -> pinned.getOrDefault(topic, Set.of()).contains(partition));
     }
@@ -177,13 +177,13 @@ final class StoredRequest {
         return json.parse(Double::valueOf, "a number");
     }
 
-    private static ReassignmentGoal readGoal(JsonTree json, StoredJson stored) {
+    private static ReassignmentGoal readGoal(JsonTree json, StoredPlanJson stored) {
         List<Integer> named =
                 json.optional("brokers", ids -> ids.list(JsonTree::integer)).orElse(List.of());
         Set<Integer> brokers = Set.copyOf(named);
         String type = json.get("type").text();
         if (named.size() < Map.of("ReplaceBroker", 2, "EmptyLogDir", 1).getOrDefault(type, 0)) {
-            throw json.wrong("a goal with its brokers");
+            throw json.unexpectedValue("a goal with its brokers");
         }
         return switch (type) {
             case "Rebalance" -> ReassignmentGoal.rebalance();
@@ -212,7 +212,7 @@ final class StoredRequest {
                                 one.get("partition").integer(),
                                 one.get("replicas").list(JsonTree::integer),
                                 one.get("logDirs").list(JsonTree::text))));
-            default -> throw json.get("type").wrong("a goal that this release knows");
+            default -> throw json.get("type").unexpectedValue("a goal that this release knows");
         };
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
@@ -109,7 +109,7 @@ final class SurpriseNotes {
                     "All replicas of " + before.name(offline[0])
                             + Text.more(offline.length - 1, " ")
                             + " are offline, so there is nothing to copy from. Start one of their brokers first. "
-                            + LostBroker.ELECT);
+                            + LostNodeRemedies.ELECT_UNCLEANLY);
         }
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.progress;
 
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.throttle.ThrottleEvent;
@@ -153,7 +153,7 @@ public sealed interface ReassignmentEvent {
             return partition.partition() + " to " + partition.adding() + " has not reduced its lag for "
                     + Text.elapsed(partition.sinceGrowth())
                     + "; check that the throttle is above the write rate times the replication factor; "
-                    + LostBroker.CORRUPT_SOURCE;
+                    + LostNodeRemedies.CORRUPT_SOURCE;
         }
     }
 

@@ -114,7 +114,7 @@ public record ReassignmentProgress(
                 .put("totalBytes", copied.bytesTotal())
                 .put("bytesPerSecond", Math.round(copied.bytesPerSecond()))
                 .put("eta", eta)
-                .put("inFlight", JsonParts.each(inFlight, one -> JsonParts.partition(one.partition())
+                .put("inFlight", JsonParts.array(inFlight, one -> JsonParts.partition(one.partition())
                         .put("adding", one.adding())))
                 .put("text", describe()));
     }

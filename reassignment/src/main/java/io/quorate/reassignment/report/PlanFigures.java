@@ -81,7 +81,7 @@ final class PlanFigures {
         for (int i = 0; i < before.size(); i++) {
             rows.add(new Row(before.get(i), after.get(i), status(plan, i)));
         }
-        rows.sort(Comparator.comparing(Row::rack, PlanFigures::naturally).thenComparing(Row::broker));
+        rows.sort(Comparator.comparing(Row::rack, PlanFigures::compareNaturally).thenComparing(Row::broker));
         return rows;
     }
 
@@ -106,7 +106,7 @@ final class PlanFigures {
     }
 
     /** rack-2 comes before rack-10. */
-    static int naturally(String one, String other) {
+    static int compareNaturally(String one, String other) {
         String a = one.replaceAll("\\d+$", "");
         String b = other.replaceAll("\\d+$", "");
         boolean alike = a.equals(b) && one.length() != other.length();

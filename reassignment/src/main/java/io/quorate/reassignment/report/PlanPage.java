@@ -68,7 +68,7 @@ final class PlanPage {
                     "warn",
                     plan.warnings().stream().map(warning -> warning.text()).toList()));
         }
-        List<String> elections = Verdict.elections(plan);
+        List<String> elections = PlanSummary.elections(plan);
         if (run == null && !elections.isEmpty()) {
             parts.add(section(h2("Elections"), ul(each(elections, line -> li(line))))
                     .withClass("card"));
@@ -82,13 +82,13 @@ final class PlanPage {
         } else {
             parts.add(div(charts().toArray(DomContent[]::new)).withClass("pair"));
         }
-        if (Verdict.reassigns(plan) && plan.problems().isEmpty()) {
+        if (PlanSummary.reassigns(plan) && plan.problems().isEmpty()) {
             parts.add(div(why(), flow()).withClass("pair"));
         }
         if (!figures.rows().isEmpty()) {
             parts.add(brokers());
         }
-        if (Verdict.reassigns(plan)) {
+        if (PlanSummary.reassigns(plan)) {
             parts.add(moves());
         }
         parts.add(footer("Quorate. This page is self-contained. Sizes are per replica, where known."));
@@ -103,9 +103,9 @@ final class PlanPage {
     private DomContent top() {
         String tone = !plan.problems().isEmpty() ? "bad" : Optimum.of(plan).fallsShort() ? "warn" : "good";
         return header(
-                p("Reassignment plan" + cluster(plan) + " · " + Verdict.goal(plan)),
-                h1(Verdict.work(figures)),
-                span(Verdict.optimality(figures)).withClasses("badge", tone));
+                p("Reassignment plan" + cluster(plan) + " · " + PlanSummary.goal(plan)),
+                h1(PlanSummary.work(figures)),
+                span(PlanSummary.optimality(figures)).withClasses("badge", tone));
     }
 
     private DomContent tiles() {
@@ -183,13 +183,13 @@ final class PlanPage {
                 .forEach(entry -> {
                     String width = String.format(Locale.ROOT, "width:%.1f%%", 100.0 * entry.getValue() / most);
                     lines.add(b(Numbers.count(entry.getValue())));
-                    lines.add(div(span(Reasons.words(entry.getKey())), i().attr("style", width)));
+                    lines.add(div(span(MoveReasonText.words(entry.getKey())), i().attr("style", width)));
                 });
         return section(
                         h2("Why partitions change"),
                         p("Each partition is counted once, under the first reason that applies."),
                         div(lines.toArray(DomContent[]::new)).withClass("why"),
-                        p(rawHtml("<br>"), span("Proof of the bound. "), span(Verdict.proof(plan.bound()))))
+                        p(rawHtml("<br>"), span("Proof of the bound. "), span(PlanSummary.proof(plan.bound()))))
                 .withClass("card");
     }
 

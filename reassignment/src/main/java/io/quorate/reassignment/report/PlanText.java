@@ -25,18 +25,18 @@ final class PlanText {
     }
 
     String write() {
-        line("%s: %s", Verdict.goal(plan), Verdict.work(figures));
-        line("  %s", Verdict.optimality(figures));
+        line("%s: %s", PlanSummary.goal(plan), PlanSummary.work(figures));
+        line("  %s", PlanSummary.optimality(figures));
         if (!plan.problems().isEmpty()) {
             heading("Problems");
             plan.problems().forEach(problem -> line("  - %s", problem.describe()));
             return out.toString();
         }
         writeMoveFigures();
-        if (Verdict.reassigns(plan)) {
+        if (PlanSummary.reassigns(plan)) {
             writeReasons();
         }
-        List<String> elections = Verdict.elections(plan);
+        List<String> elections = PlanSummary.elections(plan);
         if (!elections.isEmpty()) {
             heading("Elections");
             elections.forEach(election -> line("  - %s", election));
@@ -66,7 +66,7 @@ final class PlanText {
         Optimum optimum = Optimum.of(figures.plan());
         line("  %-20s %s", "lower bound", optimum.words(optimum.least()));
         line("  %-20s %s", "gap", optimum.words(optimum.gap()));
-        line("  %-20s %s", "proof", Verdict.proof(bound));
+        line("  %-20s %s", "proof", PlanSummary.proof(bound));
         if (figures.sizesKnown()) {
             line(
                     "  %-20s %s%s",
@@ -78,7 +78,7 @@ final class PlanText {
         line(
                 "  %-20s %s, racks %s",
                 "moves",
-                Verdict.movement(plan.request().movement()),
+                PlanSummary.movement(plan.request().movement()),
                 plan.request().racks().toString().toLowerCase(Locale.ROOT).replace('_', ' '));
         if (!plan.logDirMoves().isEmpty()) {
             figure("into chosen log dirs", "%s", plan.logDirMoves().size());
@@ -89,7 +89,7 @@ final class PlanText {
         heading("Why partitions change");
         figures.reasons().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> -entry.getValue()))
-                .forEach(entry -> line("  %9s  %s", Numbers.count(entry.getValue()), Reasons.words(entry.getKey())));
+                .forEach(entry -> line("  %9s  %s", Numbers.count(entry.getValue()), MoveReasonText.words(entry.getKey())));
     }
 
     private void writeBrokers() {

@@ -27,7 +27,7 @@ final class RunParts {
         String tone = run.isSuccess() ? "good" : failed ? "bad" : "warn";
         List<DomContent> parts = new ArrayList<>();
         parts.add(header(
-                p("Reassignment" + PlanPage.cluster(figures.plan()) + " · " + Verdict.goal(figures.plan())),
+                p("Reassignment" + PlanPage.cluster(figures.plan()) + " · " + PlanSummary.goal(figures.plan())),
                 h1(run.outcome()),
                 span(run.advice()).withClasses("badge", tone)));
         parts.add(div(
@@ -52,7 +52,7 @@ final class RunParts {
                             new RunChart(result.timeline()).draw())
                     .withClass("card"));
         }
-        parts.add(div(h2("The plan"), p(Verdict.work(figures) + ". " + Verdict.optimality(figures)))
+        parts.add(div(h2("The plan"), p(PlanSummary.work(figures) + ". " + PlanSummary.optimality(figures)))
                 .withClass("card"));
         return parts;
     }

@@ -59,7 +59,7 @@ final class Tables {
                             td(nodes(move.from())).withClass("l"),
                             td(nodes(move.to())).withClass("l"),
                             td(nodes(move.adding())).withClass("l"),
-                            td(Reasons.words(plan.reasons().get(index))).withClass("l"));
+                            td(MoveReasonText.words(plan.reasons().get(index))).withClass("l"));
                 })
                 .toList();
         return table(

@@ -52,7 +52,7 @@ final class AdminThrottleGateway implements ThrottleGateway {
     public Reading read(Collection<ConfigResource> resources) {
         var replies = configs.describe(resources, resource -> resource, AdminThrottleGateway::ownThrottleConfigs);
         Map<ConfigResource, Map<String, String>> found = new HashMap<>();
-        replies.collect(Texts::name, found::put);
+        replies.forEachValueCollectingGaps(Texts::name, found::put);
         return new Reading(found, replies.failures());
     }
 
@@ -110,7 +110,7 @@ final class AdminThrottleGateway implements ThrottleGateway {
     private boolean isKRaft() {
         if (!isKRaft) {
             isKRaft = calls.cluster()
-                    .features()
+                    .describeFeatures()
                     .observed("features")
                     .value()
                     .filter(features -> features.finalizedFeatures().containsKey("metadata.version"))
@@ -126,7 +126,7 @@ final class AdminThrottleGateway implements ThrottleGateway {
         changes.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().type() == ConfigResource.Type.BROKER))
                 .forEachOrdered(entry -> request.put(entry.getKey(), ops(entry.getValue())));
-        Map<ConfigResource, KafkaException> failed = VisibleConfigWrites.alter(configs, request, warnings);
+        Map<ConfigResource, KafkaException> failed = VisibleConfigWrites.alterAndAwait(configs, request, warnings);
         if (!failed.isEmpty()
                 && failed.size() == changes.size()
                 && failed.values().stream()

@@ -59,7 +59,7 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
      */
     public static DataRate parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip());
-        Optional<Long> unit = matcher.matches() ? ByteUnits.bytes(matcher.group(2)) : Optional.empty();
+        Optional<Long> unit = matcher.matches() ? ByteUnits.bytesPerUnit(matcher.group(2)) : Optional.empty();
         if (unit.isEmpty()) {
             throw new IllegalArgumentException(
                     "Invalid rate: \"" + text

@@ -25,7 +25,7 @@ abstract class HeldConfig {
     private int timesReverted;
 
     /** The result of one read. {@code isReverted} means that another client has undone a write that the previous read had confirmed. */
-    record Look(Optional<String> value, boolean isReverted) {}
+    record Observation(Optional<String> value, boolean isReverted) {}
 
     HeldConfig(ConfigResource resource, String key, Optional<String> baseValue) {
         this.resource = resource;
@@ -52,35 +52,35 @@ abstract class HeldConfig {
     }
 
     /** The value that the config would have without the lease. */
-    final Optional<String> others() {
+    final Optional<String> baseValue() {
         return baseValue;
     }
 
     /**
      * Takes in a value that was read from the cluster: updates the base value, and checks whether the lease's last write is still in place.
      */
-    final Look look(Optional<String> current) {
-        baseValue = othersIn(baseValue, current);
+    final Observation recordRead(Optional<String> current) {
+        baseValue = baseValueIn(baseValue, current);
         boolean isReverted = writeConfirmed && !keeps(current, written);
-        writeConfirmed = owed && writtenIsKnown && same(current, written);
+        writeConfirmed = owed && writtenIsKnown && isEquivalent(current, written);
         if (isReverted) {
             timesReverted++;
         }
-        return new Look(current, isReverted);
+        return new Observation(current, isReverted);
     }
 
     /**
      * Returns the base value within {@code current}, which the lease, other clients or both may have written. {@code before} is the
      * previous base value.
      */
-    abstract Optional<String> othersIn(Optional<String> before, Optional<String> current);
+    abstract Optional<String> baseValueIn(Optional<String> before, Optional<String> current);
 
     /** Whether {@code current} still has all the effect of the value that the lease wrote last. */
     boolean keeps(Optional<String> current, Optional<String> last) {
         return current.equals(last);
     }
 
-    boolean same(Optional<String> one, Optional<String> other) {
+    boolean isEquivalent(Optional<String> one, Optional<String> other) {
         return one.equals(other);
     }
 
@@ -91,12 +91,12 @@ abstract class HeldConfig {
      * Whether the config must be written to get {@code value}. A matching read is not enough if the lease's last write was different or has
      * an unknown outcome, because the broker that answered may lag behind.
      */
-    final boolean needs(Optional<String> value, Look observation) {
-        return !same(observation.value(), value) || (owed && !(writtenIsKnown && same(written, value)));
+    final boolean needsWrite(Optional<String> value, Observation observation) {
+        return !isEquivalent(observation.value(), value) || (owed && !(writtenIsKnown && isEquivalent(written, value)));
     }
 
     /** Returns the changes, in order, that turn the observed value into {@code value}. */
-    List<ConfigChange> changes(Optional<String> value, Look observation) {
+    List<ConfigChange> changes(Optional<String> value, Observation observation) {
         return List.of(ConfigChange.to(value));
     }
 
@@ -112,7 +112,7 @@ abstract class HeldConfig {
         return !owed || !journalledBaseValue.equals(baseValue);
     }
 
-    final void journalledPreImage() {
+    final void markPreImageJournalled() {
         if (!owed) {
             originalBaseValue = baseValue;
         }
@@ -121,7 +121,7 @@ abstract class HeldConfig {
     }
 
     /** Whether another client has changed the base value since the lease journaled its first pre-image. */
-    final boolean isOthersWish() {
+    final boolean isChangedByOthers() {
         return !baseValue.equals(originalBaseValue);
     }
 
@@ -131,29 +131,29 @@ abstract class HeldConfig {
     }
 
     /** Records a write. {@code value} is empty after an error or a timeout, because the write may or may not have been applied. */
-    final void wrote(Optional<Optional<String>> value) {
+    final void recordWrite(Optional<Optional<String>> value) {
         written = value.orElse(written);
         writtenIsKnown = value.isPresent();
         writeConfirmed = false;
     }
 
     /** Records a failed read, after which the last write no longer counts as confirmed. */
-    final void lostSight() {
+    final void recordFailedRead() {
         writeConfirmed = false;
     }
 
-    void restored() {
+    void markRestored() {
         owed = false;
         writeConfirmed = false;
     }
 
     /** How often another client has undone the lease's write. */
-    final int reverted() {
+    final int timesReverted() {
         return timesReverted;
     }
 
     /** Whether the last read found the wanted value, so that the config need not be read at every renewal. */
     final boolean isSettled() {
-        return owed ? writeConfirmed && same(written, wanted()) : same(baseValue, wanted());
+        return owed ? writeConfirmed && isEquivalent(written, wanted()) : isEquivalent(baseValue, wanted());
     }
 }

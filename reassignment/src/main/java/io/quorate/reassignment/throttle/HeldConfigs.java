@@ -35,9 +35,9 @@ final class HeldConfigs {
         }
         journal.replay(record -> {
             if (record instanceof JournalRecord.ThrottleRate rate) {
-                rates.journalled(rate.bytesPerSecond());
+                rates.markJournalled(rate.bytesPerSecond());
             } else if (record instanceof JournalRecord.ThrottleWidened widened) {
-                findList(widened.resource(), widened.key()).ifPresent(HeldList::widened);
+                findList(widened.resource(), widened.key()).ifPresent(HeldList::markWidened);
             } else if (record instanceof JournalRecord.ThrottleListed listed) {
                 findList(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
             }
@@ -60,7 +60,7 @@ final class HeldConfigs {
     }
 
     /** Starts to track the resource's configs that are not tracked yet, with their current values as base values. */
-    void take(ConfigResource resource, Map<String, String> current) {
+    void track(ConfigResource resource, Map<String, String> current) {
         List<String> keys = resource.type() == ConfigResource.Type.TOPIC ? TOPIC_KEYS : BROKER_KEYS;
         keys.stream()
                 .filter(key -> !held.getOrDefault(resource, Map.of()).containsKey(key))
@@ -73,23 +73,23 @@ final class HeldConfigs {
     }
 
     /** Marks the replication rates and the log dir rates of these brokers as needed. */
-    void need(Collection<Integer> replicating, Collection<Integer> movingLogDirs) {
-        replicating.forEach(broker -> REPLICATION.forEach(key -> need(broker, key)));
-        movingLogDirs.forEach(broker -> need(broker, ThrottleGateway.LOG_DIR_RATE));
+    void markRatesNeeded(Collection<Integer> replicating, Collection<Integer> movingLogDirs) {
+        replicating.forEach(broker -> REPLICATION.forEach(key -> markRatesNeeded(broker, key)));
+        movingLogDirs.forEach(broker -> markRatesNeeded(broker, ThrottleGateway.LOG_DIR_RATE));
     }
 
-    private void need(int broker, String key) {
+    private void markRatesNeeded(int broker, String key) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
         if (held.getOrDefault(resource, Map.of()).get(key) instanceof HeldRate rate) {
-            rate.need();
+            rate.markNeeded();
         }
     }
 
     /** Sets the lease's own entries of every tracked list. A topic that is missing from {@code listed} gets none. */
-    void list(Map<String, ThrottledReplicas> listed) {
+    void setOwnReplicas(Map<String, ThrottledReplicas> listed) {
         held.forEach((resource, configs) -> configs.forEach((key, config) -> {
             if (config instanceof HeldList list) {
-                list.list(listed.getOrDefault(resource.name(), ThrottledReplicas.NONE)
+                list.setOwnReplicas(listed.getOrDefault(resource.name(), ThrottledReplicas.NONE)
                         .of(key));
             }
         }));

@@ -24,12 +24,12 @@ final class HeldList extends HeldConfig {
         super(topic, key, baseValue);
     }
 
-    void list(SortedSet<Replica> replicas) {
+    void setOwnReplicas(SortedSet<Replica> replicas) {
         own = replicas;
     }
 
     /** Returns the lease's entries that the journal does not have yet; none while the wanted value is {@code *}. */
-    List<Replica> news() {
+    List<Replica> unjournalledReplicas() {
         if (ReplicaList.isAll(wanted())) {
             return List.of();
         }
@@ -51,8 +51,8 @@ final class HeldList extends HeldConfig {
     }
 
     @Override
-    Optional<String> othersIn(Optional<String> before, Optional<String> current) {
-        return ReplicaList.others(before, current, everListed, widened);
+    Optional<String> baseValueIn(Optional<String> before, Optional<String> current) {
+        return ReplicaList.baseValue(before, current, everListed, widened);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class HeldList extends HeldConfig {
     }
 
     @Override
-    boolean same(Optional<String> one, Optional<String> other) {
+    boolean isEquivalent(Optional<String> one, Optional<String> other) {
         // An empty list is not the same as none: it is set, and somebody must have set it.
         return one.isPresent() == other.isPresent() && ReplicaList.entries(one).equals(ReplicaList.entries(other));
     }
@@ -72,7 +72,7 @@ final class HeldList extends HeldConfig {
      * another client adds between the read and such a write is lost.
      */
     @Override
-    List<ConfigChange> changes(Optional<String> value, Look observation) {
+    List<ConfigChange> changes(Optional<String> value, Observation observation) {
         if (value.isEmpty() || widened || ReplicaList.isAll(value) || ReplicaList.isAll(observation.value())) {
             return super.changes(value, observation);
         }
@@ -89,7 +89,7 @@ final class HeldList extends HeldConfig {
 
         // The broker that answered may lag behind, so append all own entries again. Appending is idempotent.
         Set<String> toAppend = new LinkedHashSet<>(wanted);
-        toAppend.removeAll(ReplicaList.entries(others()));
+        toAppend.removeAll(ReplicaList.entries(baseValue()));
         List<ConfigChange> changes =
                 new ArrayList<>(List.of(ConfigChange.subtract(toSubtract), ConfigChange.append(toAppend)));
         changes.removeIf(change -> change.value().isEmpty());
@@ -100,15 +100,15 @@ final class HeldList extends HeldConfig {
 
     @Override
     Optional<String> wanted() {
-        return ReplicaList.merged(others(), own);
+        return ReplicaList.merged(baseValue(), own);
     }
 
     /** Whether the lease's entries make the list so long that it becomes {@code *}, and the journal does not record that yet. */
     boolean needsWidening() {
-        return !widened && !ReplicaList.isAll(others()) && ReplicaList.isAll(wanted());
+        return !widened && !ReplicaList.isAll(baseValue()) && ReplicaList.isAll(wanted());
     }
 
-    void widened() {
+    void markWidened() {
         widened = true;
     }
 }

@@ -36,7 +36,7 @@ final class HeldRate extends HeldConfig {
             return !ever.contains(current.bytesPerSecond());
         }
 
-        void journalled(long bytesPerSecond) {
+        void markJournalled(long bytesPerSecond) {
             ever.add(bytesPerSecond);
         }
 
@@ -51,25 +51,25 @@ final class HeldRate extends HeldConfig {
     }
 
     @Override
-    Optional<String> othersIn(Optional<String> before, Optional<String> current) {
+    Optional<String> baseValueIn(Optional<String> before, Optional<String> current) {
         return current.filter(rates::isOurs).isPresent() ? before : current;
     }
 
     /** Marks the rate as needed for a copy. It then stays set until the lease restores it. */
-    void need() {
+    void markNeeded() {
         needed = true;
     }
 
     @Override
-    void restored() {
-        super.restored();
+    void markRestored() {
+        super.markRestored();
         needed = false;
     }
 
     @Override
     Optional<String> wanted() {
         if (!needed && !isOwed()) {
-            return others();
+            return baseValue();
         }
         return Optional.of(String.valueOf(rates.current().bytesPerSecond()));
     }

@@ -45,7 +45,7 @@ final class LeaseChange {
         this.journal = journal;
     }
 
-    void set(HeldConfig config, Optional<String> value, HeldConfig.Look observation) {
+    void addWrite(HeldConfig config, Optional<String> value, HeldConfig.Observation observation) {
         List<ConfigChange> changes = config.changes(value, observation);
         for (int round = 0; round < changes.size(); round++) {
             rounds.get(round)
@@ -56,22 +56,22 @@ final class LeaseChange {
     }
 
     /** Adds a write, and the journal records that are needed to undo it after a crash. */
-    void hold(HeldConfig config, Optional<String> value, HeldConfig.Look observation, Rates rates) {
+    void addJournalledWrite(HeldConfig config, Optional<String> value, HeldConfig.Observation observation, Rates rates) {
         if (config instanceof HeldRate && rates.isNew() && !announcesRate) {
             announcesRate = true;
             long rate = rates.current().bytesPerSecond();
             records.add(new JournalRecord.ThrottleRate(rate));
-            whenJournalled.add(() -> rates.journalled(rate));
+            whenJournalled.add(() -> rates.markJournalled(rate));
         }
         if (config.needsPreImage()) {
-            records.add(new JournalRecord.ThrottlePreImage(config.resource(), config.key(), config.others()));
+            records.add(new JournalRecord.ThrottlePreImage(config.resource(), config.key(), config.baseValue()));
             if (!config.isOwed()) {
                 firstWrites.add(config);
             }
-            whenJournalled.add(config::journalledPreImage);
+            whenJournalled.add(config::markPreImageJournalled);
         }
         if (config instanceof HeldList list) {
-            List<Replica> news = list.news();
+            List<Replica> news = list.unjournalledReplicas();
             if (!news.isEmpty()) {
                 String entries = news.stream().map(Replica::toString).collect(Collectors.joining(","));
                 records.add(new JournalRecord.ThrottleListed(config.resource(), config.key(), entries));
@@ -79,10 +79,10 @@ final class LeaseChange {
             }
             if (list.needsWidening()) {
                 records.add(new JournalRecord.ThrottleWidened(config.resource(), config.key()));
-                whenJournalled.add(list::widened);
+                whenJournalled.add(list::markWidened);
             }
         }
-        set(config, value, observation);
+        addWrite(config, value, observation);
     }
 
     /**
@@ -99,8 +99,8 @@ final class LeaseChange {
         try {
             Map<ConfigResource, KafkaException> failed = alter();
             values.forEach((config, value) ->
-                    config.wrote(failed.containsKey(config.resource()) ? Optional.empty() : Optional.of(value)));
-            restored(
+                    config.recordWrite(failed.containsKey(config.resource()) ? Optional.empty() : Optional.of(value)));
+            journalRestored(
                     journal,
                     firstWrites.stream()
                             .filter(config -> untouched.contains(config.resource()))
@@ -108,7 +108,7 @@ final class LeaseChange {
             return failed;
         } catch (ThrottleUnsupportedException e) {
             // Nothing was changed, so nothing is owed.
-            restored(journal, firstWrites);
+            journalRestored(journal, firstWrites);
             throw e;
         }
     }
@@ -135,12 +135,12 @@ final class LeaseChange {
     }
 
     /** Journals that the configs have their base values again, and marks them as no longer owed. */
-    static void restored(JournalSession journal, List<HeldConfig> configs) {
+    static void journalRestored(JournalSession journal, List<HeldConfig> configs) {
         if (!configs.isEmpty()) {
             journal.append(configs.stream()
                     .map(config -> new JournalRecord.ThrottleRestored(config.resource(), config.key()))
                     .toList());
-            configs.forEach(HeldConfig::restored);
+            configs.forEach(HeldConfig::markRestored);
         }
     }
 }

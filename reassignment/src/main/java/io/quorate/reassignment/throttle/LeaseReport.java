@@ -19,15 +19,15 @@ final class LeaseReport {
     private Map<ConfigResource, String> missing = new LinkedHashMap<>();
     private List<ThrottleEvent> events = new ArrayList<>();
 
-    void missing(ConfigResource resource, String why) {
+    void addMissing(ConfigResource resource, String why) {
         missing.put(resource, why);
     }
 
-    void missing(Map<ConfigResource, KafkaException> failed) {
+    void addMissing(Map<ConfigResource, KafkaException> failed) {
         failed.forEach((resource, error) -> missing.put(resource, AdminErrors.reason(error)));
     }
 
-    void happened(ThrottleEvent event) {
+    void addEvent(ThrottleEvent event) {
         events.add(event);
     }
 
@@ -35,7 +35,7 @@ final class LeaseReport {
      * Returns the status of this call, and resets the report for the next one. An offline broker that is merely no longer needed does not
      * count as recovered.
      */
-    ThrottleStatus status(Predicate<ConfigResource> isOffline) {
+    ThrottleStatus takeStatus(Predicate<ConfigResource> isOffline) {
         missing.forEach((resource, why) -> {
             if (!before.containsKey(resource)) {
                 events.add(new ThrottleEvent.Failed(resource, why));

@@ -41,7 +41,7 @@ final class ReplicaList {
      * @param widened whether a {@code *} in the list was written by the lease
      * @return the value without the lease's entries; exactly {@code before} if the other entries are unchanged
      */
-    static Optional<String> others(
+    static Optional<String> baseValue(
             Optional<String> before, Optional<String> current, ListedEver ours, boolean widened) {
         if (isAll(current)) {
             return widened ? before : current;

@@ -8,7 +8,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -120,7 +120,7 @@ public final class ThrottleJanitor {
                 gaps.add(new Gap(
                         "throttle of broker " + broker.nodeId(),
                         Gap.Kind.UNREACHABLE,
-                        LostBroker.OFFLINE + ". " + LostBroker.REMOVE));
+                        LostNodeRemedies.BROKER_OFFLINE + ". " + LostNodeRemedies.REMOVE_BROKER));
             }
         }
         // A live run keeps its throttle while it is paused or between two moves.
@@ -150,8 +150,8 @@ public final class ThrottleJanitor {
             Set<Integer> online, Map<ConfigResource, Map<String, String>> found, List<Gap> gaps) {
         Set<Integer> moving = new HashSet<>(online);
         if (found.values().stream().anyMatch(values -> values.containsKey(ThrottleGateway.LOG_DIR_RATE))) {
-            var replies = new AdminCalls(admin, callTimeout).replicas().logDirs(online, dirs -> dirs);
-            gaps.addAll(replies.collect(id -> "log dirs of broker " + id, (id, dirs) -> {
+            var replies = new AdminCalls(admin, callTimeout).replicas().describeLogDirs(online, dirs -> dirs);
+            gaps.addAll(replies.forEachValueCollectingGaps(id -> "log dirs of broker " + id, (id, dirs) -> {
                 var replicas = dirs.values().stream().flatMap(dir -> dir.replicaInfos().values().stream());
                 if (replicas.noneMatch(ReplicaInfo::isFuture)) {
                     moving.remove(id);
@@ -230,7 +230,7 @@ public final class ThrottleJanitor {
             List<LeftThrottle> own = byResource.getOrDefault(resource, List.of());
             return now == null
                     ? Recheck.UNKNOWN
-                    : Recheck.of(
+                    : Recheck.fromAppliedOrUnchanged(
                             own.stream().allMatch(left -> left.keep().equals(Optional.ofNullable(now.get(left.key())))),
                             own.stream().allMatch(left -> left.value().equals(now.get(left.key()))));
         };

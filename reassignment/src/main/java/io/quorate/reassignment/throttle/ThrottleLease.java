@@ -2,7 +2,7 @@
 package io.quorate.reassignment.throttle;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
@@ -137,32 +137,32 @@ public final class ThrottleLease {
         resources.addAll(configs.owed());
         // Update the wanted values before the read, because they decide which resources count as settled. The update is
         // repeated after the read, for the configs that were not tracked before.
-        configs.list(listed);
-        configs.need(ThrottledReplicas.brokers(moves), movingLogDirs);
+        configs.setOwnReplicas(listed);
+        configs.markRatesNeeded(ThrottledReplicas.brokers(moves), movingLogDirs);
         Reading reading = gateway.read(nextResourcesToRead(skipAndReportOffline(resources)));
         LeaseChange change = new LeaseChange(gateway, journal);
-        reading.found().forEach(configs::take);
-        configs.list(listed);
-        configs.need(ThrottledReplicas.brokers(moves), movingLogDirs);
+        reading.found().forEach(configs::track);
+        configs.setOwnReplicas(listed);
+        configs.markRatesNeeded(ThrottledReplicas.brokers(moves), movingLogDirs);
         reading.found().forEach((resource, current) -> addNeededWrites(resource, current, change));
         handleFailedReads(reading, listed.keySet());
-        report.missing(change.apply());
-        return report.status(this::isOffline);
+        report.addMissing(change.apply());
+        return report.takeStatus(this::isOffline);
     }
 
     private void addNeededWrites(ConfigResource resource, Map<String, String> current, LeaseChange change) {
         for (HeldConfig config : configs.of(resource)) {
             String key = config.key();
-            HeldConfig.Look observation = config.look(Optional.ofNullable(current.get(key)));
+            HeldConfig.Observation observation = config.recordRead(Optional.ofNullable(current.get(key)));
             Optional<String> wanted = config.wanted();
             if (observation.isReverted()) {
-                report.happened(new ThrottleEvent.Reasserted(resource, key, observation.value(), config.reverted()));
+                report.addEvent(new ThrottleEvent.Reasserted(resource, key, observation.value(), config.timesReverted()));
             }
-            if (config.needs(wanted, observation)) {
+            if (config.needsWrite(wanted, observation)) {
                 if (config instanceof HeldList list && list.needsWidening()) {
-                    report.happened(new ThrottleEvent.Widened(resource, key, list.size()));
+                    report.addEvent(new ThrottleEvent.Widened(resource, key, list.size()));
                 }
-                change.hold(config, wanted, observation, rates);
+                change.addJournalledWrite(config, wanted, observation, rates);
             }
         }
     }
@@ -171,10 +171,10 @@ public final class ThrottleLease {
     private void handleFailedReads(Reading reading, Set<String> needed) {
         reading.failed().forEach((resource, error) -> {
             if (AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND && !needed.contains(resource.name())) {
-                LeaseChange.restored(journal, configs.owed(resource));
+                LeaseChange.journalRestored(journal, configs.owed(resource));
             } else {
-                report.missing(Map.of(resource, error));
-                configs.of(resource).forEach(HeldConfig::lostSight);
+                report.addMissing(Map.of(resource, error));
+                configs.of(resource).forEach(HeldConfig::recordFailedRead);
             }
         });
     }
@@ -187,7 +187,7 @@ public final class ThrottleLease {
         List<ConfigResource> reachable = new ArrayList<>();
         for (ConfigResource resource : resources) {
             if (isOffline(resource)) {
-                report.missing(resource, LostBroker.OFFLINE);
+                report.addMissing(resource, LostNodeRemedies.BROKER_OFFLINE);
             } else {
                 reachable.add(resource);
             }
@@ -256,29 +256,29 @@ public final class ThrottleLease {
         movingLogDirs = Set.of();
         taken = false;
         online = Set.copyOf(onlineBrokers);
-        configs.list(new TreeMap<>());
+        configs.setOwnReplicas(new TreeMap<>());
         Reading reading = gateway.read(skipAndReportOffline(configs.owed()));
         LeaseChange change = new LeaseChange(gateway, journal);
         List<HeldConfig> restored = new ArrayList<>();
         reading.found().forEach((resource, current) -> {
             for (HeldConfig config : configs.owed(resource)) {
-                HeldConfig.Look observation = config.look(Optional.ofNullable(current.get(config.key())));
-                if (config.needs(config.others(), observation)) {
-                    change.set(config, config.others(), observation);
+                HeldConfig.Observation observation = config.recordRead(Optional.ofNullable(current.get(config.key())));
+                if (config.needsWrite(config.baseValue(), observation)) {
+                    change.addWrite(config, config.baseValue(), observation);
                 }
                 restored.add(config);
             }
         });
         handleFailedReads(reading, Set.of());
         Map<ConfigResource, KafkaException> failed = change.apply();
-        report.missing(failed);
+        report.addMissing(failed);
         restored.removeIf(config -> failed.containsKey(config.resource()));
         restored.stream()
-                .filter(HeldConfig::isOthersWish)
-                .forEach(config -> report.happened(
-                        new ThrottleEvent.LeftToOthers(config.resource(), config.key(), config.others())));
-        LeaseChange.restored(journal, restored);
-        return report.status(this::isOffline);
+                .filter(HeldConfig::isChangedByOthers)
+                .forEach(config -> report.addEvent(
+                        new ThrottleEvent.LeftToOthers(config.resource(), config.key(), config.baseValue())));
+        LeaseChange.journalRestored(journal, restored);
+        return report.takeStatus(this::isOffline);
     }
 
     @CanIgnoreReturnValue

@@ -42,14 +42,14 @@ class ControllerListenersTest {
             values.put("advertised.listeners", value(advertised));
         }
 
-        assertThat(ControllerListeners.of(new ConfigSet(values)).stream()
+        assertThat(ControllerListeners.endpoints(new ConfigSet(values)).stream()
                         .map(endpoint -> endpoint.listener() + "=" + endpoint.endpoint()))
                 .containsExactly(found.isEmpty() ? new String[0] : found.split(" ", -1));
     }
 
     @Test
     void findsNoneWhereNothingIsConfigured() {
-        assertThat(ControllerListeners.of(new ConfigSet(Map.of()))).isEmpty();
+        assertThat(ControllerListeners.endpoints(new ConfigSet(Map.of()))).isEmpty();
     }
 
     private static ConfigValue value(String text) {

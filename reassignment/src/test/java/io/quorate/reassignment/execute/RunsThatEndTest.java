@@ -290,7 +290,7 @@ class RunsThatEndTest {
                 .time(ManualTime.startingAt(States.NOW))
                 .build();
         Supplier<DurabilityResult> run =
-                () -> new DurabilityRun(noSteps, executor, executor.control(), event -> {}).run();
+                () -> new DurabilityRun(noSteps, executor, executor.newControl(), event -> {}).run();
 
         cluster.kill(2);
         assertThat(run.get().failure().orElseThrow()).hasMessageContaining("the broker is offline");

@@ -32,17 +32,17 @@ class NumbersTest {
 
     @Test
     void namesThatEndInNumbersAreInTheirOrder() {
-        assertThat(PlanFigures.naturally("rack-2", "rack-10")).isNegative();
-        assertThat(PlanFigures.naturally("a", "b")).isNegative();
-        assertThat(PlanFigures.naturally("east", "no rack")).isNegative();
+        assertThat(PlanFigures.compareNaturally("rack-2", "rack-10")).isNegative();
+        assertThat(PlanFigures.compareNaturally("a", "b")).isNegative();
+        assertThat(PlanFigures.compareNaturally("east", "no rack")).isNegative();
     }
 
     @Test
     void brokersInARowAreARangeAndManyAreCounted() {
-        assertThat(Verdict.brokers(List.of(7))).isEqualTo("broker 7");
-        assertThat(Verdict.brokers(List.of(2, 1))).isEqualTo("brokers 1, 2");
-        assertThat(Verdict.brokers(List.of(4, 0, 1, 2, 6, 7))).isEqualTo("brokers 0-2, 4, 6, 7");
-        assertThat(Verdict.brokers(
+        assertThat(PlanSummary.brokers(List.of(7))).isEqualTo("broker 7");
+        assertThat(PlanSummary.brokers(List.of(2, 1))).isEqualTo("brokers 1, 2");
+        assertThat(PlanSummary.brokers(List.of(4, 0, 1, 2, 6, 7))).isEqualTo("brokers 0-2, 4, 6, 7");
+        assertThat(PlanSummary.brokers(
                         IntStream.range(0, 40).map(id -> id * 2).boxed().toList()))
                 .startsWith("brokers 0, 2, 4, ")
                 .endsWith(", 22 and 28 more");

@@ -129,7 +129,7 @@ class ReassignmentReportTest {
                                 new ReassignmentGoal.EvenLogDirs(Set.of(2)),
                                 new ReassignmentGoal.ExplicitTarget(List.of()))
                         .stream()
-                        .map(goal -> Verdict.goal(Plans.of(goal, before(), before(), 0))))
+                        .map(goal -> PlanSummary.goal(Plans.of(goal, before(), before(), 0))))
                 .containsExactly(
                         "Move replicas to new brokers 1, 3",
                         "Move all replicas off broker 2",
@@ -150,7 +150,7 @@ class ReassignmentReportTest {
     @Test
     void everyReasonHasWordsOfItsOwn() {
         assertThat(MoveReason.values())
-                .extracting(Reasons::words)
+                .extracting(MoveReasonText::words)
                 .doesNotHaveDuplicates()
                 .noneMatch(String::isEmpty);
     }

@@ -25,7 +25,7 @@ class ReplicaListProperties {
         own.forEach(replica -> ours.add(replica.partition(), replica.broker()));
         Optional<String> merged = ReplicaList.merged(others, new TreeSet<>(own));
 
-        assertThat(ReplicaList.others(others, merged, ours, false)).isEqualTo(others);
+        assertThat(ReplicaList.baseValue(others, merged, ours, false)).isEqualTo(others);
         assertThat(ReplicaList.entries(merged)).containsAll(ReplicaList.entries(others));
         if (!ReplicaList.isAll(merged)) {
             assertThat(ReplicaList.entries(merged))
@@ -40,7 +40,7 @@ class ReplicaListProperties {
         Optional<String> merged = ReplicaList.merged(others, new TreeSet<>(own));
 
         assertThat(merged.orElse("").length()).isLessThanOrEqualTo(ReplicaList.LONGEST);
-        assertThat(ReplicaList.others(others, merged, ours, true).equals(others))
+        assertThat(ReplicaList.baseValue(others, merged, ours, true).equals(others))
                 .isTrue();
     }
 
@@ -49,7 +49,7 @@ class ReplicaListProperties {
         ListedEver ours = new ListedEver();
         ours.add(1, 2);
 
-        assertThat(ReplicaList.others(Optional.empty(), Optional.of("1:2,x:y,7,-3:2,99999999999:2,3:2"), ours, false))
+        assertThat(ReplicaList.baseValue(Optional.empty(), Optional.of("1:2,x:y,7,-3:2,99999999999:2,3:2"), ours, false))
                 .contains("x:y,7,-3:2,99999999999:2,3:2");
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * them, so this class first starts the nodes that the unfinished run has left down, where that is safe.
  */
 record MissingSecrets(RunContext context) {
-    UpgradeRefusedException startAndRefuse(Set<Integer> interrupted) {
+    UpgradeRefusedException startStoppedNodesAndBuildRefusal(Set<Integer> interrupted) {
         List<String> reasons = new ArrayList<>();
         reasons.add("The plan needs values for the secrets "
                 + Changes.secrets(context.plan().request()).keysWithMissingValue()

@@ -158,7 +158,7 @@ public final class RollingUpgradeCoordinator {
      * @return the run; empty if the journal has no unfinished run
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
-        return launcher.unfinished()
+        return launcher.resumableRun()
                 .map(run -> begin(
                         RunOpening.savedPlan(run, secrets), run.mode().orElse(Mode.ROLL), Optional.of(run.runId())));
     }
@@ -192,7 +192,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode, Optional<String> resumed) {
-        return launcher.launch(plan, context -> new RunOpening(context).completed(mode), context -> {
+        return launcher.launch(plan, context -> new RunOpening(context).outcomeIfAlreadyComplete(mode), context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
             new RunOpening(context).open(mode);
             return verifier -> UpgradeRun.runPhases(context, mode, verifier);
@@ -244,7 +244,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder stopTimeout(Duration value) {
-            this.stopTimeout = Durations.positive("stopTimeout", value);
+            this.stopTimeout = Durations.requirePositive("stopTimeout", value);
             return this;
         }
 
@@ -262,7 +262,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder nodeTimeout(Duration value) {
-            this.nodeTimeout = Durations.positive("nodeTimeout", value);
+            this.nodeTimeout = Durations.requirePositive("nodeTimeout", value);
             return this;
         }
 
@@ -274,7 +274,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder gateTimeout(Duration value) {
-            this.gateTimeout = Durations.positive("gateTimeout", value);
+            this.gateTimeout = Durations.requirePositive("gateTimeout", value);
             return this;
         }
 
@@ -286,7 +286,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder leadersTimeout(Duration value) {
-            this.leadersTimeout = Durations.positive("leadersTimeout", value);
+            this.leadersTimeout = Durations.requirePositive("leadersTimeout", value);
             return this;
         }
 
@@ -297,7 +297,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder callTimeout(Duration value) {
-            this.callTimeout = Durations.positive("callTimeout", value);
+            this.callTimeout = Durations.requirePositive("callTimeout", value);
             return this;
         }
 
@@ -315,7 +315,7 @@ public final class RollingUpgradeCoordinator {
             if (agreeing < 1) {
                 throw new IllegalArgumentException("The number of polls must be at least 1, found " + agreeing);
             }
-            this.polling = new PollSettings(Durations.positive("interval", interval), interval, agreeing);
+            this.polling = new PollSettings(Durations.requirePositive("interval", interval), interval, agreeing);
             return this;
         }
 
@@ -339,7 +339,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder coolDown(Duration value) {
-            this.coolDown = Durations.notNegative("coolDown", value);
+            this.coolDown = Durations.requireNotNegative("coolDown", value);
             return this;
         }
 
@@ -361,7 +361,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder canarySoak(Duration value) {
-            this.canarySoak = Optional.of(Durations.notNegative("canarySoak", value));
+            this.canarySoak = Optional.of(Durations.requireNotNegative("canarySoak", value));
             return this;
         }
 
@@ -400,7 +400,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder snapshotWait(Duration value) {
-            this.snapshotWait = Durations.positive("snapshotWait", value);
+            this.snapshotWait = Durations.requirePositive("snapshotWait", value);
             return this;
         }
 
@@ -413,7 +413,7 @@ public final class RollingUpgradeCoordinator {
          * @return this builder
          */
         public Builder fixedSnapshotWait(Duration value) {
-            this.fixedSnapshotWait = Durations.positive("fixedSnapshotWait", value);
+            this.fixedSnapshotWait = Durations.requirePositive("fixedSnapshotWait", value);
             return this;
         }
 

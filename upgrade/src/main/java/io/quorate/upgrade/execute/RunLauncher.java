@@ -101,7 +101,7 @@ record RunLauncher(
     }
 
     /** The journal's run, if it is unfinished. A run that only waits for its finalization is left out, because it has no call to resume. */
-    Optional<RunJournal> unfinished() {
+    Optional<RunJournal> resumableRun() {
         String clusterId = clusterId();
         return Optional.of(requireCluster(new RunJournal(journal.read(clusterId), time), clusterId))
                 .filter(run -> !run.isSettled() && !run.outcome().equals(Optional.of(Outcome.ROLLED)));

@@ -87,7 +87,7 @@ final class RunOpening {
      * The outcome of a call whose part is already complete, so that a program that calls start and then finalizeUpgrade can be run again.
      * The journal stays as it is, and so keeps what a rollback needs.
      */
-    Optional<Outcome> completed(Mode call) {
+    Optional<Outcome> outcomeIfAlreadyComplete(Mode call) {
         if (call == Mode.ROLL_BACK || plan.request().target().isEmpty()) {
             return Optional.empty();
         }
@@ -139,7 +139,7 @@ final class RunOpening {
     private void openRoll() {
         if (!secrets.keysWithMissingValue().isEmpty()) {
             boolean continuesRun = isSamePlan && !journal.isSettled() && mode() == Mode.ROLL;
-            throw new MissingSecrets(context).startAndRefuse(continuesRun ? journal.interruptedNodes() : Set.of());
+            throw new MissingSecrets(context).startStoppedNodesAndBuildRefusal(continuesRun ? journal.interruptedNodes() : Set.of());
         }
         // A call to finalize that has not changed anything yet leaves the run in its rolling part.
         boolean isRolling =

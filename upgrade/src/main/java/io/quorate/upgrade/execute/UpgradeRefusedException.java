@@ -2,7 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.Obstacles;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
                 Reasons.from(
                         "Cannot " + what + " (" + changed + " was changed): "
                                 + String.join(" ", Repeats.similar(reasons)),
-                        Obstacles.decisive(reasons)),
+                        RefusalCause.decisiveReasons(reasons)),
                 null);
         this.reasons = new ArrayList<>(reasons);
     }

@@ -161,7 +161,7 @@ public final class ZooKeeperMigration {
     public Optional<UpgradeExecution> resume() {
         return coordinator
                 .launcher()
-                .unfinished()
+                .resumableRun()
                 .filter(run -> run.mode().isPresent())
                 .map(run -> begin(plan(), run.mode().orElse(Mode.ROLL), Optional.of(run.runId())));
     }

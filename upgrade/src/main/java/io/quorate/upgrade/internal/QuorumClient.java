@@ -94,7 +94,7 @@ public final class QuorumClient implements AutoCloseable {
             Map<String, String> values = new TreeMap<>();
             call(client -> new AdminCalls(client, callTimeout)
                             .configs()
-                            .describe(ConfigCalls.broker(nodeId))
+                            .describe(ConfigCalls.brokerResource(nodeId))
                             .get())
                     .entries()
                     .forEach(entry -> {
@@ -143,11 +143,11 @@ public final class QuorumClient implements AutoCloseable {
             if (mismatch.isPresent()) {
                 return Observed.unavailable(new Gap("quorum", Gap.Kind.FAILED, mismatch.get()));
             }
-            return Observed.present(call(client -> Quorums.of(
+            return Observed.present(call(client -> Quorums.toMetadataQuorum(
                     new AdminCalls(client, callTimeout)
                             .withoutRetries()
                             .cluster()
-                            .quorum()
+                            .describeQuorum()
                             .get(),
                     Map.of())));
         } catch (KafkaException e) {

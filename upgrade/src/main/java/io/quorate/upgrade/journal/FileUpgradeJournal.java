@@ -38,12 +38,12 @@ public final class FileUpgradeJournal implements UpgradeJournal {
 
     @Override
     public List<UpgradeRecord> read(String clusterId) {
-        return FileSession.peek(directory.resolve(JournalFile.name(clusterId)));
+        return FileSession.peek(directory.resolve(JournalFile.fileNameFor(clusterId)));
     }
 
     @Override
     public JournalSession open(String clusterId) {
-        Path cluster = directory.resolve(JournalFile.name(clusterId));
+        Path cluster = directory.resolve(JournalFile.fileNameFor(clusterId));
         try {
             return FileSession.open(cluster);
         } catch (FileLease.HeldException e) {

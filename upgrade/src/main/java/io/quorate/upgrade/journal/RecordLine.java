@@ -17,7 +17,7 @@ import java.time.Instant;
  * @param record the content
  */
 record RecordLine(long sequence, long token, UpgradeRecord record) {
-    private static final JsonFactory JSON = JsonTree.parsers().build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
     String write() {
         return JsonWriter.line(JsonObject.of("seq", String.valueOf(sequence))
@@ -36,7 +36,7 @@ record RecordLine(long sequence, long token, UpgradeRecord record) {
                     fields.get("token").parse(Long::parseLong, "a number"),
                     new UpgradeRecord(
                             fields.get("at").parse(Instant::parse, "a timestamp"),
-                            fields.get("kind").constant(UpgradeRecord.Kind.class),
+                            fields.get("kind").enumConstant(UpgradeRecord.Kind.class),
                             fields.get("values").fields(JsonTree::text)));
         } catch (IOException | IllegalArgumentException e) {
             throw new JournalException(

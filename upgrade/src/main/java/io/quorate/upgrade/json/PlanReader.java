@@ -45,17 +45,17 @@ final class PlanReader {
         UpgradeRequest.Builder request = request(json.get("request"), secrets);
         Map<Integer, NodeRole> roles = Map.of();
         if (json.get("format").integer() == UpgradePlanJson.SCOPED) {
-            roles = json.get("roles").fields(Integer::valueOf, "a node id", role -> role.constant(NodeRole.class));
+            roles = json.get("roles").fields(Integer::valueOf, "a node id", role -> role.enumConstant(NodeRole.class));
             addScopesToRequest(json, request, secrets);
         }
-        return UpgradePlan.builder(json.get("clusterId").text(), json.get("era").constant(Era.class), request.build())
+        return UpgradePlan.builder(json.get("clusterId").text(), json.get("era").enumConstant(Era.class), request.build())
                 .versions(versions)
                 .roles(roles)
                 .path(path(json.get("path")))
                 .rolls(json.get("rolls").list(roll -> roll(roll, secrets)))
                 .finalization(json.get("finalization").list(PlanReader::finalization))
                 .pointOfNoReturn(new PointOfNoReturn(
-                        point.get("where").constant(PointOfNoReturn.Where.class),
+                        point.get("where").enumConstant(PointOfNoReturn.Where.class),
                         point.get("description").text()))
                 .preflight(new PreflightReport(json.get("preflight").list(PlanReader::finding)))
                 .rounds(new RoundCount(
@@ -78,7 +78,7 @@ final class PlanReader {
         Set<Integer> ids = new TreeSet<>(chosen.list(JsonTree::integer));
         if (!ids.isEmpty()) {
             if (request.build().target().isPresent()) {
-                throw chosen.wrong("an empty list in the plan of an upgrade");
+                throw chosen.unexpectedValue("an empty list in the plan of an upgrade");
             }
             request.onlyNodes(ids);
         }
@@ -100,17 +100,17 @@ final class PlanReader {
         request.policy(policy.translate(
                         "a policy",
                         found -> new RestartPolicy(
-                                found.get("level").constant(SafetyLevel.class),
+                                found.get("level").enumConstant(SafetyLevel.class),
                                 found.get("isrMargin").integer(),
-                                found.get("quorumRule").constant(RestartPolicy.QuorumRule.class),
+                                found.get("quorumRule").enumConstant(RestartPolicy.QuorumRule.class),
                                 texts(found.get("interruptibleTopics")))))
                 .parallelism(parallelism.translate(
                         "a parallelism limit",
                         found -> new Parallelism(
                                 found.get("maxNodes").integer(),
-                                found.get("spread").constant(Parallelism.Spread.class))))
+                                found.get("spread").enumConstant(Parallelism.Spread.class))))
                 .change(change(json.get("change"), secrets, ""))
-                .canaryRule(json.get("canaryRule").constant(UpgradeRequest.CanaryRule.class));
+                .canaryRule(json.get("canaryRule").enumConstant(UpgradeRequest.CanaryRule.class));
         texts(json.get("optionalFeatures")).forEach(request::alsoFinalize);
         json.get("controllers").list(JsonTree::integer).forEach(request::controller);
         JsonTree overrides = json.get("overrides");
@@ -166,25 +166,25 @@ final class PlanReader {
                         json.get("reason").text());
             case "forbidden" -> new UpgradePath.Forbidden(json.get("reason").text());
             case "unchanged" -> new UpgradePath.Unchanged();
-            default -> throw type.wrong("direct, bridge, forbidden or unchanged");
+            default -> throw type.unexpectedValue("direct, bridge, forbidden or unchanged");
         };
     }
 
     private static Roll roll(JsonTree json, Map<String, String> secrets) {
         return new Roll(
-                json.get("purpose").constant(Roll.Purpose.class),
+                json.get("purpose").enumConstant(Roll.Purpose.class),
                 json.optional("version", PlanReader::release),
                 change(json.get("change"), secrets, ""),
                 json.get("waves").list(PlanReader::wave));
     }
 
     private static Wave wave(JsonTree json) {
-        NodeRole role = json.get("role").constant(NodeRole.class);
+        NodeRole role = json.get("role").enumConstant(NodeRole.class);
         return json.translate(
                 "a wave",
                 found -> new Wave(
                         role,
-                        found.get("kind").constant(Wave.Kind.class),
+                        found.get("kind").enumConstant(Wave.Kind.class),
                         found.get("nodes")
                                 .list(step -> new NodeStep(
                                         step.get("node").integer(),
@@ -200,14 +200,14 @@ final class PlanReader {
                         found.get("feature").text(),
                         found.get("from").integer(),
                         found.get("to").integer(),
-                        found.get("reversibility").constant(FinalizationStep.Reversibility.class),
+                        found.get("reversibility").enumConstant(FinalizationStep.Reversibility.class),
                         found.get("note").text()));
     }
 
     private static PreflightFinding finding(JsonTree json) {
         return new PreflightFinding(
-                json.get("check").constant(PreflightCheck.class),
-                json.get("severity").constant(PreflightFinding.Severity.class),
+                json.get("check").enumConstant(PreflightCheck.class),
+                json.get("severity").enumConstant(PreflightFinding.Severity.class),
                 json.get("saw").list(JsonTree::text),
                 json.get("remedy").text(),
                 json.optional("override", JsonTree::text));
@@ -218,7 +218,7 @@ final class PlanReader {
         return switch (type.text()) {
             case "possible" -> new Rollback.Possible(json.get("steps").list(PlanReader::rollbackStep));
             case "refused" -> new Rollback.Refused(json.get("reasons").list(JsonTree::text));
-            default -> throw type.wrong("possible or refused");
+            default -> throw type.unexpectedValue("possible or refused");
         };
     }
 
@@ -232,7 +232,7 @@ final class PlanReader {
                         json.get("to").integer());
             case "awaitSnapshots" -> new RollbackStep.AwaitSnapshots();
             case "roll" -> new RollbackStep.RollBack(roll(json.get("roll"), Map.of()));
-            default -> throw type.wrong("lower, awaitSnapshots or roll");
+            default -> throw type.unexpectedValue("lower, awaitSnapshots or roll");
         };
     }
 }

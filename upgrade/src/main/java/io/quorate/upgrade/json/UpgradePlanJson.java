@@ -33,7 +33,7 @@ public final class UpgradePlanJson {
     /** Adds chosen nodes, and changes for a role or a node. An earlier release must refuse it, because it would ignore them. */
     static final int SCOPED = 3;
 
-    private static final JsonFactory JSON = JsonTree.parsers()
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .build();
@@ -98,7 +98,7 @@ public final class UpgradePlanJson {
                         + SCOPED + ". Read it with the release that wrote it, or plan again");
             }
             UpgradePlan plan = PlanReader.plan(document, secrets);
-            List<String> edits = Approval.edits(JsonWriter.line(document.translated(Map.class)));
+            List<String> edits = Approval.describeEditedFields(JsonWriter.line(document.valueAs(Map.class)));
             if (!edits.isEmpty()) {
                 throw new IllegalArgumentException(String.join("; ", edits) + ". Change the request, and plan again");
             }

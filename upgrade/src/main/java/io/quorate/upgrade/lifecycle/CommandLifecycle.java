@@ -159,7 +159,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     private NodeAnswer runStatusCommand(int nodeId) {
         try {
-            Finished status = commands.run(nodeId, Step.STATUS, Map.of(), "");
+            Finished status = commands.run(nodeId, CommandKind.STATUS, Map.of(), "");
             return status.exitCode() == 0
                     ? new NodeAnswer(status.lines())
                     : NodeAnswer.unknown("the status command failed with " + status.describe());
@@ -174,7 +174,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (hasProcessEnded(nodeId, request)) {
             return;
         }
-        Step step = request.mode() == StopMode.KILL ? Step.KILL : Step.STOP;
+        CommandKind step = request.mode() == StopMode.KILL ? CommandKind.KILL : CommandKind.STOP;
         commands.change(fence, nodeId, step, Map.of("startId", request.startId()));
         if (!awaitProcessEnd(nodeId, request)) {
             throw new LifecycleException(
@@ -210,7 +210,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
         guard.check(fence, nodeId);
-        commands.change(fence, nodeId, Step.INSTALL, Map.of("version", version.toString()));
+        commands.change(fence, nodeId, CommandKind.INSTALL, Map.of("version", version.toString()));
     }
 
     @Override
@@ -254,14 +254,14 @@ public final class CommandLifecycle implements BrokerLifecycle {
                             + ". A second process would corrupt its log directories. Fix the status command first.",
                     new ConnectException("the host reported no state"));
         }
-        commands.change(fence, nodeId, Step.START, Map.of());
+        commands.change(fence, nodeId, CommandKind.START, Map.of());
     }
 
     @Override
     public Optional<String> migrationObstacle() {
-        List<String> missing = List.of(Step.FORMAT, Step.WIPE, Step.KEEP, Step.RESTORE).stream()
+        List<String> missing = List.of(CommandKind.FORMAT, CommandKind.WIPE, CommandKind.KEEP, CommandKind.RESTORE).stream()
                 .filter(step -> !commands.has(step))
-                .map(Step::describe)
+                .map(CommandKind::describe)
                 .toList();
         if (!missing.isEmpty()) {
             return Optional.of("CommandLifecycle has no command for " + missing + "; set them on its builder.");
@@ -284,19 +284,19 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public void formatStorage(Fence fence, int nodeId, String clusterId) {
         guard.check(fence, nodeId);
-        commands.change(fence, nodeId, Step.FORMAT, Map.of("clusterId", clusterId));
+        commands.change(fence, nodeId, CommandKind.FORMAT, Map.of("clusterId", clusterId));
     }
 
     @Override
     public void wipeStorage(Fence fence, int nodeId) {
         guard.check(fence, nodeId);
-        commands.change(fence, nodeId, Step.WIPE, Map.of());
+        commands.change(fence, nodeId, CommandKind.WIPE, Map.of());
     }
 
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
         guard.check(fence, nodeId);
-        commands.change(fence, nodeId, Step.KEEP, Map.of("name", name));
+        commands.change(fence, nodeId, CommandKind.KEEP, Map.of("name", name));
     }
 
     @Override
@@ -323,7 +323,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     public Observed<HostLimits> hostLimits(int nodeId) {
         return fromStatus(nodeId, "host limits", answer -> {
             List<String> warnings = new ArrayList<>(answer.section("warning.").values());
-            if (commands.callsScript(Step.STATUS) && !answer.hasScriptVersion()) {
+            if (commands.callsScript(CommandKind.STATUS) && !answer.hasScriptVersion()) {
                 warnings.add(OLD_SCRIPT);
             }
             List<String> obstacles = new ArrayList<>(answer.section("problem.").values());
@@ -346,7 +346,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
      */
     private <T> Observed<T> fromStatus(int nodeId, String what, Function<NodeAnswer, Optional<T>> part) {
         String subject = what + " of node " + nodeId;
-        Observed<NodeAnswer> answer = commands.read(nodeId, Step.STATUS, printed -> new NodeAnswer(printed.lines()));
+        Observed<NodeAnswer> answer = commands.read(nodeId, CommandKind.STATUS, printed -> new NodeAnswer(printed.lines()));
         Gap gap = answer.gaps().stream()
                 .map(failure -> new Gap(subject, failure.kind(), failure.cause()))
                 .findFirst()
@@ -358,7 +358,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
         String input = keys.stream().sorted().map(key -> inputLine(nodeId, key)).collect(Collectors.joining());
         Observed<NextStart> next = commands.read(
-                nodeId, Step.NEXT_START, input, printed -> new NodeAnswer(printed.lines()).nextStart(keys));
+                nodeId, CommandKind.NEXT_START, input, printed -> new NodeAnswer(printed.lines()).nextStart(keys));
         if (next.value().isPresent()) {
             return next;
         }
@@ -367,7 +367,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     }
 
     private String nextStartRemedy(Gap gap) {
-        if (!commands.has(Step.NEXT_START)) {
+        if (!commands.has(CommandKind.NEXT_START)) {
             return ": set one with CommandLifecycleBuilder.nextStart";
         }
         if (gap.kind() == Gap.Kind.UNSUPPORTED) {
@@ -382,7 +382,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     public Observed<OptionalLong> latestMetadataSnapshot(int nodeId) {
         return commands.read(
                 nodeId,
-                Step.SNAPSHOT,
+                CommandKind.SNAPSHOT,
                 printed -> printed.lines().isEmpty()
                         ? OptionalLong.empty()
                         : OptionalLong.of(Long.parseLong(printed.lines().get(0))));
@@ -390,25 +390,25 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Integer> javaVersion(int nodeId) {
-        if (!commands.has(Step.JAVA) && commands.callsScript(Step.STATUS)) {
+        if (!commands.has(CommandKind.JAVA) && commands.callsScript(CommandKind.STATUS)) {
             Observed<Observed<Integer>> found =
                     fromStatus(nodeId, "Java version", answer -> answer.javaVersion(nodeId));
             return found.value()
                     .orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
         }
         return commands.read(
-                nodeId, Step.JAVA, printed -> Integer.valueOf(printed.output().strip()));
+                nodeId, CommandKind.JAVA, printed -> Integer.valueOf(printed.output().strip()));
     }
 
     @Override
     public Observed<List<String>> loggedErrors(int nodeId) {
-        return commands.read(nodeId, Step.ERRORS, Finished::lines);
+        return commands.read(nodeId, CommandKind.ERRORS, Finished::lines);
     }
 
     @Override
     public Observed<List<String>> serverLog(int nodeId) {
         return commands.read(
-                nodeId, Step.LOG, printed -> printed.output().lines().toList());
+                nodeId, CommandKind.LOG, printed -> printed.output().lines().toList());
     }
 
     @Override
@@ -427,7 +427,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
         String input = inputLine(nodeId, pattern) + inputLine(nodeId, attribute);
-        if (commands.callsScript(Step.METRICS)) {
+        if (commands.callsScript(CommandKind.METRICS)) {
             Observed<Boolean> isSafe = fromStatus(nodeId, "metrics", answer -> Optional.of(answer.hasScriptVersion()));
             if (!isSafe.orElse(false)) {
                 return Observed.unavailable(isSafe.gaps().stream()
@@ -435,6 +435,6 @@ public final class CommandLifecycle implements BrokerLifecycle {
                         .orElseGet(() -> new Gap("metrics of node " + nodeId, Gap.Kind.UNSUPPORTED, OLD_SCRIPT)));
             }
         }
-        return commands.read(nodeId, Step.METRICS, input, printed -> MetricLines.read(printed.lines(), attribute));
+        return commands.read(nodeId, CommandKind.METRICS, input, printed -> MetricLines.read(printed.lines(), attribute));
     }
 }

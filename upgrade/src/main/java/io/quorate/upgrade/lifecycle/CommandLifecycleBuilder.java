@@ -18,13 +18,13 @@ import java.util.TreeMap;
  */
 public final class CommandLifecycleBuilder {
     private final SortedMap<Integer, String> hosts;
-    private final Map<Step, CommandTemplate> commands;
+    private final Map<CommandKind, CommandTemplate> commands;
     private Duration timeout = Duration.ofSeconds(60);
     private boolean standardScript;
 
     CommandLifecycleBuilder(SortedMap<Integer, String> hosts) {
         this.hosts = new TreeMap<>(hosts);
-        this.commands = new EnumMap<>(Step.class);
+        this.commands = new EnumMap<>(CommandKind.class);
     }
 
     private CommandLifecycleBuilder(CommandLifecycleBuilder other) {
@@ -41,7 +41,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder status(String... arguments) {
-        return set(Step.STATUS, arguments);
+        return set(CommandKind.STATUS, arguments);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder stop(String... arguments) {
-        return set(Step.STOP, arguments);
+        return set(CommandKind.STOP, arguments);
     }
 
     /**
@@ -61,7 +61,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder kill(String... arguments) {
-        return set(Step.KILL, arguments);
+        return set(CommandKind.KILL, arguments);
     }
 
     /**
@@ -71,7 +71,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder install(String... arguments) {
-        return set(Step.INSTALL, arguments);
+        return set(CommandKind.INSTALL, arguments);
     }
 
     /**
@@ -81,7 +81,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder configure(String... arguments) {
-        return set(Step.CONFIGURE, arguments);
+        return set(CommandKind.CONFIGURE, arguments);
     }
 
     /**
@@ -91,7 +91,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder start(String... arguments) {
-        return set(Step.START, arguments);
+        return set(CommandKind.START, arguments);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder format(String... arguments) {
-        return set(Step.FORMAT, arguments);
+        return set(CommandKind.FORMAT, arguments);
     }
 
     /**
@@ -111,7 +111,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder wipe(String... arguments) {
-        return set(Step.WIPE, arguments);
+        return set(CommandKind.WIPE, arguments);
     }
 
     /**
@@ -122,7 +122,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder keep(String... arguments) {
-        return set(Step.KEEP, arguments);
+        return set(CommandKind.KEEP, arguments);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder restore(String... arguments) {
-        return set(Step.RESTORE, arguments);
+        return set(CommandKind.RESTORE, arguments);
     }
 
     /**
@@ -146,7 +146,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder latestMetadataSnapshot(String... arguments) {
-        return set(Step.SNAPSHOT, arguments);
+        return set(CommandKind.SNAPSHOT, arguments);
     }
 
     /**
@@ -157,7 +157,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder javaVersion(String... arguments) {
-        return set(Step.JAVA, arguments);
+        return set(CommandKind.JAVA, arguments);
     }
 
     /**
@@ -167,7 +167,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder loggedErrors(String... arguments) {
-        return set(Step.ERRORS, arguments);
+        return set(CommandKind.ERRORS, arguments);
     }
 
     /**
@@ -178,7 +178,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder serverLog(String... arguments) {
-        return set(Step.LOG, arguments);
+        return set(CommandKind.LOG, arguments);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder nextStart(String... arguments) {
-        return set(Step.NEXT_START, arguments);
+        return set(CommandKind.NEXT_START, arguments);
     }
 
     /**
@@ -207,7 +207,7 @@ public final class CommandLifecycleBuilder {
      * @return this builder
      */
     public CommandLifecycleBuilder metrics(String... arguments) {
-        return set(Step.METRICS, arguments);
+        return set(CommandKind.METRICS, arguments);
     }
 
     /**
@@ -229,9 +229,9 @@ public final class CommandLifecycleBuilder {
      * @throws IllegalStateException if required commands are missing; the message lists them all
      */
     public CommandLifecycle build() {
-        List<String> missing = List.of(Step.STATUS, Step.STOP, Step.INSTALL, Step.CONFIGURE, Step.START).stream()
+        List<String> missing = List.of(CommandKind.STATUS, CommandKind.STOP, CommandKind.INSTALL, CommandKind.CONFIGURE, CommandKind.START).stream()
                 .filter(step -> !commands.containsKey(step))
-                .map(Step::describe)
+                .map(CommandKind::describe)
                 .toList();
         if (!missing.isEmpty()) {
             throw new IllegalStateException("CommandLifecycle is missing required commands: " + missing + ".");
@@ -239,9 +239,9 @@ public final class CommandLifecycleBuilder {
         return new CommandLifecycle(new CommandLifecycleBuilder(this), Time.system());
     }
 
-    private CommandLifecycleBuilder set(Step step, String... arguments) {
+    private CommandLifecycleBuilder set(CommandKind step, String... arguments) {
         CommandTemplate command = new CommandTemplate(List.of(arguments));
-        command.check(step);
+        command.requireKnownPlaceholders(step);
         CommandTemplate before = commands.putIfAbsent(step, command);
         if (before != null && !before.equals(command)) {
             throw new IllegalStateException("The command for " + step.describe() + " is already set to "
@@ -250,7 +250,7 @@ public final class CommandLifecycleBuilder {
         return this;
     }
 
-    Optional<CommandTemplate> command(Step step) {
+    Optional<CommandTemplate> command(CommandKind step) {
         return Optional.ofNullable(commands.get(step));
     }
 

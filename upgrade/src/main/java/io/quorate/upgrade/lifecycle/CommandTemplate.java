@@ -27,12 +27,12 @@ record CommandTemplate(List<String> arguments) {
     }
 
     /** Fails if the command uses a placeholder that is not filled in for this kind of command. */
-    void check(Step step) {
+    void requireKnownPlaceholders(CommandKind step) {
         Set<String> unknown = new TreeSet<>();
         for (String argument : arguments) {
             Matcher names = PLACEHOLDER.matcher(argument);
             while (names.find()) {
-                if (!step.knows(names.group(1))) {
+                if (!step.hasPlaceholder(names.group(1))) {
                     unknown.add("{" + names.group(1) + "}");
                 }
             }

@@ -121,17 +121,17 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
 
     @Override
     public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
-        return new ShellScripts(shell, timeout).read(partitions);
+        return new ZooKeeperShellScripts(shell, timeout).read(partitions);
     }
 
     @Override
     public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
-        return new ShellScripts(shell, timeout).write(states);
+        return new ZooKeeperShellScripts(shell, timeout).write(states);
     }
 
     @Override
     public Map<String, Optional<String>> readAll(Set<String> paths) {
-        return new ShellScripts(shell, timeout).readAll(paths);
+        return new ZooKeeperShellScripts(shell, timeout).readAll(paths);
     }
 
     private Finished run(String... arguments) {
@@ -140,7 +140,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         try {
             return CommandRunner.run(NO_NODE, command, "", timeout);
         } catch (LifecycleException e) {
-            throw ShellScripts.notFinished(shell, timeout, e);
+            throw ZooKeeperShellScripts.notFinished(shell, timeout, e);
         }
     }
 

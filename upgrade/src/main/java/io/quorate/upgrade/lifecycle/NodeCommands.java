@@ -27,7 +27,7 @@ final class NodeCommands {
         this.settings = settings;
     }
 
-    boolean has(Step step) {
+    boolean has(CommandKind step) {
         return settings.command(step).isPresent();
     }
 
@@ -44,21 +44,21 @@ final class NodeCommands {
     }
 
     /** Whether the command calls {@code quorate-node}. A command that the user wrote counts if one of its arguments names that script. */
-    boolean callsScript(Step step) {
+    boolean callsScript(CommandKind step) {
         return settings.command(step)
                 .filter(command -> !settings.nodesWithStandardScript().isEmpty()
                         || command.arguments().stream().anyMatch(word -> word.contains("quorate-node")))
                 .isPresent();
     }
 
-    void change(Fence fence, int nodeId, Step step, Map<String, String> values) {
+    void change(Fence fence, int nodeId, CommandKind step, Map<String, String> values) {
         requireSuccess(run(nodeId, step, withFenceValues(fence, values), ""), fence, nodeId, step);
     }
 
     /** A command that fails may print its input, so the values are removed from the message. */
     void configure(Fence fence, int nodeId, String input, Collection<String> values) {
         try {
-            requireSuccess(run(nodeId, Step.CONFIGURE, withFenceValues(fence, Map.of()), input), fence, nodeId, Step.CONFIGURE);
+            requireSuccess(run(nodeId, CommandKind.CONFIGURE, withFenceValues(fence, Map.of()), input), fence, nodeId, CommandKind.CONFIGURE);
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
@@ -68,26 +68,26 @@ final class NodeCommands {
     }
 
     boolean restore(Fence fence, int nodeId, String name) {
-        Finished finished = run(nodeId, Step.RESTORE, withFenceValues(fence, Map.of("name", name)), "");
+        Finished finished = run(nodeId, CommandKind.RESTORE, withFenceValues(fence, Map.of("name", name)), "");
         if (finished.exitCode() == NOTHING_KEPT) {
             return false;
         }
-        requireSuccess(finished, fence, nodeId, Step.RESTORE);
+        requireSuccess(finished, fence, nodeId, CommandKind.RESTORE);
         return true;
     }
 
-    <T> Observed<T> read(int nodeId, Step step, Function<Finished, T> parse) {
+    <T> Observed<T> read(int nodeId, CommandKind step, Function<Finished, T> parse) {
         return read(nodeId, step, "", parse);
     }
 
-    <T> Observed<T> read(int nodeId, Step step, String input, Function<Finished, T> parse) {
+    <T> Observed<T> read(int nodeId, CommandKind step, String input, Function<Finished, T> parse) {
         String subject = step.describe() + " of node " + nodeId;
         if (!has(step)) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "no command is configured for it"));
         }
         try {
             Finished printed = run(nodeId, step, Map.of(), input);
-            boolean hasAnswered = printed.exitCode() == 0 || (step == Step.METRICS && printed.isNoMatchingMBean());
+            boolean hasAnswered = printed.exitCode() == 0 || (step == CommandKind.METRICS && printed.isNoMatchingMBean());
             return hasAnswered ? Observed.present(parse.apply(printed)) : gap(subject, printed);
         } catch (LifecycleException | IllegalArgumentException e) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
@@ -100,7 +100,7 @@ final class NodeCommands {
      */
     List<Integer> nodesWithFirstScript() {
         return settings.nodesWithStandardScript().stream()
-                .filter(node -> read(node, Step.LOG, Finished::exitCode).gaps().stream()
+                .filter(node -> read(node, CommandKind.LOG, Finished::exitCode).gaps().stream()
                         .anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
                 .toList();
     }
@@ -112,7 +112,7 @@ final class NodeCommands {
                         : new Gap(subject, Gap.Kind.FAILED, printed.describe()));
     }
 
-    private static void requireSuccess(Finished finished, Fence fence, int nodeId, Step step) {
+    private static void requireSuccess(Finished finished, Fence fence, int nodeId, CommandKind step) {
         if (finished.exitCode() == FENCED) {
             throw new FencedException(nodeId, fence, parseOwner(finished, fence));
         }
@@ -136,7 +136,7 @@ final class NodeCommands {
                 : new Fence("another", caller.token());
     }
 
-    Finished run(int nodeId, Step step, Map<String, String> values, String input) {
+    Finished run(int nodeId, CommandKind step, Map<String, String> values, String input) {
         Map<String, String> all = new HashMap<>(values);
         all.put("node", Integer.toString(nodeId));
         all.put("host", settings.host(nodeId));

@@ -132,7 +132,7 @@ public final class SshLifecycleBuilder {
      * @throws IllegalArgumentException if the duration is not positive
      */
     public SshLifecycleBuilder timeout(Duration value) {
-        timeout = Durations.positive("timeout", value);
+        timeout = Durations.requirePositive("timeout", value);
         return this;
     }
 

@@ -106,6 +106,6 @@ final class TrafficReader {
 
     private Observed<Map<TopicPartition, Long>> listOffsets(String subject, List<TopicPartition> partitions, OffsetSpec when) {
         OffsetQuery query = new OffsetQuery(subject, partition -> when, IsolationLevel.READ_UNCOMMITTED);
-        return leaders.offsets(query, partitions).observed(partition -> subject);
+        return leaders.listOffsets(query, partitions).observed(partition -> subject);
     }
 }

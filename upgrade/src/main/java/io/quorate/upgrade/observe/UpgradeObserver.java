@@ -227,7 +227,7 @@ public final class UpgradeObserver {
     /** Whether a dynamic value hides a value of the files that matters at a broker's start. */
     private static boolean hasDynamicValues(ClusterState state) {
         return BrokerSettings.byBroker(state).values().stream()
-                .anyMatch(broker -> !RetentionReset.lost(broker).isEmpty()
+                .anyMatch(broker -> !RetentionReset.lostTimes(broker).isEmpty()
                         || Stream.concat(ThreadCounts.KEYS.stream(), PinChange.KEYS.stream())
                                 .anyMatch(broker::isDynamic));
     }
@@ -241,7 +241,7 @@ public final class UpgradeObserver {
                         survey.state().brokerConfigs().orElse(Map.of()).keySet())
                 .observed(String::valueOf)
                 .orElse(Map.of())
-                .forEach((node, config) -> settings.put(node, ConfigCalls.bySource(config)));
+                .forEach((node, config) -> settings.put(node, ConfigCalls.valuesByPrecedence(config)));
         UpgradeSurvey.Builder more = survey.toBuilder().brokerSettings(settings);
         boolean mayLoseDefaults =
                 request.target().filter(StartHazards::resetsRetention).isPresent()
@@ -255,10 +255,10 @@ public final class UpgradeObserver {
                         .anyMatch(broker ->
                                 startsDifferently(survey, broker.getKey(), new BrokerSettings(broker.getValue())))
                 || Changes.keys(Changes.allWithScopePrefixes(request)).stream()
-                        .anyMatch(key -> InheritedConfigs.topicKey(Changes.withoutScopePrefix(key))
+                        .anyMatch(key -> InheritedConfigs.topicKeyOf(Changes.withoutScopePrefix(key))
                                 .isPresent())) {
             Collection<Topic> topics = survey.state().topics().orElse(Map.of()).values();
-            more.oldestRecords(Observed.present(OldestRecords.read(calls.leaders(topics), topics)));
+            more.oldestRecords(Observed.present(OldestRecords.readByTopic(calls.leaders(topics), topics)));
         }
         return more.build();
     }
@@ -399,7 +399,7 @@ public final class UpgradeObserver {
 
     /** The broker that is the ZooKeeper controller, which a roll restarts last. If it cannot be read, it restarts in its ordinary turn. */
     private static Optional<Integer> zookeeperController(AdminCalls calls) {
-        return calls.cluster().controller().observed("controller").orElse(Optional.empty());
+        return calls.cluster().readControllerId().observed("controller").orElse(Optional.empty());
     }
 
     /** Builds an {@link UpgradeObserver}. Not thread-safe. */
@@ -461,7 +461,7 @@ public final class UpgradeObserver {
          * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder callTimeout(Duration value) {
-            this.callTimeout = Durations.positive("callTimeout", value);
+            this.callTimeout = Durations.requirePositive("callTimeout", value);
             return this;
         }
 

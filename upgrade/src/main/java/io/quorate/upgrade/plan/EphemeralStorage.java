@@ -137,7 +137,7 @@ final class EphemeralStorage {
                                                 .contains(replica))))
                 // The partition is not listed. It was deleted, so nothing is lost, unless the list of topics may be
                 // incomplete.
-                .orElseGet(() -> InheritedConfigs.unseen(state).isEmpty());
+                .orElseGet(() -> InheritedConfigs.gapThatMayHideTopics(state).isEmpty());
     }
 
     /** Records that a controller loses its metadata dir. If no other voter is caught up, that is a loss which affects every topic. */

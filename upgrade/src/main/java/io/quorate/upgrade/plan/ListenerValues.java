@@ -72,7 +72,7 @@ record ListenerValues(
         String prefix = BrokerListeners.listenerKey(listener, "");
         for (String listenerKey : new TreeSet<>(broker.after().values().keySet())) {
             if (listenerKey.startsWith(prefix)
-                    && BrokerKeys.withoutListener(listenerKey).contains(key)
+                    && BrokerKeys.unprefixedKeys(listenerKey).contains(key)
                     && isUnrequestedOverride(listenerKey, key)) {
                 // After the change, a KRaft broker would have a dynamic keystore path that is not the one in its file.
                 boolean mayDropDynamicConfigs =
@@ -106,7 +106,7 @@ record ListenerValues(
             // The kept store is dynamic, and is not the one in the file.
             refuse.accept(describeValue(listenerKey) + text + " or starts without its dynamic configs"
                     + remedyFor(listenerKey));
-        } else if (broker.after().strongest(keptStoreKey).isPresent()
+        } else if (broker.after().strongestValue(keptStoreKey).isPresent()
                 && isUnrequestedOverride(listenerKey, keptStoreKey)) {
             // The file itself gives this listener another store than the general one.
             warn.accept(describeValue(listenerKey) + text + remedyFor(listenerKey));
@@ -119,30 +119,30 @@ record ListenerValues(
      */
     private boolean isUnrequestedOverride(String listenerKey, String key) {
         String generalValue =
-                broker.after().strongest(key).map(ConfigValue::value).orElse("");
+                broker.after().strongestValue(key).map(ConfigValue::value).orElse("");
         return !changedKeys.contains(listenerKey)
                 && broker.after()
-                        .strongest(listenerKey)
-                        .filter(value -> value.isHidden() || !BrokerSettings.same(value.value(), generalValue))
+                        .strongestValue(listenerKey)
+                        .filter(value -> value.isHidden() || !BrokerSettings.isSameValue(value.value(), generalValue))
                         .isPresent();
     }
 
     /** Whether the listener has no dynamic value for this key, or one that equals the value in the file. */
     private static boolean usesValueInFile(BrokerSettings settings, String listener, String key) {
         String path = valueInFile(settings, listener, key).orElse("");
-        return settings.at(Source.DYNAMIC_BROKER, BrokerListeners.listenerKey(listener, key)).stream()
-                .allMatch(dynamicValue -> BrokerSettings.same(dynamicValue.value(), path));
+        return settings.valueFrom(Source.DYNAMIC_BROKER, BrokerListeners.listenerKey(listener, key)).stream()
+                .allMatch(dynamicValue -> BrokerSettings.isSameValue(dynamicValue.value(), path));
     }
 
     /** Returns the value that the broker's file gives this listener: its own, or else the general one. */
     private static Optional<String> valueInFile(BrokerSettings settings, String listener, String key) {
-        return settings.at(Source.STATIC_BROKER, BrokerListeners.listenerKey(listener, key))
-                .or(() -> settings.at(Source.STATIC_BROKER, key))
+        return settings.valueFrom(Source.STATIC_BROKER, BrokerListeners.listenerKey(listener, key))
+                .or(() -> settings.valueFrom(Source.STATIC_BROKER, key))
                 .map(value -> value.value().strip());
     }
 
     private String describeValue(String listenerKey) {
-        String value = broker.after().strongest(listenerKey).orElseThrow().value();
+        String value = broker.after().strongestValue(listenerKey).orElseThrow().value();
         return "has " + (broker.after().isDynamic(listenerKey) ? "the dynamic value " : "") + listenerKey + "="
                 + (Secrets.isSecret(listenerKey, value) ? Secrets.HIDDEN : value);
     }

@@ -158,7 +158,7 @@ final class NextStartChecks {
                 : MetadataSupport.zooKeeperObstacle(
                         nextRelease,
                         Optional.ofNullable(settings.brokers().get(node))
-                                .flatMap(broker -> broker.after().strongest("inter.broker.protocol.version"))
+                                .flatMap(broker -> broker.after().strongestValue("inter.broker.protocol.version"))
                                 .flatMap(protocol ->
                                         PathQuery.protocolLine(protocol.value().strip())));
         hasUnusableRelease |= isStoppedByRun && obstacle.isPresent();

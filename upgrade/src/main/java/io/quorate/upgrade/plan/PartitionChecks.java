@@ -7,7 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ final class PartitionChecks {
                 findings,
                 PreflightCheck.REPLICATION,
                 replicationProblems,
-                "Wait until every replica has joined the ISR. " + LostBroker.REMOVE);
+                "Wait until every replica has joined the ISR. " + LostNodeRemedies.REMOVE_BROKER);
         findings.addWarningOrPassed(
                 PreflightCheck.UNCLEAN_ELECTION,
                 uncleanElectionWarnings,

@@ -41,7 +41,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
     /** {@return the report as a JSON object with {@code passed} and {@code findings}} See {@code docs/json.md}. */
     public String toJson() {
         return JsonWriter.lines(
-                JsonObject.of("passed", isPassed()).put("findings", JsonParts.each(findings, finding -> JsonObject.of(
+                JsonObject.of("passed", isPassed()).put("findings", JsonParts.array(findings, finding -> JsonObject.of(
                                 "check", finding.check().name())
                         .put("severity", finding.severity().name())
                         .put("blocks", finding.blocks())

@@ -139,14 +139,14 @@ final class RestartedSettings {
         Set<String> retentionKeys = new TreeSet<>(topicKeys);
         retentionKeys.retainAll(StartHazards.RETENTION_KEYS);
         this.rollbackRetentionChanges =
-                InheritedChange.of(survey.state(), retentionKeys, defaultsInRollback, Optional.empty());
+                InheritedChange.findAll(survey.state(), retentionKeys, defaultsInRollback, Optional.empty());
         if (!startBugs.isEmpty()) {
             topicKeys.addAll(StartHazards.RETENTION_KEYS);
         }
-        this.inheritedChanges = InheritedChange.of(survey.state(), topicKeys, defaultsInRun, Optional.empty());
+        this.inheritedChanges = InheritedChange.findAll(survey.state(), topicKeys, defaultsInRun, Optional.empty());
         // 6. Record the highest new min.insync.replicas that each visible topic inherits.
         inheritedChanges.stream()
-                .filter(change -> change.key().equals(MIN_ISR) && !change.isOfUnseenTopics())
+                .filter(change -> change.key().equals(MIN_ISR) && !change.isOfUnobservedTopics())
                 .forEach(change -> change.after()
                         .map(value -> value.value().strip())
                         .filter(text -> text.matches("\\d{1,9}"))
@@ -224,7 +224,7 @@ final class RestartedSettings {
         boolean nextReleaseResets =
                 nextRelease.map(StartHazards::resetsRetention).orElse(runningReleaseResets);
         if (nextReleaseResets) {
-            lostTimes.put(node, RetentionReset.lost(broker.after()));
+            lostTimes.put(node, RetentionReset.lostTimes(broker.after()));
         }
         Optional<ReleaseLine> line =
                 nextRelease.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
@@ -237,7 +237,7 @@ final class RestartedSettings {
         // The bug shortens a longer or unlimited retention to seven days. That is no change if the bug has already
         // reset the retention of the running broker.
         boolean isLostAlready =
-                runningReleaseResets && RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION);
+                runningReleaseResets && RetentionReset.lostTimes(broker.before()).containsKey(RetentionReset.RETENTION_KEY);
         if (nextReleaseResets
                 && !isLostAlready
                 && StartHazards.lostRetention(broker.after()).isPresent()) {
@@ -270,7 +270,7 @@ final class RestartedSettings {
         String value = changeFor(node).set().get(key);
         return value == null
                 || (!BrokerKeys.hasVariable(value)
-                        && BrokerKeys.complaint(key, value).isEmpty());
+                        && BrokerKeys.expectedIfInvalid(key, value).isEmpty());
     }
 
     Map<Integer, NodeRole> roles() {

@@ -28,14 +28,14 @@ final class RollTerms {
                 .tolerating((subject, approved) -> subject.equals("check " + PreflightCheck.CLIENT_BREAK.name()));
         for (PreflightCheck check : List.of(PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK)) {
             // A plan that puts only some of the approved topics at risk is still covered.
-            approval.toleratingFewer(
+            approval.toleratingFewerVictims(
                     "topics at risk of " + check.name(),
                     plan.preflight().findings().stream()
                             .filter(finding -> finding.check() == check)
                             .flatMap(finding -> SettingRisks.topicsNamedIn(finding).stream())
                             .toList());
         }
-        return approval.terms(rollsIncludingRollbacks(plan)
+        return approval.addTerms(rollsIncludingRollbacks(plan)
                 .map(roll -> "roll " + roll.purpose().name() + " of nodes "
                         + roll.steps().stream().map(NodeStep::nodeId).sorted().toList())
                 .toList());

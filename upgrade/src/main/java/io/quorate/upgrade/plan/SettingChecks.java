@@ -177,7 +177,7 @@ final class SettingChecks {
                 Objects.requireNonNull(settings.brokers().get(nodeId)).after();
         Map<String, String> planned = new TreeMap<>();
         Stream.concat(configs.values().keySet().stream(), changeFor(nodeId).set().keySet().stream())
-                .forEach(key -> after.strongest(key)
+                .forEach(key -> after.strongestValue(key)
                         .filter(value -> value.source() != ConfigValue.Source.DEFAULT)
                         .ifPresent(value -> planned.put(key, value.value())));
         return planned;
@@ -236,7 +236,7 @@ final class SettingChecks {
     }
 
     private static String closestKeyHint(String key) {
-        return BrokerKeys.nearest(key)
+        return BrokerKeys.suggestNearestKey(key)
                 .filter(near -> !near.equals(key))
                 .map(near -> ". The closest known setting is " + near)
                 .orElse("");

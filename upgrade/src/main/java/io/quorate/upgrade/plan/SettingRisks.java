@@ -130,7 +130,7 @@ final class SettingRisks {
     private static void addAffectedTopic(Map<String, Set<String>> topicsByText, String text, InheritedChange change) {
         topicsByText
                 .computeIfAbsent(text, any -> new TreeSet<>())
-                .add(change.isOfUnseenTopics() ? HIDDEN_TOPICS : change.topic().name());
+                .add(change.isOfUnobservedTopics() ? HIDDEN_TOPICS : change.topic().name());
     }
 
     /**
@@ -155,7 +155,7 @@ final class SettingRisks {
         if (survey.oldestRecords().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
             return Optional.empty();
         }
-        return change.isOfUnseenTopics() || survey.oldestRecords().value().isEmpty()
+        return change.isOfUnobservedTopics() || survey.oldestRecords().value().isEmpty()
                 ? Optional.of(Instant.EPOCH)
                 : Optional.ofNullable(survey.oldestRecords()
                         .orElse(Map.of())
@@ -171,7 +171,7 @@ final class SettingRisks {
                 .filter(oldest -> change.losesRecords(
                         oldest,
                         state.observedAt(),
-                        bytes -> change.isOfUnseenTopics()
+                        bytes -> change.isOfUnobservedTopics()
                                 || mayBeTiered(change.topic())
                                 || mayExceed(change.topic(), bytes)))
                 .isPresent();
@@ -217,16 +217,16 @@ final class SettingRisks {
     /** Warns of the risks that a changed key has for the broker itself. {@link SettingChecks} reports the keys that Kafka does not know. */
     private void checkBrokerSetting(int node, RestartedSettings.Broker broker, String key) {
         if (!settings.isJudgeable(node, key)) {
-            if (InheritedConfigs.topicKey(key).isPresent()
+            if (InheritedConfigs.topicKeyOf(key).isPresent()
                     && BrokerKeys.hasVariable(settings.changeFor(node).set().getOrDefault(key, ""))) {
                 brokerWarnings.add(key + " refers to a variable, so its effect on topics was not checked");
             }
             return;
         }
-        Optional<String> from = broker.before().effective(key).map(ConfigValue::value);
-        Optional<String> to = broker.after().effective(key).map(ConfigValue::value);
-        boolean isUnchanged = BrokerSettings.same(from.orElse(""), to.orElse(""))
-                && broker.after().effective(key).filter(ConfigValue::isHidden).isEmpty();
+        Optional<String> from = broker.before().effectiveValue(key).map(ConfigValue::value);
+        Optional<String> to = broker.after().effectiveValue(key).map(ConfigValue::value);
+        boolean isUnchanged = BrokerSettings.isSameValue(from.orElse(""), to.orElse(""))
+                && broker.after().effectiveValue(key).filter(ConfigValue::isHidden).isEmpty();
         if (!isUnchanged && BrokerKeys.isKnownToAnyRelease(key)) {
             ConfigRisk.ofBroker(key, from, to)
                     .forEach(risk ->
@@ -239,7 +239,7 @@ final class SettingRisks {
      * tiered storage is turned on again, everything before that record is deleted.
      */
     private void checkTieredStorage(int node, RestartedSettings.Broker broker) {
-        if (!Changes.keys(settings.changeFor(node)).contains(Tiering.BROKER_KEY)) {
+        if (!Changes.keys(settings.changeFor(node)).contains(Tiering.BROKER_ENABLE_KEY)) {
             return;
         }
         boolean wasEnabled = broker.isRead() ? Tiering.isEnabled(broker.before()) : anyBrokerUsesTiering();
@@ -251,16 +251,16 @@ final class SettingRisks {
             }
         } else if (wasEnabled || !broker.isRead()) {
             // It is turned off, or may be. The tiered topics on this broker lose their remote records.
-            String text = "without " + Tiering.BROKER_KEY + "=true, records that exist only in remote storage are lost";
+            String text = "without " + Tiering.BROKER_ENABLE_KEY + "=true, records that exist only in remote storage are lost";
             // A value that cannot be judged only warns, because a variable may stand for true.
-            var topicsByText = settings.isJudgeable(node, Tiering.BROKER_KEY) ? losses : topicWarnings;
+            var topicsByText = settings.isJudgeable(node, Tiering.BROKER_ENABLE_KEY) ? losses : topicWarnings;
             Stream.concat(
                             state.topics().orElse(Map.of()).values().stream()
                                     .filter(this::mayBeTiered)
-                                    .filter(topic -> InheritedConfigs.hosts(topic, Set.of(node))
+                                    .filter(topic -> InheritedConfigs.replicaBrokers(topic, Set.of(node))
                                             .contains(node))
                                     .map(Topic::name),
-                            InheritedConfigs.unseen(state).filter(gap -> wasEnabled).map(gap -> HIDDEN_TOPICS).stream())
+                            InheritedConfigs.gapThatMayHideTopics(state).filter(gap -> wasEnabled).map(gap -> HIDDEN_TOPICS).stream())
                     .forEach(topic -> topicsByText
                             .computeIfAbsent(text, any -> new TreeSet<>())
                             .add(topic));
@@ -277,8 +277,8 @@ final class SettingRisks {
             return;
         }
         String newDirs = broker.after()
-                .strongest("log.dirs")
-                .or(() -> broker.after().strongest("log.dir"))
+                .strongestValue("log.dirs")
+                .or(() -> broker.after().strongestValue("log.dir"))
                 .map(ConfigValue::value)
                 .orElse("/tmp/kafka-logs");
         List<LogDir> currentDirs = state.logDirs().orElse(Map.of()).get(node);

@@ -55,7 +55,7 @@ final class SurroundingsChecks {
         }
         checkTraffic(findings);
         addAssumptions(findings);
-        ClaimWarning.of(survey.state(), claim -> true, "The run stops no node")
+        ClaimWarning.describeClaimObstacle(survey.state(), claim -> true, "The run stops no node")
                 .ifPresent(text -> findings.addWarning(PreflightCheck.NODES, List.of(text), ""));
     }
 
@@ -117,7 +117,7 @@ final class SurroundingsChecks {
                     warnings,
                     "A broker shuts down if its disk fills up while it catches up. Free up space first.");
         } else {
-            findings.addFailed(PreflightCheck.DISK, failedDirs, DiskRemedies.FAILED);
+            findings.addFailed(PreflightCheck.DISK, failedDirs, DiskRemedies.FAILED_LOG_DIR);
         }
     }
 

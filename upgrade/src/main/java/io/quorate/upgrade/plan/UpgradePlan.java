@@ -219,7 +219,7 @@ public final class UpgradePlan implements Plan {
     @Override
     public String toJson() {
         return RollTerms.approvalOf(this)
-                .write(PlanFacts.json(isExecutable(), facts())
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId())
                         .put("nodes", new TreeSet<>(nodeIds()))
                         .put("preflight", JsonWriter.embedded(preflight().toJson()))
@@ -252,7 +252,7 @@ public final class UpgradePlan implements Plan {
             }
         });
         PlanChangedException.throwIfAny(
-                RollTerms.approvalOf(this).toleratingEarlier(hidden).differences(facts(), plain, approvedJson));
+                RollTerms.approvalOf(this).toleratingEarlierWording(hidden).differences(facts(), plain, approvedJson));
     }
 
     private SortedMap<String, String> facts(UnaryOperator<Map<String, String>> hide) {
@@ -286,7 +286,7 @@ public final class UpgradePlan implements Plan {
                         found.check() == PreflightCheck.DATA_LOSS || found.check() == PreflightCheck.CLIENT_BREAK)
                 .forEach(found ->
                         facts.put("topics at risk of " + found.check().name(), SettingRisks.topicsNamedIn(found)));
-        finalization.forEach(step -> facts.change("feature " + step.feature(), step.fromLevel(), step.toLevel()));
+        finalization.forEach(step -> facts.putChange("feature " + step.feature(), step.fromLevel(), step.toLevel()));
         pinChanges.forEach((name, change) -> facts.put("pin " + name, change));
         RollTerms.addDeviatingReleaseFacts(this, facts);
         return facts.toMap();

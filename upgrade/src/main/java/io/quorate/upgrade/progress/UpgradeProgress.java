@@ -51,7 +51,7 @@ public record UpgradeProgress(
                 .put("phase", phase)
                 .put("control", control)
                 .put("waitingFor", waitingFor)
-                .put("nodes", JsonParts.each(nodes, node -> JsonObject.of("nodeId", node.nodeId())
+                .put("nodes", JsonParts.array(nodes, node -> JsonObject.of("nodeId", node.nodeId())
                         .put("stage", node.stage())
                         .put("since", node.since())
                         .put("detail", node.detail())))

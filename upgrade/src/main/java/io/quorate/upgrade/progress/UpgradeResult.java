@@ -103,14 +103,14 @@ public record UpgradeResult(
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.result(isSuccess(), describe())
+        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("outcome", outcome.name())
                 .put("runId", runId)
                 .put("began", began)
                 .put("ended", ended)
                 .put("reasons", reasons)
                 .put("warnings", warnings)
-                .put("timings", JsonParts.each(timings, node -> JsonObject.of("nodeId", node.nodeId())
+                .put("timings", JsonParts.array(timings, node -> JsonObject.of("nodeId", node.nodeId())
                         .put("roll", node.roll())
                         .put("began", node.began())
                         .put("stop", node.stop())

@@ -74,7 +74,7 @@ final class RunPage {
         }
         if (!result.timings().isEmpty()) {
             parts.add(p("Each node's restart: stopping, catching up, settling"));
-            parts.add(div(new TurnChart(result).draw()).withClass("scroll"));
+            parts.add(div(new RestartTimelineChart(result).draw()).withClass("scroll"));
             parts.add(table(
                     thead(tr(
                             th("node"), th("roll"), th("began"), th("stop"), th("until in sync"), th("until settled"))),

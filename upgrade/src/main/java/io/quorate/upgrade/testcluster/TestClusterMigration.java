@@ -150,7 +150,7 @@ public final class TestClusterMigration {
                                 .value()
                                 .replace("scram.ScramLoginModule", "plain.PlainLoginModule")));
             }
-            return KafkaClients.admin("migration", client);
+            return KafkaClients.createAdmin("migration", client);
         };
     }
 

@@ -236,7 +236,7 @@ class SecretsTest {
                 .plan(simulation.survey());
         SortedMap<String, String> facts = new TreeMap<>(both.facts());
         facts.replaceAll((subject, value) -> subject.startsWith(plugin) ? "set to gold" : value);
-        String ticket = JsonWriter.lines(PlanFacts.json(true, facts));
+        String ticket = JsonWriter.lines(PlanFacts.beginJson(true, facts));
         try (JournalSession released = simulation.journal().open(SimulatedCluster.ID)) {
             released.append(new UpgradeRecord(
                     Instant.EPOCH,

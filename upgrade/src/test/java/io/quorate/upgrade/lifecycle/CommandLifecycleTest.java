@@ -248,7 +248,7 @@ class CommandLifecycleTest {
 
     /** What a test leaves open does nothing. */
     private static CommandLifecycle complete(CommandLifecycleBuilder builder) {
-        for (Step step : Step.values()) {
+        for (CommandKind step : CommandKind.values()) {
             if (builder.command(step).isEmpty()) {
                 switch (step) {
                     case STATUS -> builder.status("true");

@@ -140,7 +140,7 @@ class NodeScriptSettingsTest {
                 "sasl.oauthbearer.assertion.private.key.passphrase",
                 "reporter.basic.auth.user.info",
                 "reporter.apiKey")) {
-            assertThat(SecretKeys.isSecret(key, "hunter2")).as(key).isTrue();
+            assertThat(SecretKeys.isKnownSecret(key, "hunter2")).as(key).isTrue();
             assertThat(host.run("set " + key + "=hunter2\n", "configure", "run/1")
                             .output())
                     .contains("chmod o-r");

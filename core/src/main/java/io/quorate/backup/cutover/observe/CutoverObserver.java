@@ -99,8 +99,8 @@ public final class CutoverObserver {
         Observed<Map<TopicPartition, Long>> before = logs.ends();
         long firstSampleNanos = time.nanos();
 
-        var acls = calls.access().acls(AclBindingFilter.ANY).map(Set::copyOf).later("ACLs");
-        var quotas = calls.access().quotas().map(Map::copyOf).later("quotas");
+        var acls = calls.access().describeAcls(AclBindingFilter.ANY).map(Set::copyOf).observedLater("ACLs");
+        var quotas = calls.access().describeQuotas().map(Map::copyOf).observedLater("quotas");
         ConsumerGroups consumerGroups = ConsumerGroups.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .groups(groups)
@@ -117,12 +117,12 @@ public final class CutoverObserver {
 
         Duration between = Duration.ofNanos(time.nanos() - firstSampleNanos);
         RecordReader records = new RecordReader(consumer, time, callTimeout);
-        SeenLogs seenLogs = new SeenLogs(between, logs.again(before, starts, records));
+        SeenLogs seenLogs = new SeenLogs(between, logs.readLogsWithSecondEnds(before, starts, records));
         List<RecordPosition> commits = commits(seenGroups);
         var read = seenLogs.partitions().orElse(Map.of());
         return seen.logs(seenLogs)
-                .records(records.next(commits, read))
-                .samples(records.samples(commits, read, sampleSize))
+                .records(records.readNextRecords(commits, read))
+                .samples(records.readSamples(commits, read, sampleSize))
                 .build();
     }
 
@@ -228,7 +228,7 @@ public final class CutoverObserver {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder settle(Duration least) {
-            this.settle = Durations.positive("settle", least);
+            this.settle = Durations.requirePositive("settle", least);
             return this;
         }
 
@@ -240,7 +240,7 @@ public final class CutoverObserver {
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.positive("callTimeout", timeout);
+            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
             return this;
         }
 

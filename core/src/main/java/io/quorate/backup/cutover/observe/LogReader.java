@@ -38,7 +38,7 @@ final class LogReader {
     /**
      * Reads the end offsets a second time, and the last record of each log. Leaves out a partition if its start or either end is unknown.
      */
-    Observed<Map<TopicPartition, SeenLog>> again(
+    Observed<Map<TopicPartition, SeenLog>> readLogsWithSecondEnds(
             Observed<Map<TopicPartition, Long>> before,
             Observed<Map<TopicPartition, Long>> starts,
             RecordReader records) {
@@ -55,7 +55,7 @@ final class LogReader {
                 ranges.put(partition, new RecordReader.Range(start, end));
             }
         }
-        Map<TopicPartition, Observed<Optional<RecordStamp>>> last = records.last(ranges);
+        Map<TopicPartition, Observed<Optional<RecordStamp>>> last = records.readLastRecords(ranges);
         Map<TopicPartition, SeenLog> logs = new HashMap<>();
         before.orElse(Map.of()).forEach((partition, first) -> {
             RecordReader.@Nullable Range range = ranges.get(partition);

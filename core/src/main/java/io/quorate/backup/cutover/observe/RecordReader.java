@@ -47,7 +47,7 @@ final class RecordReader {
     record Range(long from, long end) {}
 
     /** The last record of each log, or none if it has none. */
-    Map<TopicPartition, Observed<Optional<RecordStamp>>> last(Map<TopicPartition, Range> logs) {
+    Map<TopicPartition, Observed<Optional<RecordStamp>>> readLastRecords(Map<TopicPartition, Range> logs) {
         Map<TopicPartition, Observed<Optional<RecordStamp>>> found = new HashMap<>();
         Map<TopicPartition, Range> open = new HashMap<>(logs);
         for (long back : TAIL_LENGTHS) {
@@ -76,7 +76,7 @@ final class RecordReader {
     }
 
     /** Reads the first record at or after each position. Leaves out positions at or beyond the log end, and those in unknown logs. */
-    Observed<Map<RecordPosition, Optional<RecordStamp>>> next(
+    Observed<Map<RecordPosition, Optional<RecordStamp>>> readNextRecords(
             List<RecordPosition> positions, Map<TopicPartition, SeenLog> logs) {
         Map<RecordPosition, Optional<RecordStamp>> found = new HashMap<>();
         Observed<Map<RecordPosition, List<RecordStamp>>> runs = readRuns(positions, logs, 1);
@@ -86,7 +86,7 @@ final class RecordReader {
     }
 
     /** About {@code size} records in all, from the start, middle and end of each log, and around each commit. */
-    Observed<Map<RecordPosition, List<RecordStamp>>> samples(
+    Observed<Map<RecordPosition, List<RecordStamp>>> readSamples(
             List<RecordPosition> commits, Map<TopicPartition, SeenLog> logs, int size) {
         Map<TopicPartition, SeenLog> readable = new HashMap<>(logs);
         readable.values().removeIf(log -> log.last().orElse(Optional.empty()).isEmpty());

@@ -59,7 +59,7 @@ public final class BrokerWatch {
      * they do not count. The brokers of the first poll count as steady, unless they were offline when the plan was made.
      */
     @CanIgnoreReturnValue
-    public long look(Set<Integer> brokers, long nanos) {
+    public long recordPoll(Set<Integer> brokers, long nanos) {
         long gap = hasPolled ? Math.max(0, nanos - now - MAX_GAP.toNanos()) : 0;
         changedAt.replaceAll((node, time) -> time + gap);
         now = nanos;
@@ -78,12 +78,12 @@ public final class BrokerWatch {
     }
 
     /** Takes the bytes that each broker would lose if its copies were cancelled. */
-    public void received(Map<Integer, Long> bytes) {
+    public void setReceivedBytes(Map<Integer, Long> bytes) {
         received = Map.copyOf(bytes);
     }
 
     /** Takes the brokers that are cordoned, and those of them whose cordon the run still has to lift. */
-    public void cordons(Set<Integer> all, Set<Integer> toLift) {
+    public void setCordons(Set<Integer> all, Set<Integer> toLift) {
         usable = Set.copyOf(Route.without(online, all));
         awaitingUncordon = toLift;
     }
@@ -138,11 +138,11 @@ public final class BrokerWatch {
      * Whether waiting cannot heal a partition: all its out-of-sync replicas (all replicas, if the ISR is full) are on lost brokers or
      * failed disks, or it is offline and all replicas that could lead it are.
      */
-    public boolean waitsForTheLost(TopicPartition name, Partition partition) {
+    public boolean dependsOnLostReplicas(TopicPartition name, Partition partition) {
         Set<Integer> gone = lost(partition.replicas());
         gone.addAll(failedDisks.lostReplicas(name, partition));
         List<Integer> missing = Route.without(partition.replicas(), partition.isr());
-        List<Integer> eligible = Partitions.eligible(partition);
+        List<Integer> eligible = Partitions.electableReplicas(partition);
         return gone.containsAll(missing.isEmpty() ? partition.replicas() : missing)
                 || (partition.isOffline() && !eligible.isEmpty() && gone.containsAll(eligible));
     }

@@ -81,7 +81,7 @@ public final class DiskLedger {
                                 && !dir.cordoned())
                         .findFirst());
         return new Copy(
-                new Place(broker, target.map(LogDir::path)), size, Math.max(0, ProgressMeter.size(dirs, broker, name)));
+                new Place(broker, target.map(LogDir::path)), size, Math.max(0, ProgressMeter.replicaSize(dirs, broker, name)));
     }
 
     /**

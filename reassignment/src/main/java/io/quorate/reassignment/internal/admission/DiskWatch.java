@@ -83,7 +83,7 @@ public final class DiskWatch {
     }
 
     /** Takes a poll, and returns the moves to cancel. The copies of other clients need space too. */
-    public List<Overflow> poll(View view, List<ObservedMove> inFlight, long nanos) {
+    public List<Overflow> poll(PolledCluster view, List<ObservedMove> inFlight, long nanos) {
         now = nanos;
         dirs = view.logDirs();
         if (view.state().logDirs().value().isEmpty()) {
@@ -154,7 +154,7 @@ public final class DiskWatch {
     }
 
     /** While no new replica is in sync, a cancellation takes nothing from the ISR, even of a partition that is under its minimum. */
-    private static boolean mayBeCancelled(ObservedMove move, View view) {
+    private static boolean mayBeCancelled(ObservedMove move, PolledCluster view) {
         boolean keepsIsr = Collections.disjoint(
                 move.reassignment().adding(), move.partition().isr());
         return Ongoing.mayBeCancelled(
@@ -184,7 +184,7 @@ public final class DiskWatch {
     }
 
     /** Notes steps that are about to be requested. */
-    public void starting(List<Candidate> steps) {
+    public void recordStarting(List<Candidate> steps) {
         DiskLedger empty = new DiskLedger(dirs, planned);
         for (Candidate step : steps) {
             TopicPartition name = table.partition(step.move());
@@ -198,7 +198,7 @@ public final class DiskWatch {
      * Returns a new ledger of the copies under way. It first forgets the copies of {@code standing} moves, which were requested but are not
      * running.
      */
-    DiskLedger ledger(List<ObservedMove> standing) {
+    DiskLedger ledgerWithout(List<ObservedMove> standing) {
         for (ObservedMove move : standing) {
             Route.without(move.route().to(), move.partition().replicas())
                     .forEach(broker -> copies.remove(new Replica(move.name(), broker)));
@@ -225,7 +225,7 @@ public final class DiskWatch {
 
     private boolean mayChooseLogDir(TopicPartition name, int broker) {
         return plannedDir(name, broker).isEmpty()
-                && ProgressMeter.size(dirs, broker, name) < 0
+                && ProgressMeter.replicaSize(dirs, broker, name) < 0
                 && logDirRequestFailures.getOrDefault(broker, 0) < MAX_ATTEMPTS;
     }
 
@@ -238,7 +238,7 @@ public final class DiskWatch {
     }
 
     /** Returns the log dirs that brokers must accept before an admitted step may start. */
-    public List<LogDirMove> namedFor(PartitionMove step) {
+    public List<LogDirMove> chosenLogDirsFor(PartitionMove step) {
         TopicPartition name = step.partition();
         return step.adding().stream()
                 .flatMap(broker -> Stream.ofNullable(chosenLogDirs.get(new Replica(name, broker)))
@@ -247,7 +247,7 @@ public final class DiskWatch {
     }
 
     /** Notes how a request for log dirs ended. A broker that keeps failing it chooses by itself again. */
-    public void answered(Set<Integer> asked, Set<Integer> failed) {
+    public void recordLogDirAnswers(Set<Integer> asked, Set<Integer> failed) {
         asked.forEach(broker ->
                 logDirRequestFailures.put(broker, failed.contains(broker) ? logDirRequestFailures.getOrDefault(broker, 0) + 1 : 0));
     }
@@ -268,7 +268,7 @@ public final class DiskWatch {
     /** Goes by the present size of the leader, so that lowering the retention lets a copy fit. */
     private long size(TopicPartition name, int leader) {
         int move = table.find(name);
-        long size = ProgressMeter.size(dirs, leader, name);
+        long size = ProgressMeter.replicaSize(dirs, leader, name);
         return Math.max(0, size < 0 && move >= 0 ? table.bytes(move) : size);
     }
 
@@ -285,7 +285,7 @@ public final class DiskWatch {
     }
 
     /** Returns why a copy to one of these brokers is not tried again. */
-    Optional<String> givenUp(TopicPartition name, List<Integer> brokers) {
+    Optional<String> reasonToGiveUp(TopicPartition name, List<Integer> brokers) {
         return brokers.stream()
                 .filter(broker -> cancellations.getOrDefault(new Replica(name, broker), 0) >= MAX_ATTEMPTS)
                 .findFirst()

@@ -133,7 +133,7 @@ public final class LargeCopies {
     }
 
     /** Names the steps for which the endless copies alone leave no room, here or in the run's {@code limits}; only the repairs, if any. */
-    Optional<String> blocked(List<Candidate> steps, Slots limits, MoveTable table) {
+    Optional<String> describeBlockedSteps(List<Candidate> steps, Slots limits, MoveTable table) {
         Traffic large = new Traffic(slots);
         Traffic all = new Traffic(limits);
         for (Copy copy : endless) {

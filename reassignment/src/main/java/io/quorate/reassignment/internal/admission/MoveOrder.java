@@ -114,11 +114,11 @@ public final class MoveOrder {
     }
 
     /** Moves the window on to the next pending moves, because none in it could start. After the last, it returns to the front. */
-    public void turnOver() {
+    public void advanceWindow() {
         windowOffset += WINDOW;
     }
 
-    public void restart() {
+    public void resetWindow() {
         windowOffset = 0;
     }
 }

@@ -121,7 +121,7 @@ public final class ReplacementBrokers {
             TopicPartition name, List<Integer> current, List<Integer> misplaced, ClusterState state) {
         Set<Integer> online = state.onlineBrokers();
         List<Integer> target = new ArrayList<>(current);
-        boolean strict = request.racks() == RackRule.STRICT && racks(List.copyOf(allowed)) > 1;
+        boolean strict = request.racks() == RackRule.STRICT && countRacks(List.copyOf(allowed)) > 1;
         for (int broker : misplaced) {
             List<Integer> others = Route.without(target, misplaced);
             Optional<Integer> other = candidates(name.topic(), target, 0)
@@ -141,7 +141,7 @@ public final class ReplacementBrokers {
     }
 
     /** Counts the racks of some brokers. */
-    int racks(List<Integer> brokers) {
+    int countRacks(List<Integer> brokers) {
         return (int) brokers.stream().map(this::rack).distinct().count();
     }
 

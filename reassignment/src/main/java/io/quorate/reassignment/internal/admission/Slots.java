@@ -33,7 +33,7 @@ public record Slots(int intoBroker, int outOfBroker, int partitions, int withSma
      * Returns the lower limits for partitions with a single replica. Such a partition is offline if its broker dies during the copy, until
      * the broker returns. Large ones go one at a time.
      */
-    Slots careful() {
+    Slots forSingleReplicas() {
         Slots few = halved();
         long bytes = Math.min(bytesIntoBroker, SINGLE_REPLICA_BYTES);
         return new Slots(few.intoBroker, few.outOfBroker, few.partitions, few.withSmall, bytes, free);

@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.Admission.Urgency;
@@ -65,13 +65,13 @@ public record StartDecision(
      * Decides about the {@code standing} moves, which have no reassignment in flight. At most {@code maxMoves} of them start. Large
      * partitions with a single replica wait until no other move is left.
      */
-    public Decision decide(List<ObservedMove> standing, View view, Slots slots, LargeCopies large, int maxMoves) {
+    public Decision decide(List<ObservedMove> standing, PolledCluster view, Slots slots, LargeCopies large, int maxMoves) {
 
         boolean onlySingleReplicas = onlySingleReplicasAreLeft();
-        Traffic traffic = traffic(view.ongoing(), onlySingleReplicas ? slots.careful() : slots);
+        Traffic traffic = traffic(view.ongoing(), onlySingleReplicas ? slots.forSingleReplicas() : slots);
         Decision found = new Decision(
                 new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashSet<>(), onlySingleReplicas);
-        DiskLedger ledger = disks.ledger(standing);
+        DiskLedger ledger = disks.ledgerWithout(standing);
         for (ObservedMove move : standing) {
             if (onlySingleReplicas || !isLargeSingleReplica(move.number())) {
                 addNextStep(move, view, ledger, found);
@@ -82,7 +82,7 @@ public record StartDecision(
         Predicate<Candidate> fitsOnDisk = step -> reserveSpace(step, ledger, found);
         List<Candidate> chosen = order.choose(
                 found.start(), steps -> Admission.choose(steps, traffic, maxMoves, step -> large.admit(step, fitsOnDisk)));
-        large.blocked(found.start(), onlySingleReplicas ? slots.careful() : slots, table).ifPresent(found.reasons()::add);
+        large.describeBlockedSteps(found.start(), onlySingleReplicas ? slots.forSingleReplicas() : slots, table).ifPresent(found.reasons()::add);
         return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), onlySingleReplicas);
     }
 
@@ -123,21 +123,21 @@ public record StartDecision(
     }
 
     /** Works out the next step of a move, after any reroute, and adds it to the decision: as a candidate, as impossible, or as waiting. */
-    private void addNextStep(ObservedMove observed, View view, DiskLedger ledger, Decision found) {
+    private void addNextStep(ObservedMove observed, PolledCluster view, DiskLedger ledger, Decision found) {
         int move = observed.number();
         TopicPartition name = table.partition(move);
         Partition partition = observed.partition();
 
-        long bytes = Math.max(table.bytes(move), ProgressMeter.size(view.logDirs(), partition.leader(), name));
+        long bytes = Math.max(table.bytes(move), ProgressMeter.replicaSize(view.logDirs(), partition.leader(), name));
         Route route = reroute(observed, Math.max(0, bytes), view, ledger, found);
         List<Integer> failed = brokers.failedDisks().lostReplicas(name, partition);
         Set<Integer> usable = failed.isEmpty() ? brokers.usable() : Set.copyOf(Route.without(brokers.usable(), failed));
         List<Integer> target =
-                route.next(partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::racks);
+                route.nextStep(partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::countRacks);
         List<Integer> adding = Route.without(target, partition.replicas());
         Optional<String> impossible = adding.isEmpty()
                 ? Optional.empty()
-                : reasonImpossible(observed, adding, failed).or(() -> disks.givenUp(name, adding));
+                : reasonImpossible(observed, adding, failed).or(() -> disks.reasonToGiveUp(name, adding));
         if (impossible.isPresent()) {
             found.impossible().put(move, impossible.get());
             return;
@@ -190,7 +190,7 @@ public record StartDecision(
         }
         return partition.isOffline() && brokers.wereGoneBefore(partition.replicas())
                 ? Optional.of("no replica to copy from: all are on offline "
-                        + Text.named("broker", partition.replicas()) + ". " + LostBroker.ELECT)
+                        + Text.named("broker", partition.replicas()) + ". " + LostNodeRemedies.ELECT_UNCLEANLY)
                 : Optional.empty();
     }
 
@@ -212,7 +212,7 @@ public record StartDecision(
             }
         }
         if (partition.isOffline()) {
-            return Optional.of(name + " has no leader to copy from; start its brokers. " + LostBroker.ELECT);
+            return Optional.of(name + " has no leader to copy from; start its brokers. " + LostNodeRemedies.ELECT_UNCLEANLY);
         }
         return isLargeSingleReplica(observed.number()) && !brokers.isSteady(partition.leader(), STEADY)
                 ? Optional.of(
@@ -232,7 +232,7 @@ public record StartDecision(
      * Replaces receivers that are lost or full, if the plan's request allows it, and records that in the table and the decision. Returns
      * the route that applies from now on.
      */
-    private Route reroute(ObservedMove observed, long bytes, View view, DiskLedger ledger, Decision found) {
+    private Route reroute(ObservedMove observed, long bytes, PolledCluster view, DiskLedger ledger, Decision found) {
         Route route = observed.route();
         List<Integer> receivers = Route.without(route.to(), observed.partition().replicas());
         Set<Integer> lost = brokers.lost(receivers);

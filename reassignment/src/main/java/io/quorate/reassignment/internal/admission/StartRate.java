@@ -19,7 +19,7 @@ public final class StartRate {
         return (int) allowance;
     }
 
-    public void started(int moves) {
+    public void recordStarts(int moves) {
         allowance -= moves;
     }
 }

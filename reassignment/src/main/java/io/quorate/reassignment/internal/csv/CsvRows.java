@@ -50,7 +50,7 @@ public final class CsvRows {
     /** Passes on the fields of each row, in the order of the columns. */
     public void forEach(Consumer<String[]> row) throws IOException {
         try (CsvReader reader = CsvReader.open(file, comments != null, this::invalidFile)) {
-            Layout layout = layout(reader.start(columns.size()));
+            Layout layout = layout(reader.detectSeparatorAndPeek(columns.size()));
             separator = reader.separator();
             for (Line found = reader.next(); found != null; found = reader.next()) {
                 line = found.number();
@@ -80,7 +80,7 @@ public final class CsvRows {
                 line = found.number();
                 for (String column : columns) {
                     if (names.indexOf(column) != names.lastIndexOf(column)) {
-                        throw wrong("the header has a duplicate column " + column);
+                        throw invalidRow("the header has a duplicate column " + column);
                     }
                 }
                 return new Layout(
@@ -102,14 +102,14 @@ public final class CsvRows {
         if (fields.size() > 2
                 && fields.stream().noneMatch(field -> DECIMAL.matcher(field).lookingAt())) {
             line = first.number();
-            throw wrong("the header " + quoted(String.join(",", fields)) + " does not have the expected column names");
+            throw invalidRow("the header " + quoted(String.join(",", fields)) + " does not have the expected column names");
         }
     }
 
     private String[] fields(List<String> fields, Layout layout) {
         boolean isTooLong = fields.stream().skip(layout.width()).anyMatch(field -> !field.isEmpty());
         if (isTooLong || fields.size() <= Collections.max(layout.places())) {
-            throw wrong(quoted(String.join(String.valueOf(separator), fields)) + " has "
+            throw invalidRow(quoted(String.join(String.valueOf(separator), fields)) + " has "
                     + Text.count(fields.size(), "field")
                     + (layout.headerLine() > 0 && isTooLong ? ", more than the header" : ""));
         }
@@ -137,26 +137,26 @@ public final class CsvRows {
         } catch (NumberFormatException e) {
             // reported below, like a number out of range
         }
-        throw wrong(name + " is " + quoted(field) + ", but must be an integer from 0 to " + max);
+        throw invalidRow(name + " is " + quoted(field) + ", but must be an integer from 0 to " + max);
     }
 
     /** Parses a number from 0 to {@code max}, with a decimal point or comma, and refuses to guess at thousands separators. */
     public double decimal(String field, String name, long max) {
         // Only programs whose decimal mark is the point separate fields with commas.
         if (MAYBE_THOUSANDS.matcher(field).matches() && (separator != ',' || field.contains(","))) {
-            throw wrong(name + " is " + quoted(field) + ", which is ambiguous: remove the thousands separator, or"
+            throw invalidRow(name + " is " + quoted(field) + ", which is ambiguous: remove the thousands separator, or"
                     + " round to two decimals");
         }
         double value = DECIMAL.matcher(field).matches() ? Double.parseDouble(field.replace(',', '.')) : -1;
         if (value < 0 || value > (double) max) {
-            throw wrong(name + " is " + quoted(field) + ", but must be a number from 0 to " + max
+            throw invalidRow(name + " is " + quoted(field) + ", but must be a number from 0 to " + max
                     + " without a unit or thousands separators");
         }
         return value;
     }
 
     /** The exception for a problem in the current row. */
-    public IllegalArgumentException wrong(String problem) {
+    public IllegalArgumentException invalidRow(String problem) {
         return invalidFile("line " + line + ": " + problem);
     }
 

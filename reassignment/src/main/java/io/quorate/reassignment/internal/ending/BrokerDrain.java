@@ -70,7 +70,7 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
         List<PartitionMove> moves = new ArrayList<>();
         List<TopicPartition> unplaced = new ArrayList<>();
         Map<String, Uuid> topicIds = new HashMap<>();
-        List<String> unseen = RunControl.unseen(state.topics());
+        List<String> unseen = RunControl.describeGapsOrHalt(state.topics());
         boolean isEmpty = unseen.isEmpty();
         List<String> facts = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {

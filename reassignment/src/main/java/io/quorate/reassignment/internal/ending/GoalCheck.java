@@ -48,7 +48,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
             return true;
         }
         TopicVisibility visibility = context.control()
-                .complete("checking for hidden topics", context.gateway()::topicVisibility)
+                .retryUntilAnswered("checking for hidden topics", context.gateway()::topicVisibility)
                 .orElse(null);
         if (visibility == null || visibility.gap().isEmpty()) {
             return visibility != null;
@@ -150,7 +150,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         if (!elections.isEmpty()) {
             context.control().awaitWindow(reasons -> {
                 context.claims().release();
-                context.reporter().holding(reasons);
+                context.reporter().reportHolding(reasons);
             });
         }
         return !context.control().isAborted();
@@ -159,7 +159,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
     private Map<TopicPartition, Partition> readMatchingPartitions(Predicate<Partition> wanted) {
         ReassignmentRequest request = context.plan().request();
         Map<TopicPartition, Partition> found = new LinkedHashMap<>();
-        Supplier<RunControl.Look> poll = () -> {
+        Supplier<RunControl.PollResult> poll = () -> {
             var topics = context.gateway()
                     .observe(Set.of(Section.TOPICS), request::inScope)
                     .topics();
@@ -170,7 +170,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                                 !request.isPinned(topic.name(), partition.index()) && wanted.test(partition))
                         .forEach(partition -> found.put(topic.topicPartition(partition.index()), partition));
             }
-            return new RunControl.Look(RunControl.unseen(topics));
+            return new RunControl.PollResult(RunControl.describeGapsOrHalt(topics));
         };
         context.control().until("reading leaders", missing -> {}, poll, context.control()::isAborted);
         return found;

@@ -40,7 +40,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
         if (request.goal() instanceof ReassignmentGoal.RepairRacks) {
             return rackViolations(cluster);
         }
-        List<String> found = RunControl.unseen(state.logDirs());
+        List<String> found = RunControl.describeGapsOrHalt(state.logDirs());
         if (request.goal() instanceof ReassignmentGoal.RelieveDisks relieve) {
             addDiskViolations(relieve.maxDiskUsage(), found);
         } else if (request.goal() instanceof ReassignmentGoal.RelieveBrokers relieve) {

@@ -11,7 +11,7 @@ import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
-import io.quorate.reassignment.internal.run.RunControl.Look;
+import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,16 +41,16 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
         return left;
     }
 
-    private Look pollAndCancel(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
+    private PollResult pollAndCancel(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
         ClusterState state = gateway.observe(SECTIONS, topics::containsKey);
-        List<String> missing = RunControl.unseen(state.topics(), state.reassignments());
+        List<String> missing = RunControl.describeGapsOrHalt(state.topics(), state.reassignments());
         Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();
         left.clear();
         for (OngoingReassignment ongoing : state.reassignments().orElse(List.of())) {
             Uuid topicId = topics.get(ongoing.partition().topic());
             if (topicId != null && mine.test(ongoing)) {
                 String what = ongoing.partition() + " is still being reassigned to " + ongoing.target();
-                if (mayGoBack(state, topicId, ongoing)) {
+                if (mayBeCancelled(state, topicId, ongoing)) {
                     cancel.put(ongoing.partition(), Optional.empty());
                     missing.add(what);
                 } else {
@@ -66,11 +66,11 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
         if (!cancel.isEmpty()) {
             gateway.reassign(cancel, FactorChange.ALLOWED).forEach(InFlightCancellation::throwUnlessRetriableOrDone);
         }
-        return new Look(missing);
+        return new PollResult(missing);
     }
 
     /** If {@code min.insync.replicas} cannot be read, all original replicas must be in sync. */
-    public static boolean mayGoBack(ClusterState state, Uuid topicId, OngoingReassignment ongoing) {
+    public static boolean mayBeCancelled(ClusterState state, Uuid topicId, OngoingReassignment ongoing) {
         String name = ongoing.partition().topic();
         int minIsr = state.minInSyncReplicas(name).orElse(Integer.MAX_VALUE);
         return state.topic(name)
@@ -83,7 +83,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     private static void throwUnlessRetriableOrDone(TopicPartition partition, KafkaException error) {
         if (AdminErrors.isFailedLogin(error)) {
             throw error;
-        } else if (!CallErrors.mayPass(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+        } else if (!CallErrors.isRetriable(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
             throw new HaltException(
                     WHAT, List.of("Kafka refused to cancel the reassignment of " + partition + ": " + error));
         }

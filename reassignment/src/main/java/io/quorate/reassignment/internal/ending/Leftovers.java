@@ -187,7 +187,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     private List<String> restore(JournalSession session, ClusterState state, Consumer<String> warnings) {
         dropUnregistered(session, state);
-        List<String> owed = ThrottleKeeper.owed(
+        List<String> owed = ThrottleKeeper.describeUnrestored(
                 ThrottleLease.restore(throttles.reportingTo(warnings), session, state.onlineBrokers()));
         owed.addAll(Cordons.restore(gateway, session, broker -> true, state.onlineBrokers(), warnings)
                 .keySet());

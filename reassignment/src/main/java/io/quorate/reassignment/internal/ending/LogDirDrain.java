@@ -51,7 +51,7 @@ public record LogDirDrain(
 
         // An empty log dir attracts the next new replica, so the check comes after the cleanup, as the last request of
         // the run.
-        context.control().complete(ACTIVITY, () -> context.throttle().release(online));
+        context.control().retryUntilAnswered(ACTIVITY, () -> context.throttle().release(online));
         ClusterState state = observe();
         if (state == null) {
             return new Round(false, true, List.of());
@@ -111,18 +111,18 @@ public record LogDirDrain(
     /** Waits until the broker reports its log dirs. Returns null if the run is told to end first. */
     private @Nullable ClusterState observe() {
         AtomicReference<ClusterState> seen = new AtomicReference<>();
-        Supplier<RunControl.Look> poll = () -> {
+        Supplier<RunControl.PollResult> poll = () -> {
             ClusterState state = context.gateway()
                     .observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS), name -> true);
             seen.set(state);
-            List<String> missing = RunControl.unseen(state.topics());
+            List<String> missing = RunControl.describeGapsOrHalt(state.topics());
             if (logDirs(state).isEmpty()) {
                 missing.add("broker " + goal.broker() + " has not reported its log dirs");
-                missing.addAll(RunControl.unseen(state.logDirs()));
+                missing.addAll(RunControl.describeGapsOrHalt(state.logDirs()));
             }
-            return new RunControl.Look(missing);
+            return new RunControl.PollResult(missing);
         };
-        return context.control().until(ACTIVITY, context.reporter()::holding, poll, context.control()::isAborted)
+        return context.control().until(ACTIVITY, context.reporter()::reportHolding, poll, context.control()::isAborted)
                 ? seen.get()
                 : null;
     }

@@ -32,11 +32,11 @@ final class OtherReassignments {
     }
 
     void await(String activity) {
-        context.control().until(activity, context.reporter()::holding, this::poll);
-        context.reporter().holding(List.of());
+        context.control().until(activity, context.reporter()::reportHolding, this::poll);
+        context.reporter().reportHolding(List.of());
     }
 
-    private RunControl.Look poll() {
+    private RunControl.PollResult poll() {
         boolean withSizes = context.nanos() - sizesReadAt >= SIZES_EVERY.toNanos();
         ClusterState state = context.gateway()
                 .observe(
@@ -46,19 +46,19 @@ final class OtherReassignments {
             sizesReadAt = context.nanos();
             logDirs = state.logDirs().orElse(logDirs);
         }
-        List<String> missing = RunControl.unseen(state.reassignments());
+        List<String> missing = RunControl.describeGapsOrHalt(state.reassignments());
         long bytes = 0;
         for (OngoingReassignment found : state.reassignments().orElse(List.of())) {
             if (relevant.test(found)) {
                 missing.add(found.partition() + " is being reassigned to " + found.target() + " by another client");
                 bytes += found.adding().stream()
-                        .mapToLong(node -> ProgressMeter.size(logDirs, node, found.partition()))
+                        .mapToLong(node -> ProgressMeter.replicaSize(logDirs, node, found.partition()))
                         .sum();
             }
         }
         if (!missing.isEmpty()) {
             context.claims().hold(List.of(), state.onlineBrokers(), context);
         }
-        return new RunControl.Look(missing, List.of(missing, bytes), Optional.empty());
+        return new RunControl.PollResult(missing, List.of(missing, bytes), Optional.empty());
     }
 }

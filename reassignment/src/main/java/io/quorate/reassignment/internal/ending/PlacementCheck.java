@@ -153,7 +153,7 @@ public final class PlacementCheck {
         RunControl control = context.control();
         List<String> violations = control.retry(
                 MAX_POLLS,
-                () -> control.complete(ACTIVITY, () -> violations(topics))
+                () -> control.retryUntilAnswered(ACTIVITY, () -> violations(topics))
                         .orElse(List.of("The run was stopped before its goal was checked")),
                 found -> found.isEmpty() || control.isAborted());
         List<String> facts = new ArrayList<>(violations.subList(0, Math.min(violations.size(), MAX_FACTS)));
@@ -173,7 +173,7 @@ public final class PlacementCheck {
             sections.add(Section.LOG_DIRS);
         }
         ClusterState state = context.gateway().observe(sections, topics);
-        List<String> found = RunControl.unseen(state.topics(), state.reassignments());
+        List<String> found = RunControl.describeGapsOrHalt(state.topics(), state.reassignments());
         measurement = measured && found.isEmpty() ? Optional.of(new GoalMeasurement(request, state)) : Optional.empty();
         measurement.ifPresent(now -> found.addAll(now.violations()));
         Ongoing ongoing = Ongoing.in(state);

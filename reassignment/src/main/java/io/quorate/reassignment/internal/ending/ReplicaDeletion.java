@@ -37,20 +37,20 @@ record ReplicaDeletion(RunContext context, double maxUsage) {
         }
         RunControl control = context.control();
         long began = context.nanos();
-        long delay = control.complete(ACTIVITY, () -> delayMillis(sources)).orElse(0L);
-        context.reporter().holding(List.of(ACTIVITY + " (" + DELAY + "=" + delay + ")"));
+        long delay = control.retryUntilAnswered(ACTIVITY, () -> delayMillis(sources)).orElse(0L);
+        context.reporter().reportHolding(List.of(ACTIVITY + " (" + DELAY + "=" + delay + ")"));
         control.retry(
                 Integer.MAX_VALUE,
                 () -> areRelieved(sources),
                 relieved -> relieved
                         || control.requested() != null
                         || Duration.ofNanos(context.nanos() - began).toMillis() - MARGIN_MS > delay);
-        context.reporter().holding(List.of());
+        context.reporter().reportHolding(List.of());
     }
 
     private boolean areRelieved(List<Integer> sources) {
         return context.control()
-                .complete(ACTIVITY, () -> observe(Section.LOG_DIRS).logDirs().orElse(Map.of()))
+                .retryUntilAnswered(ACTIVITY, () -> observe(Section.LOG_DIRS).logDirs().orElse(Map.of()))
                 .filter(dirs -> dirs.keySet().containsAll(sources)
                         && sources.stream()
                                 .flatMap(broker -> dirs.getOrDefault(broker, List.of()).stream())

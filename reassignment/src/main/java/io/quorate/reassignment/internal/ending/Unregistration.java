@@ -32,7 +32,7 @@ public final class Unregistration {
         // The brokers are read last, because each read may wait minutes for a login.
         TopicVisibility visibility = gateway.topicVisibility();
         ClusterState state = gateway.observe(Set.of(Section.TOPICS), name -> true);
-        List<String> reasons = RunControl.unseen(state.topics());
+        List<String> reasons = RunControl.describeGapsOrHalt(state.topics());
         visibility.gap().ifPresent(gap -> reasons.add(gap.cause()));
         state.replicaGap().ifPresent(gap -> reasons.add(gap.describe()));
         if (state.onlineBrokers().contains(broker)) {

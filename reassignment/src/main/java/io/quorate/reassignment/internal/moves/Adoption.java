@@ -29,7 +29,7 @@ public final class Adoption {
      * @param inFlight those that the journal knows, each with its ordered original replicas
      * @param resumed whether the run has begun before; its moves then keep their routes
      */
-    public static MoveTable of(
+    public static MoveTable adoptInFlight(
             ReassignmentPlan plan, MoveTable table, Map<OngoingReassignment, List<Integer>> inFlight, boolean resumed) {
         if (inFlight.isEmpty()) {
             return table;

@@ -37,10 +37,10 @@ final class Lag {
     }
 
     /** Takes what the leader and all {@code replicas} that copy have appended since the last poll. */
-    void read(long byLeader, int replicas, long byReplicas, long nanos) {
+    void recordAppends(long byLeader, int replicas, long byReplicas, long nanos) {
         readAt = nanos;
         written += byLeader;
-        writes.read(written, nanos);
+        writes.record(written, nanos);
         lag += replicas * byLeader - byReplicas;
         firstLag = nanos == began ? lag : firstLag;
         sum += lag;

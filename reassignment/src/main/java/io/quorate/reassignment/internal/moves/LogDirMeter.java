@@ -39,11 +39,11 @@ public final class LogDirMeter {
     private boolean hasMeasured;
 
     /** Counts the moves that were done before the first poll, as in a resumed run. */
-    public void carry(Stream<LogDirMove> done, Map<Integer, List<LogDir>> dirs) {
+    public void countAlreadyDone(Stream<LogDirMove> done, Map<Integer, List<LogDir>> dirs) {
         if (!hasMeasured) {
             carried = done.mapToLong(move -> Math.max(
                             0,
-                            ProgressMeter.size(
+                            ProgressMeter.replicaSize(
                                     dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))))
                     .sum();
         }
@@ -62,7 +62,7 @@ public final class LogDirMeter {
             var name = new TopicPartition(move.topic(), move.partition());
             var before =
                     copies.getOrDefault(move, new PartitionProgress(name, List.of(move.broker()), 0, 0, Duration.ZERO));
-            long size = ProgressMeter.size(dirs, move.broker(), name);
+            long size = ProgressMeter.replicaSize(dirs, move.broker(), name);
             long total = size < 0 ? before.bytesTotal() : size;
             ReplicaInfo future = futures.get(move);
             long bytes = Math.min(total, future == null ? before.bytes() : future.size());
@@ -75,7 +75,7 @@ public final class LogDirMeter {
             Lag lag = grown > 0 ? lags.computeIfAbsent(move, any -> new Lag(nanos)) : lags.get(move);
             if (lag != null) {
                 long written = Math.max(0, total - before.bytesTotal());
-                lag.read(written, 1, grown, nanos);
+                lag.recordAppends(written, 1, grown, nanos);
                 gained.merge(move.broker(), grown - written, Long::sum);
             }
             copied += grown;
@@ -86,9 +86,9 @@ public final class LogDirMeter {
         }
         copies = now;
         lags.keySet().retainAll(now.keySet());
-        rate.read(copied, nanos);
+        rate.record(copied, nanos);
         gained.forEach((broker, bytes) ->
-                net.computeIfAbsent(broker, any -> new TransferRate()).read(bytes, nanos));
+                net.computeIfAbsent(broker, any -> new TransferRate()).record(bytes, nanos));
     }
 
     /** Forgets the lag of copies that have caught up, are held back on purpose, or whose broker is offline. */

@@ -180,7 +180,7 @@ public final class MoveTable {
      * Returns the table for a rollback, in which every partition returns to its original replicas in their order. Moves that were skipped
      * or have drifted keep that state.
      */
-    public MoveTable back() {
+    public MoveTable forRollback() {
         List<PartitionMove> reversed = new ArrayList<>(moves.size());
         for (int i = 0; i < moves.size(); i++) {
             PartitionMove move = moves.get(i);
@@ -188,7 +188,7 @@ public final class MoveTable {
         }
         MoveTable back = new MoveTable(reversed, topics, sizes, repairs);
         for (int i = 0; i < states.length; i++) {
-            back.redirected.put(i, route(i).back());
+            back.redirected.put(i, route(i).reversed());
             if (states[i] == MoveState.SKIPPED_DELETED
                     || states[i] == MoveState.SKIPPED_RECREATED
                     || states[i] == MoveState.DRIFTED) {
@@ -248,7 +248,7 @@ public final class MoveTable {
         return states[move];
     }
 
-    void set(int move, MoveState state) {
+    void setState(int move, MoveState state) {
         counts.merge(states[move], -1, Integer::sum);
         counts.merge(state, 1, Integer::sum);
         states[move] = state;
@@ -256,14 +256,14 @@ public final class MoveTable {
 
     /** Sets the state of a move, with a {@code detail} that says why it is not done. */
     void settle(int move, MoveState state, String detail) {
-        set(move, state);
+        setState(move, state);
         if (!detail.isEmpty()) {
             details.put(move, detail);
         }
     }
 
     /** Records that the moves in flight were cancelled, except those of the partitions that are {@code stillInFlight}. */
-    public void takenBack(Set<TopicPartition> stillInFlight) {
+    public void markCancelled(Set<TopicPartition> stillInFlight) {
         for (int i = 0; i < states.length; i++) {
             if (states[i] == MoveState.IN_FLIGHT && !stillInFlight.contains(partition(i))) {
                 settle(i, MoveState.PENDING, "cancelled before it completed");
@@ -295,7 +295,7 @@ public final class MoveTable {
     }
 
     /** Remembers the largest size that was seen. */
-    public void grown(int move, long size) {
+    public void recordSize(int move, long size) {
         sizes[move] = Math.max(sizes[move], size);
     }
 

@@ -30,8 +30,8 @@ public final class MoveTracker {
     private static final Duration BUSY_LAG = Duration.ofSeconds(10);
 
     private final MoveTable table;
-    private final Lasting<Integer> moves = new Lasting<>();
-    private final Lasting<String> topics = new Lasting<>();
+    private final StableObservations<Integer> moves = new StableObservations<>();
+    private final StableObservations<String> topics = new StableObservations<>();
     /** The replicas that the last request for a move leads to, until a poll has shown them. */
     private final Map<Integer, List<Integer>> requestedReplicas = new HashMap<>();
     /** The moves that every poll reads: those in flight, those that wait for other clients, and those whose state is not confirmed yet. */
@@ -71,20 +71,20 @@ public final class MoveTracker {
     }
 
     /** Marks a move as in flight to these replicas. It is called before the request is sent, and for a reassignment that a poll shows. */
-    public void asked(int move, List<Integer> target) {
+    public void markRequested(int move, List<Integer> target) {
         begun.set(move);
         requestedReplicas.put(move, target);
         setState(move, MoveState.IN_FLIGHT);
     }
 
     /** Notes that a cancellation is about to be sent, which gives the partition the replicas that it had {@code before}. */
-    public void cancelled(int move, List<Integer> before) {
+    public void markCancelling(int move, List<Integer> before) {
         begun.set(move);
         requestedReplicas.put(move, before);
     }
 
     /** Makes a move pending again, because the controller answered its request with an error. */
-    public void refused(int move) {
+    public void markRefused(int move) {
         requestedReplicas.remove(move);
         setState(move, MoveState.PENDING);
     }
@@ -104,7 +104,7 @@ public final class MoveTracker {
     }
 
     private void setState(int move, MoveState state) {
-        table.set(move, state);
+        table.setState(move, state);
         if (state == MoveState.IN_FLIGHT || state == MoveState.WAITING_FOR_OTHERS) {
             active.add(move);
         } else {
@@ -113,7 +113,7 @@ public final class MoveTracker {
     }
 
     /** Updates the moves of the {@code polledTopics}, all of which must have been requested for {@code state}. */
-    public Observation look(ClusterState state, Ongoing ongoing, Iterable<String> polledTopics, long nanos) {
+    public Observation update(ClusterState state, Ongoing ongoing, Iterable<String> polledTopics, long nanos) {
         now = nanos;
         Observation observation = new Observation();
         for (String name : polledTopics) {
@@ -122,11 +122,11 @@ public final class MoveTracker {
             if (seen.isPresent() && seen.get().id().equals(topic.id())) {
                 topics.forget(name);
                 updateTopic(topic, seen.get(), ongoing, observation);
-            } else if (seen.isPresent() && topics.lasts(name, seen.get().id(), now, USUAL_LAG)) {
+            } else if (seen.isPresent() && topics.recordAndCheckStable(name, seen.get().id(), now, USUAL_LAG)) {
                 String detail = "topic " + name + " was deleted and recreated with id "
                         + seen.get().id();
                 settleAll(topic, MoveState.SKIPPED_RECREATED, detail, observation);
-            } else if (seen.isEmpty() && state.topics().isComplete() && topics.lasts(name, "gone", now, USUAL_LAG)) {
+            } else if (seen.isEmpty() && state.topics().isComplete() && topics.recordAndCheckStable(name, "gone", now, USUAL_LAG)) {
                 settleAll(topic, MoveState.SKIPPED_DELETED, "topic " + name + " was deleted", observation);
             }
         }
@@ -181,7 +181,7 @@ public final class MoveTracker {
             }
             case IN_FLIGHT -> {
                 moves.forget(move);
-                asked(move, observed.reassignment().target());
+                markRequested(move, observed.reassignment().target());
                 observation.inFlight().add(observed);
             }
             case WEDGED, FOREIGN -> {
@@ -220,7 +220,7 @@ public final class MoveTracker {
     private boolean confirmStable(int move, Object what, Duration lag) {
         // The next polls must read this move, even if it is not in flight.
         active.add(move);
-        return moves.lasts(move, what, now, lag);
+        return moves.recordAndCheckStable(move, what, now, lag);
     }
 
     /**

@@ -110,7 +110,7 @@ public final class ProgressMeter {
     }
 
     /** Notes which replicas a rollback must copy back. */
-    public void seen(ObservedMove observed) {
+    public void recordReplicasToCopyBack(ObservedMove observed) {
         lacking.ifPresent(all -> {
             int move = observed.number();
             addExpectedBytes(move, observed.route(), -partitionSize(move));
@@ -137,7 +137,7 @@ public final class ProgressMeter {
     }
 
     /** Moves the expected bytes of a redirected move to its new receivers. The bytes that it has already copied still count. */
-    public void redirected(int move, Route before) {
+    public void recordRedirect(int move, Route before) {
         addExpectedBytes(move, before, -partitionSize(move));
         addExpectedBytes(move, table.route(move), partitionSize(move));
     }
@@ -157,8 +157,8 @@ public final class ProgressMeter {
     public void measure(ObservedMove observed, Map<Integer, List<LogDir>> dirs, long nanos) {
         int move = observed.number();
         long known = partitionSize(move);
-        long leaderSize = size(dirs, observed.partition().leader(), observed.name());
-        table.grown(move, leaderSize);
+        long leaderSize = replicaSize(dirs, observed.partition().leader(), observed.name());
+        table.recordSize(move, leaderSize);
         long whole = partitionSize(move);
         addExpectedBytes(move, observed.route(), whole - known);
         List<Integer> copying = observed.reassignment().adding();
@@ -167,7 +167,7 @@ public final class ProgressMeter {
         long grown = 0;
         for (int node : copying) {
             long last = before == null ? 0 : before.sizes.getOrDefault(node, 0L);
-            long size = size(dirs, node, observed.name());
+            long size = replicaSize(dirs, node, observed.name());
             sizes.put(node, size < 0 ? last : size);
             grown += Math.max(0, size - last);
         }
@@ -180,7 +180,7 @@ public final class ProgressMeter {
             written = same && before.leaderSize >= 0 ? Math.max(0, leaderSize - before.leaderSize) : 0;
         }
         Lag lag = before != null && copying.equals(before.progress.adding()) ? before.lag : new Lag(nanos);
-        lag.read(written, copying.size(), grown, nanos);
+        lag.recordAppends(written, copying.size(), grown, nanos);
         growth += grown;
         fastestCopy = Math.max(fastestCopy, lag.meanGain());
         long step = 0;
@@ -209,7 +209,7 @@ public final class ProgressMeter {
     }
 
     /** Completes the totals of a move that has reached a final state. Call it once for each move. */
-    public void settled(int move) {
+    public void recordSettled(int move) {
         copies.remove(move);
         int replicas = adding(move, table.route(move)).size();
         if (table.state(move) == MoveState.DONE) {
@@ -221,12 +221,12 @@ public final class ProgressMeter {
     }
 
     /** Forgets the copy of a move that has no reassignment in flight. */
-    public void ended(int move) {
+    public void forgetCopy(int move) {
         copies.remove(move);
     }
 
     /** Notes the throttle that applies now. */
-    public void throttle(DataRate rate) {
+    public void setThrottle(DataRate rate) {
         throttle = (double) rate.bytesPerSecond();
     }
 
@@ -234,7 +234,7 @@ public final class ProgressMeter {
      * Updates the rates; call it once for each reading of the log dirs. The time in which a broker has nothing to copy does not lower its
      * rate.
      */
-    public void tick(long nanos) {
+    public void updateRates(long nanos) {
         Set<Flow> busy = new HashSet<>();
         copies.forEach((move, copy) -> {
             busy.addAll(List.of(all, flowsOf(table.route(move).from().get(0)).out));
@@ -242,8 +242,8 @@ public final class ProgressMeter {
         });
         flows().forEach(flow -> {
             if (busy.contains(flow) || flow.rate.differsFrom(flow.done)) {
-                flow.rate.read(flow.done, nanos);
-                flow.net.read(flow.done - flow.written, nanos);
+                flow.rate.record(flow.done, nanos);
+                flow.net.record(flow.done - flow.written, nanos);
             } else {
                 flow.rate.skip(flow.done, nanos);
                 flow.net.skip(flow.done - flow.written, nanos);
@@ -256,7 +256,7 @@ public final class ProgressMeter {
     }
 
     /** Returns the partitions with records whose new replicas were all as large as their leader at the last reading. */
-    public List<TopicPartition> complete() {
+    public List<TopicPartition> fullyCopiedPartitions() {
         return copies.values().stream()
                 .filter(copy -> copy.leaderSize > 0
                         && !copy.sizes.isEmpty()
@@ -403,7 +403,7 @@ public final class ProgressMeter {
                 .sum();
     }
 
-    public static long size(Map<Integer, List<LogDir>> dirs, int node, TopicPartition partition) {
+    public static long replicaSize(Map<Integer, List<LogDir>> dirs, int node, TopicPartition partition) {
         for (LogDir dir : dirs.getOrDefault(node, List.of())) {
             if (dir.size(partition).isPresent()) {
                 return dir.size(partition).getAsLong();

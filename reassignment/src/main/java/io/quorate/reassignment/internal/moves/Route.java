@@ -63,7 +63,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
     }
 
     /** Returns the route for a rollback. */
-    public Route back() {
+    public Route reversed() {
         return new Route(to, from, own);
     }
 
@@ -111,7 +111,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
      *
      * @param racks counts the racks of some brokers
      */
-    public List<Integer> next(
+    public List<Integer> nextStep(
             List<Integer> current, Set<Integer> usable, Pace pace, ToIntFunction<List<Integer>> racks) {
         List<Integer> missing = new ArrayList<>(without(to, current));
         if (pace == Pace.ALL_AT_ONCE || missing.size() <= 1) {

@@ -33,7 +33,7 @@ final class TransferRate {
         this.maxHalfLifeSeconds = (double) maxHalfLife.toSeconds();
     }
 
-    void read(long bytes, long nanos) {
+    void record(long bytes, long nanos) {
         double seconds = begun ? (nanos - lastNanos) / 1e9 : 0;
         if (begun && seconds <= 0) {
             return;

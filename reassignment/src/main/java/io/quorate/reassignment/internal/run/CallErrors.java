@@ -14,7 +14,7 @@ public final class CallErrors {
     private CallErrors() {}
 
     /** Whether the next poll may succeed. A broker that does not know a partition may be lagging. */
-    public static boolean mayPass(Throwable error) {
+    public static boolean isRetriable(Throwable error) {
         if (error instanceof ClusterObservationException unobserved) {
             return !isFatal(unobserved.gap());
         }
@@ -24,7 +24,7 @@ public final class CallErrors {
     /** Whether Kafka could not be reached, also by a journal in a topic. */
     static boolean isOutage(Throwable error) {
         Throwable cause = error.getCause();
-        return mayPass(error) || (cause != null && isOutage(cause));
+        return isRetriable(error) || (cause != null && isOutage(cause));
     }
 
     /** Whether the call is denied or unsupported, or the client is closed, so that waiting cannot help. */

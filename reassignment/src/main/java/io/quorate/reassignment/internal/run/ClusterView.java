@@ -8,7 +8,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.HealthGate;
-import io.quorate.reassignment.internal.admission.View;
+import io.quorate.reassignment.internal.admission.PolledCluster;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -82,7 +82,7 @@ final class ClusterView {
     }
 
     /** Polls the run's topics, and the pages that are due. */
-    View look(Predicate<String> topics, long nanos) {
+    PolledCluster pollFully(Predicate<String> topics, long nanos) {
         page = (page + 1) % pages;
         Set<Section> sections = dueSections(fullyReadAt, SIZES_EVERY, nanos);
         ClusterState state = gateway.observe(sections, topics.or(this::isOnPage));
@@ -94,8 +94,8 @@ final class ClusterView {
         return recordPoll(state, sections, nanos);
     }
 
-    /** Polls only the topics and brokers of the reassignments. Empty if those have changed, which calls for {@link #look}. */
-    Optional<View> pollCopies(Duration maxSizeAge, long nanos) {
+    /** Polls only the topics and brokers of the reassignments. Empty if those have changed, which calls for {@link #pollFully}. */
+    Optional<PolledCluster> pollCopies(Duration maxSizeAge, long nanos) {
         return baseline.flatMap(before -> {
             long replicas = before.brokers().stream()
                     .flatMap(broker -> logDirs.getOrDefault(broker, List.of()).stream())
@@ -122,7 +122,7 @@ final class ClusterView {
         return sections;
     }
 
-    private View recordPoll(ClusterState state, Set<Section> sections, long nanos) {
+    private PolledCluster recordPoll(ClusterState state, Set<Section> sections, long nanos) {
         sections.forEach(section -> readAt.put(section, nanos));
         for (String topic : state.topicConfigs().orElse(Map.of()).keySet()) {
             state.minInSyncReplicas(topic).ifPresent(value -> minIsr.put(topic, value));
@@ -131,7 +131,7 @@ final class ClusterView {
         if (sections.contains(Section.LOG_DIRS)) {
             reporting = state.logDirs().orElse(Map.of()).keySet();
         }
-        return new View(state, Ongoing.in(state), logDirs, this::minIsr);
+        return new PolledCluster(state, Ongoing.in(state), logDirs, this::minIsr);
     }
 
     /** Names an online receiver whose copies may be growing unseen. */
@@ -151,7 +151,7 @@ final class ClusterView {
     }
 
     /** Updates the sets of unhealthy partitions from a full poll, and returns the new gate. {@code ignored} partitions do not count. */
-    HealthGate examine(
+    HealthGate updateGate(
             HealthGate gate, ClusterState state, BiPredicate<TopicPartition, Partition> ignored, long nanos) {
         Predicate<TopicPartition> seenAgain = name ->
                 state.topic(name.topic()).isPresent() || (state.topics().isComplete() && isOnPage(name.topic()));

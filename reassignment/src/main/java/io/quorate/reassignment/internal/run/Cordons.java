@@ -44,7 +44,7 @@ public final class Cordons {
     }
 
     /** Cordons the leaving brokers that are online. The previous value is journalled first. Returns {@link #all()}. */
-    public Set<Integer> set(Set<Integer> online) {
+    public Set<Integer> cordonLeavingBrokers(Set<Integer> online) {
         Set<Integer> alive = new HashSet<>(wanted);
         alive.retainAll(online);
         Map<Integer, Optional<String>> found = new HashMap<>();

@@ -41,7 +41,7 @@ public record LeaderElection(
         AtomicInteger polls = new AtomicInteger();
         return control.retry(
                 "electing leaders",
-                MAX_POLLS + partitions.size() / PreferredLeaders.MOST_AT_ONCE,
+                MAX_POLLS + partitions.size() / PreferredLeaders.MAX_PARTITIONS_PER_ROUND,
                 () -> pollAndElect(partitions, polls.incrementAndGet() <= MAX_OUTDATED_POLLS ? expected : Map.of()),
                 missing -> control.requested() == Stop.DETACH ? List.of() : missing);
     }
@@ -50,11 +50,11 @@ public record LeaderElection(
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         try {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);
-            List<String> missing = RunControl.unseen(state.topics());
-            List<TopicPartition> due = PreferredLeaders.due(state, partitions);
+            List<String> missing = RunControl.describeGapsOrHalt(state.topics());
+            List<TopicPartition> due = PreferredLeaders.dueForElection(state, partitions);
             check.accept(state, due);
             Map<TopicPartition, KafkaException> errors =
-                    PreferredLeaders.electSome(due, gateway::electPreferredLeaders);
+                    PreferredLeaders.electOneRound(due, gateway::electPreferredLeaders);
             errors.values().forEach(CallErrors::throwIfFatal);
             for (TopicPartition name : due) {
                 KafkaException error = errors.get(name);

@@ -43,7 +43,7 @@ final class LeaderEpochRenewal {
     }
 
     /** Notes those of the copies that have ended with an empty log. */
-    void note(Collection<LogDirMove> copies, ClusterState withLogDirs) {
+    void noteEmptyCopies(Collection<LogDirMove> copies, ClusterState withLogDirs) {
         for (LogDirMove copy : copies) {
             TopicPartition name = new TopicPartition(copy.topic(), copy.partition());
             if (withLogDirs.logDirs().orElse(Map.of()).getOrDefault(copy.broker(), List.of()).stream()
@@ -65,7 +65,7 @@ final class LeaderEpochRenewal {
                     due.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
             ClusterState state =
                     context.gateway().observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics::contains);
-            if (RunControl.unseen(state.topics(), state.reassignments()).isEmpty()) {
+            if (RunControl.describeGapsOrHalt(state.topics(), state.reassignments()).isEmpty()) {
                 handOverAndBack(chooseTemporaryOrders(state));
             }
         }
@@ -84,7 +84,7 @@ final class LeaderEpochRenewal {
         Ongoing ongoing = Ongoing.in(state);
         Map<TopicPartition, Optional<List<Integer>>> detours = new HashMap<>();
         for (TopicPartition name :
-                due.keySet().stream().limit(PreferredLeaders.MOST_AT_ONCE).toList()) {
+                due.keySet().stream().limit(PreferredLeaders.MAX_PARTITIONS_PER_ROUND).toList()) {
             Partition partition = Ongoing.partition(state, name)
                     .filter(found -> isAffected(name, found))
                     .orElse(null);
@@ -146,7 +146,7 @@ final class LeaderEpochRenewal {
             KafkaException error = errors.get(name);
             if (error == null) {
                 forget(name);
-            } else if (!CallErrors.mayPass(error) && !AdminErrors.isFailedLogin(error)) {
+            } else if (!CallErrors.isRetriable(error) && !AdminErrors.isFailedLogin(error)) {
                 giveUp(name, AdminErrors.reason(error));
             }
         }

@@ -168,7 +168,7 @@ final class LogDirAdmission {
                 context.reporter().cancelledForSpace(move.broker(), List.of(name(move)), why);
             }
             // A request without an answer may have been carried out.
-            if ((error == null || CallErrors.mayPass(error))
+            if ((error == null || CallErrors.isRetriable(error))
                     && (stopsRetention || cancellations.merge(move, 1, Integer::sum) >= DiskWatch.MAX_ATTEMPTS)) {
                 givenUp.add(move);
             }
@@ -178,7 +178,7 @@ final class LogDirAdmission {
     private static Copy copy(LogDirMove move, Map<Integer, List<LogDir>> dirs, Map<LogDirMove, Long> futures) {
         return new Copy(
                 place(move),
-                Math.max(0, ProgressMeter.size(dirs, move.broker(), name(move))),
+                Math.max(0, ProgressMeter.replicaSize(dirs, move.broker(), name(move))),
                 futures.getOrDefault(move, 0L));
     }
 

@@ -33,7 +33,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         }
         List<String> left = new ArrayList<>();
         control.retry(2, () -> control.retryOnce(() -> moveBack(moves)), errors -> errors.values().stream()
-                        .noneMatch(CallErrors::mayPass))
+                        .noneMatch(CallErrors::isRetriable))
                 .forEach((move, error) -> left.add("The log dir copy of " + move.topic() + "-" + move.partition()
                         + " on broker " + move.broker()
                         + " could not be cancelled, and may continue without a throttle: " + error.getMessage()));
@@ -74,7 +74,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         Map<LogDirMove, KafkaException> errors = gateway.moveLogDirs(back);
         // A request without an answer may have been carried out.
         warnOfRetention(back.stream()
-                .filter(move -> !errors.containsKey(move) || CallErrors.mayPass(errors.get(move)))
+                .filter(move -> !errors.containsKey(move) || CallErrors.isRetriable(errors.get(move)))
                 .toList());
         return errors;
     }

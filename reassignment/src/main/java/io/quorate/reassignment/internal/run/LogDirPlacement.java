@@ -12,7 +12,7 @@ import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.DiskLedger;
 import io.quorate.reassignment.internal.moves.LogDirMeter;
 import io.quorate.reassignment.internal.moves.Ongoing;
-import io.quorate.reassignment.internal.run.RunControl.Look;
+import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
@@ -141,7 +141,7 @@ public final class LogDirPlacement {
     private void renewEpochsOfFinishedCopies() {
         RunControl control = context.control();
         try {
-            epochs.note(inFlight, control.retryOnce(() -> context.gateway()
+            epochs.noteEmptyCopies(inFlight, control.retryOnce(() -> context.gateway()
                     .observe(Set.of(Section.LOG_DIRS), name -> false)));
             var unused = control.retry(3, () -> control.retryOnce(epochs::attempt), List::isEmpty);
         } catch (ClusterObservationException | KafkaException | HaltException e) {
@@ -176,7 +176,7 @@ public final class LogDirPlacement {
      * One poll: finds the moves that are not done, admits those that fit on their disks, claims and throttles their brokers, requests them,
      * and reports the progress. Outside the time window, and while the run is paused or stopping, it requests no new copy.
      */
-    private Look poll() {
+    private PollResult poll() {
         ClusterState state = context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false);
         RunControl.requireLogDirs(state);
         List<LogDirMove> toRequest = new ArrayList<>(moves);
@@ -198,7 +198,7 @@ public final class LogDirPlacement {
         }
         int expected = toRequest.size();
         toRequest.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
-        epochs.note(inFlight, state);
+        epochs.noteEmptyCopies(inFlight, state);
         inFlight.retainAll(Set.copyOf(toRequest));
         inFlight.removeAll(idle);
         placed = expected - refused.size() - toRequest.size();
@@ -226,12 +226,12 @@ public final class LogDirPlacement {
         List<String> closed = context.control().windowReasons();
         if (!closed.isEmpty()) {
             holding.addAll(closed);
-            context.reporter().holding(toRequest.isEmpty() ? List.of() : holding);
+            context.reporter().reportHolding(toRequest.isEmpty() ? List.of() : holding);
             throttleOutsideWindow(brokers, online);
             claim(inFlight, online);
             meter.excuse(pending);
             reportProgress(state, pending, futures);
-            return new Look(missing, RunControl.WAITING, Optional.empty());
+            return new PollResult(missing, RunControl.WAITING, Optional.empty());
         }
         claim(toRequest, online);
         brokers.removeIf(id -> online.contains(id) && !context.claims().covers(Set.of(id)));
@@ -256,14 +256,14 @@ public final class LogDirPlacement {
         offline.stream().limit(3).forEach(move -> holding.add(move + " waits for its broker, which is offline"));
         advice.describe(context, meter.behindFor(context.limits().stalledAfter(), context.nanos()), "")
                 .ifPresent(text -> holding.add("the log dir copy of " + text));
-        context.reporter().holding(holding);
-        return new Look(
+        context.reporter().reportHolding(holding);
+        return new PollResult(
                         Stream.concat(obstacles.stream(), missing.stream()).toList(),
                         paused || context.claims().waitsForRival()
                                 ? RunControl.WAITING
-                                : List.of(missing, stalls.mark()),
+                                : List.of(missing, stalls.progressMark()),
                         Optional.empty())
-                .without(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
+                .blindIfPresent(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
     }
 
     private Set<LogDirMove> diverted(List<LogDirMove> candidates, ClusterState state) {
@@ -298,7 +298,7 @@ public final class LogDirPlacement {
                 .toList());
         errors.forEach((move, error) -> {
             CallErrors.throwIfFatal(error);
-            if (!CallErrors.mayPass(error)) {
+            if (!CallErrors.isRetriable(error)) {
                 refused.put(
                         move,
                         move + " was refused: " + error + (AdminErrors.isUnknownServerError(error) ? ORPHAN : ""));
@@ -339,7 +339,7 @@ public final class LogDirPlacement {
         List<LogDirMove> left =
                 pending.stream().filter(move -> !refused.containsKey(move)).toList();
         meter.excuse(stalls.caughtUp());
-        meter.carry(
+        meter.countAlreadyDone(
                 moves.stream().filter(move -> current(state, move).equals(Optional.of(move))),
                 state.logDirs().orElse(Map.of()));
         meter.measure(left, state.logDirs().orElse(Map.of()), futures, context.nanos());
@@ -354,7 +354,7 @@ public final class LogDirPlacement {
                 MoveState.PENDING,
                 left.size() - flying));
         counts.values().removeIf(count -> count == 0);
-        context.reporter().advanced(meter.progress(context.now(), counts, context.nanos()));
+        context.reporter().reportProgress(meter.progress(context.now(), counts, context.nanos()));
     }
 
     private static Map<LogDirMove, Long> sizes(Map<LogDirMove, ReplicaInfo> futures) {

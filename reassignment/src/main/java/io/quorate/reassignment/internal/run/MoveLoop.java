@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
@@ -16,7 +16,7 @@ import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.admission.StartDecision;
 import io.quorate.reassignment.internal.admission.StartDecision.Decision;
 import io.quorate.reassignment.internal.admission.StartRate;
-import io.quorate.reassignment.internal.admission.View;
+import io.quorate.reassignment.internal.admission.PolledCluster;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Observation;
@@ -25,7 +25,7 @@ import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.run.ReassignmentRequests.Started;
-import io.quorate.reassignment.internal.run.RunControl.Look;
+import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.progress.MoveState;
@@ -130,7 +130,7 @@ public final class MoveLoop {
         reporter.enter(phase);
         boolean done = table.isSettled()
                 || context.control().until("moving replicas", missing -> {}, this::poll, this::isStopped);
-        reporter.holding(List.of());
+        reporter.reportHolding(List.of());
         return done;
     }
 
@@ -143,19 +143,19 @@ public final class MoveLoop {
         return requested == Stop.DETACH || (requested != null && !isGoingBack());
     }
 
-    private Look poll() {
+    private PollResult poll() {
         Set<String> topics = topicsToPoll();
         long now = context.nanos();
         List<Object> controls = controls();
         boolean mayStart =
                 table.count(MoveState.PENDING) > 0 && (now - reconsiderAt >= 0 || !controls.equals(lastControls));
         // The cheap poll is enough if the run only waits for its copies, and no stall is near.
-        Optional<View> cheapPoll = stalls.maxSizeAge(now)
+        Optional<PolledCluster> cheapPoll = stalls.maxSizeAge(now)
                 .filter(age -> onlyWaits && !mayStart)
                 .flatMap(age -> view.pollCopies(Collections.min(List.of(age, disks.safeFor())), now));
         waitingSince = onlyWaits ? waitingSince : now;
         onlyWaits = false;
-        View cluster = cheapPoll.orElseGet(() -> view.look(topics::contains, now));
+        PolledCluster cluster = cheapPoll.orElseGet(() -> view.pollFully(topics::contains, now));
         if (cheapPoll.isEmpty()) {
             lastControls = controls;
             reconsiderAt = now + Math.min(now - waitingSince, RunControl.THROTTLE_PAUSE.toNanos());
@@ -168,45 +168,45 @@ public final class MoveLoop {
         if (!claim.brokers().isEmpty()) {
             RunControl.requireLogDirs(state);
         }
-        List<String> gaps = RunControl.unseen(state.reassignments());
+        List<String> gaps = RunControl.describeGapsOrHalt(state.reassignments());
         if (state.topics().value().isEmpty()) {
-            gaps.addAll(RunControl.unseen(state.topics()));
+            gaps.addAll(RunControl.describeGapsOrHalt(state.topics()));
         }
         if (!gaps.isEmpty()) {
-            return Look.blind(gaps, gaps.size());
+            return PollResult.blind(gaps, gaps.size());
         }
         isFirstPoll = false;
-        stalls.excuse(brokers.look(state.onlineBrokers(), now));
+        stalls.excuse(brokers.recordPoll(state.onlineBrokers(), now));
         updateCordons(cluster);
-        Observation seen = tracker.look(state, cluster.ongoing(), topics, now);
+        Observation seen = tracker.update(state, cluster.ongoing(), topics, now);
         // Some moves in flight were not observed, and the topics could not all be read.
         boolean undescribed = !state.topics().isComplete()
                 && table.count(MoveState.IN_FLIGHT) > seen.inFlight().size();
         context.control().setCopying(undescribed || !seen.inFlight().isEmpty());
         state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, seen.inFlight(), now));
         if (cheapPoll.isEmpty()) {
-            gate = view.examine(
-                    gate, state, (name, found) -> hasUnsettledMove(name) || brokers.waitsForTheLost(name, found), now);
+            gate = view.updateGate(
+                    gate, state, (name, found) -> hasUnsettledMove(name) || brokers.dependsOnLostReplicas(name, found), now);
         }
         seen.settled().forEach(this::reportSettled);
-        seen.standing().forEach(meter::seen);
-        seen.inFlight().forEach(meter::seen);
-        seen.standing().forEach(move -> meter.ended(move.number()));
+        seen.standing().forEach(meter::recordReplicasToCopyBack);
+        seen.inFlight().forEach(meter::recordReplicasToCopyBack);
+        seen.standing().forEach(move -> meter.forgetCopy(move.number()));
         state.logDirs().value().ifPresent(dirs -> measure(seen.inFlight(), dirs, now));
-        brokers.received(meter.received());
+        brokers.setReceivedBytes(meter.received());
         List<ObservedMove> inFlight = new ArrayList<>(seen.inFlight());
         inFlight.removeAll(cancelWhatCannotEnd(seen));
         inFlight.removeAll(requests.cancelForSpace(disks.poll(cluster, inFlight, now)));
         List<String> holdReasons = new ArrayList<>(gate.reasons());
         disks.uncancelled().stream().limit(3).forEach(holdReasons::add);
-        stalls.fallingBehind(brokers.online()).ifPresent(holdReasons::add);
+        stalls.describeFallingBehind(brokers.online()).ifPresent(holdReasons::add);
         StallWatch.offlineReplicas(inFlight, brokers.online()).ifPresent(holdReasons::add);
         inFlight.stream()
                 .flatMap(move ->
                         brokers
                                 .failedDisks()
                                 .obstacle(move)
-                                .or(() -> stalls.awaitsIsr(move, brokers.online()))
+                                .or(() -> stalls.describeIsrWait(move, brokers.online()))
                                 .stream())
                 .limit(3)
                 .forEach(holdReasons::add);
@@ -218,9 +218,9 @@ public final class MoveLoop {
         holdReasons.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holdReasons::add);
-        disks.starting(chosen);
+        disks.recordStarting(chosen);
         Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
-        rate.started(started.count());
+        rate.recordStarts(started.count());
         started.refused().forEach(this::reportSettled);
         holdReasons.addAll(started.reasons());
         onlyWaits = gate.opening() == HealthGate.Opening.OPEN
@@ -230,29 +230,29 @@ public final class MoveLoop {
                 && !inFlight.isEmpty();
         int inFlightCount = inFlight.size() + started.count();
         if (inFlightCount == 0) {
-            order.turnOver();
+            order.advanceWindow();
         } else {
             context.control().setCopying(true);
-            order.restart();
+            order.resetWindow();
         }
 
         seen.foreign().stream()
                 .limit(3)
                 .forEach(move -> holdReasons.add(move.name() + " is being reassigned to "
                         + move.reassignment().target() + " by another client"));
-        reporter.holding(holdReasons);
-        reporter.advanced(meter.progress(context.now(), reporter.phase()));
+        reporter.reportHolding(holdReasons);
+        reporter.reportProgress(meter.progress(context.now(), reporter.phase()));
         // Polls again early once a quarter of the copies have ended, to refill their slots. With nothing left to
         // start, only the end of all copies does that, and the next poll may be put off for 20 times as long as this
         // one took to read, to spare busy brokers.
         var news = hasMoreToStart(inFlight, chosen)
-                ? new RunControl.News(() -> areInFlightAtMost(inFlightCount * 3 / 4), 0)
-                : new RunControl.News(() -> areInFlightAtMost(0), 20 * readNanos);
+                ? new RunControl.WakeUpCheck(() -> areInFlightAtMost(inFlightCount * 3 / 4), 0)
+                : new RunControl.WakeUpCheck(() -> areInFlightAtMost(0), 20 * readNanos);
         List<String> missing = table.isSettled() ? List.of() : describeMissing(inFlight, holdReasons);
         Object mark =
                 conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : progressMark();
-        return new Look(missing, mark, inFlightCount > 0 ? Optional.of(news) : Optional.empty())
-                .without(
+        return new PollResult(missing, mark, inFlightCount > 0 ? Optional.of(news) : Optional.empty())
+                .blindIfPresent(
                         undescribed
                                 ? Optional.of("the topics of some copies cannot be described")
                                 : view.unmeasured(inFlight, brokers.online()));
@@ -294,7 +294,7 @@ public final class MoveLoop {
                 .toList();
     }
 
-    private void updateCordons(View cluster) {
+    private void updateCordons(PolledCluster cluster) {
         Set<Integer> toLift = cordons.liftUnwanted(brokers.online());
         Set<Integer> all = cordons.all();
         cluster.logDirs().forEach((broker, dirs) -> {
@@ -302,11 +302,11 @@ public final class MoveLoop {
                 all.add(broker);
             }
         });
-        brokers.cordons(all, toLift);
+        brokers.setCordons(all, toLift);
     }
 
     /** Another run may have begun since this one was checked, for example while the time window was closed. */
-    private Optional<String> throttleConflict(List<Candidate> chosen, View cluster) {
+    private Optional<String> throttleConflict(List<Candidate> chosen, PolledCluster cluster) {
         var others = cluster.ongoing().all().stream()
                 .filter(found -> table.find(found.partition()) < 0)
                 .toList();
@@ -330,18 +330,18 @@ public final class MoveLoop {
     }
 
     private void reportSettled(Settled move) {
-        meter.settled(move.move());
-        order.restart();
+        meter.recordSettled(move.move());
+        order.resetWindow();
         String detail = isGoingBack() && move.state() == MoveState.DONE
                 ? "rolled back to " + table.route(move.move()).to()
                 : move.detail();
-        reporter.tell(new ReassignmentEvent.MoveSettled(table.partition(move.move()), move.state(), detail));
+        reporter.report(new ReassignmentEvent.MoveSettled(table.partition(move.move()), move.state(), detail));
     }
 
     private void measure(List<ObservedMove> inFlight, Map<Integer, List<LogDir>> dirs, long now) {
         inFlight.forEach(move -> meter.measure(move, dirs, now));
-        context.throttle().rate().ifPresent(meter::throttle);
-        meter.tick(now);
+        context.throttle().rate().ifPresent(meter::setThrottle);
+        meter.updateRates(now);
         stalls.poll(now);
     }
 
@@ -356,7 +356,7 @@ public final class MoveLoop {
         for (ObservedMove move : seen.wedged()) {
             boolean own = move.route().own().containsAll(move.reassignment().replicas());
             if (wedged.add(move.name())) {
-                reporter.tell(new ReassignmentEvent.WedgeFound(move.name(), own));
+                reporter.report(new ReassignmentEvent.WedgeFound(move.name(), own));
             }
             // Without an original replica in sync, Kafka refuses the cancellation or elects uncleanly.
             if (own && Ongoing.mayBeCancelled(move.partition(), move.reassignment(), 1)) {
@@ -397,7 +397,7 @@ public final class MoveLoop {
             if (!copies.isEmpty()) {
                 all.addAll(copies);
                 var names = copies.stream().map(ObservedMove::name).toList();
-                reporter.tell(new ReassignmentEvent.DestinationLost(broker, names));
+                reporter.report(new ReassignmentEvent.DestinationLost(broker, names));
             }
         }
         return List.copyOf(all);
@@ -410,7 +410,7 @@ public final class MoveLoop {
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
-            List<ObservedMove> standing, List<ObservedMove> inFlight, Optional<View> full, List<String> holding) {
+            List<ObservedMove> standing, List<ObservedMove> inFlight, Optional<PolledCluster> full, List<String> holding) {
         List<String> closed = context.control().windowReasons();
         holding.addAll(closed);
         if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
@@ -458,8 +458,8 @@ public final class MoveLoop {
             reporter.enter(decided.onlySingleReplicas() ? ReassignmentPhase.MOVING_SINGLE_REPLICAS : phase);
         }
         decided.redirected().forEach((move, before) -> {
-            meter.redirected(move, before);
-            reporter.tell(new ReassignmentEvent.Redirected(table.move(move), before.to()));
+            meter.recordRedirect(move, before);
+            reporter.report(new ReassignmentEvent.Redirected(table.move(move), before.to()));
         });
         decided.impossible().forEach((move, reason) -> reportSettled(tracker.settle(move, MoveState.IMPOSSIBLE, reason)));
     }
@@ -490,7 +490,7 @@ public final class MoveLoop {
         if (untiered.isEmpty()
                 && inFlight.stream()
                         .anyMatch(move -> brokers.failedDisks().obstacle(move).isEmpty())) {
-            missing.add(LostBroker.CORRUPT_SOURCE);
+            missing.add(LostNodeRemedies.CORRUPT_SOURCE);
         }
         missing.addAll(holding);
         if (missing.isEmpty()) {

@@ -85,9 +85,9 @@ public final class ReassignmentRequests {
             steps.add(new PartitionMove(partition, now, before));
             cancel.put(partition, Optional.empty());
             // Before the request: its answer may be lost.
-            tracker.cancelled(move.number(), before);
+            tracker.markCancelling(move.number(), before);
         }
-        journal(context.journal(), JournalRecord.Intent.Action.CANCEL, steps);
+        journalIntents(context.journal(), JournalRecord.Intent.Action.CANCEL, steps);
         context.gateway().reassign(cancel, FactorChange.ALLOWED).values().forEach(CallErrors::throwIfFatal);
     }
 
@@ -121,7 +121,7 @@ public final class ReassignmentRequests {
             context.throttle().suspend(online);
             return new Started(0, List.of(), List.of());
         }
-        journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, steps);
+        journalIntents(context.journal(), JournalRecord.Intent.Action.REASSIGN, steps);
         ThrottleStatus throttle = context.throttle()
                 .renew(
                         lease -> {
@@ -144,7 +144,7 @@ public final class ReassignmentRequests {
         }
         if (!ready.isEmpty()) {
             requestPlannedLogDirs(ready);
-            context.reporter().tell(new ReassignmentEvent.MovesStarted(ready));
+            context.reporter().report(new ReassignmentEvent.MovesStarted(ready));
             request(ready).forEach((partition, error) -> handleRefusal(table.find(partition), error, started));
         }
         return started;
@@ -158,7 +158,7 @@ public final class ReassignmentRequests {
             requests.computeIfAbsent(change, any -> new LinkedHashMap<>())
                     .put(step.partition(), Optional.of(step.to()));
             // Before the request: its answer may be lost.
-            tracker.asked(table.find(step.partition()), step.to());
+            tracker.markRequested(table.find(step.partition()), step.to());
         }
         Map<TopicPartition, KafkaException> refused = new HashMap<>();
         requests.forEach((change, targets) -> refused.putAll(context.gateway().reassign(targets, change)));
@@ -175,7 +175,7 @@ public final class ReassignmentRequests {
         for (PartitionMove step : steps) {
             logDirs.getOrDefault(step.partition(), List.of()).stream()
                     .filter(move -> step.adding().contains(move.broker())
-                            && !brokers(disks.namedFor(step)).contains(move.broker()))
+                            && !brokers(disks.chosenLogDirsFor(step)).contains(move.broker()))
                     .forEach(chosen::add);
         }
         if (!chosen.isEmpty()) {
@@ -189,7 +189,7 @@ public final class ReassignmentRequests {
      */
     private List<PartitionMove> requestChosenLogDirs(List<PartitionMove> steps, List<String> reasons) {
         var named =
-                steps.stream().flatMap(step -> disks.namedFor(step).stream()).toList();
+                steps.stream().flatMap(step -> disks.chosenLogDirsFor(step).stream()).toList();
         if (named.isEmpty()) {
             return steps;
         }
@@ -200,17 +200,17 @@ public final class ReassignmentRequests {
                 .orElse(Map.of());
         var absent = named.stream()
                 .filter(move -> dirs.containsKey(move.broker())
-                        && ProgressMeter.size(dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))
+                        && ProgressMeter.replicaSize(dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))
                                 < 0)
                 .collect(Collectors.toSet());
         var errors = new HashMap<>(context.gateway().moveLogDirs(absent));
         errors.values().removeIf(ReplicaNotAvailableException.class::isInstance);
-        disks.answered(brokers(absent), brokers(errors.keySet()));
+        disks.recordLogDirAnswers(brokers(absent), brokers(errors.keySet()));
         errors.values().stream()
                 .limit(1)
                 .forEach(error -> reasons.add("could not choose the log dir of a new replica: " + error));
         return steps.stream()
-                .filter(step -> disks.namedFor(step).stream()
+                .filter(step -> disks.chosenLogDirsFor(step).stream()
                         .allMatch(move -> absent.contains(move) && !errors.containsKey(move)))
                 .toList();
     }
@@ -221,9 +221,9 @@ public final class ReassignmentRequests {
 
     private void handleRefusal(int move, KafkaException error, Started started) {
         CallErrors.throwIfFatal(error);
-        tracker.refused(move);
+        tracker.markRefused(move);
         // After an unknown error the request may even have been applied. The next poll shows that.
-        if (CallErrors.mayPass(error) || AdminErrors.isUnknownServerError(error) || mayBeUncordoned(error)) {
+        if (CallErrors.isRetriable(error) || AdminErrors.isUnknownServerError(error) || mayBeUncordoned(error)) {
             started.reasons()
                     .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {
@@ -237,7 +237,7 @@ public final class ReassignmentRequests {
                 && now - cordonedSince.computeIfAbsent(error.toString(), any -> now) < CORDON_LAG.toNanos();
     }
 
-    public static void journal(JournalSession journal, JournalRecord.Intent.Action action, List<PartitionMove> moves) {
+    public static void journalIntents(JournalSession journal, JournalRecord.Intent.Action action, List<PartitionMove> moves) {
         if (!moves.isEmpty()) {
             List<JournalRecord> intents = new ArrayList<>();
             for (int from = 0; from < moves.size(); from += JournalRecord.MOST_MOVES) {

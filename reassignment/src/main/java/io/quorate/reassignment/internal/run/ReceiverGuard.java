@@ -51,7 +51,7 @@ public final class ReceiverGuard {
     }
 
     /** Why a plan must not start. It may have been made long ago, or without reading the records. */
-    public List<String> beforeStart(Set<Integer> online, List<PartitionMove> moves, Set<TopicPartition> elections) {
+    public List<String> refusalsBeforeStart(Set<Integer> online, List<PartitionMove> moves, Set<TopicPartition> elections) {
         Set<TopicPartition> unmoved = new HashSet<>(elections);
         Set<Integer> involved = new HashSet<>();
         for (PartitionMove move : moves) {

@@ -121,7 +121,7 @@ public final class RunClaims implements AutoCloseable {
         try {
             requireHeld();
         } catch (ClaimException e) {
-            if (LoginWait.failureIn(e).isEmpty()) {
+            if (LoginWait.failedLoginIn(e).isEmpty()) {
                 throw e;
             }
             gateway.requireParentClaims();
@@ -199,7 +199,7 @@ public final class RunClaims implements AutoCloseable {
                 if (refusal.isPresent() && !reasons().equals(before)) {
                     waiting.accept(reasons());
                 }
-                return new RunControl.Look(
+                return new RunControl.PollResult(
                         reasons(), waitsForRival() ? RunControl.WAITING : "unreadable", Optional.empty());
             });
         }

@@ -48,7 +48,7 @@ public final class RunControl {
     /** A pause is the time since the last progress divided by this, which bounds how late the end is noticed. */
     private static final int WAIT_DIVISOR = 6;
 
-    /** The divisor for the pause between two {@link News} checks, which cost far less than a poll. */
+    /** The divisor for the pause between two {@link WakeUpCheck} checks, which cost far less than a poll. */
     private static final int WAKE_UP_DIVISOR = 20;
 
     /** A pause is at least the run's age divided by this, up to the poll interval, so that a long run does not poll ten times a second. */
@@ -77,29 +77,29 @@ public final class RunControl {
      * The result of one poll.
      *
      * @param missing a sentence for each thing that is still awaited; the wait ends when there is none
-     * @param mark a value that differs from the previous poll's if there was progress, or {@code WAITING}
-     * @param news a cheap check whether the next poll is worth making early
+     * @param progressMark a value that differs from the previous poll's if there was progress, or {@code WAITING}
+     * @param wakeUp a cheap check whether the next poll is worth making early
      */
-    public record Look(List<String> missing, Object mark, Optional<News> news) {
-        public Look(List<String> missing) {
+    public record PollResult(List<String> missing, Object progressMark, Optional<WakeUpCheck> wakeUp) {
+        public PollResult(List<String> missing) {
             this(missing, List.copyOf(missing), Optional.empty());
         }
 
         /** Returns a poll that could not see what it waits for. */
-        static Look blind(List<String> missing, Object mark) {
-            return new Look(missing, new Blind(mark), Optional.empty());
+        static PollResult blind(List<String> missing, Object mark) {
+            return new PollResult(missing, new Blind(mark), Optional.empty());
         }
 
         /** Marks this poll as blind if a part was {@code unseen}. Progress in the rest still counts. */
-        Look without(Optional<String> unseen) {
-            return unseen.isEmpty() || mark == WAITING ? this : new Look(List.of(unseen.get()), new Blind(mark), news);
+        PollResult blindIfPresent(Optional<String> unseen) {
+            return unseen.isEmpty() || progressMark == WAITING ? this : new PollResult(List.of(unseen.get()), new Blind(progressMark), wakeUp);
         }
     }
 
     private record Blind(Object mark) {}
 
     /** A cheap check whether to poll again, and how long the next poll may be put off while the answer is no. */
-    public record News(BooleanSupplier isThere, long patienceNanos) {}
+    public record WakeUpCheck(BooleanSupplier isDue, long patienceNanos) {}
 
     /** The progress mark of a poll that has found a reason to wait without a limit. It resets the stall timeout. */
     static final Object WAITING = new Object();
@@ -141,7 +141,7 @@ public final class RunControl {
         }
         // A rollback may take as long as the move, so it waits out later failures.
         if (stop == Stop.CANCEL ? logins.isWaiting() : stop != Stop.DRAIN) {
-            logins.end();
+            logins.endWaiting();
         }
     }
 
@@ -175,8 +175,8 @@ public final class RunControl {
     }
 
     /** The gateway that waits out a failed login. After a write that rests on a poll, the whole poll is repeated instead. */
-    public ClusterGateway waiting(ClusterGateway gateway) {
-        return logins.around(
+    public ClusterGateway withLoginWaits(ClusterGateway gateway) {
+        return logins.repeatingProxy(
                 ClusterGateway.class, NOT_REPEATED, (method, arguments) -> method.invoke(gateway, arguments));
     }
 
@@ -195,7 +195,7 @@ public final class RunControl {
 
     /** Whether a failure only means that the run has lost sight of copies, which may well be healthy. */
     public boolean hasLostSight(Throwable failure) {
-        return LoginWait.failureIn(failure instanceof HaltException stopped ? stopped.reasons() : failure)
+        return LoginWait.failedLoginIn(failure instanceof HaltException stopped ? stopped.reasons() : failure)
                         .isPresent()
                 || (copying && (failure instanceof HaltException halt ? halt.isBlind() : CallErrors.isOutage(failure)));
     }
@@ -241,7 +241,7 @@ public final class RunControl {
             until(
                     "waiting for the time window",
                     missing -> {},
-                    () -> new Look(windowReasons(), WAITING, Optional.empty()));
+                    () -> new PollResult(windowReasons(), WAITING, Optional.empty()));
             holding.accept(List.of());
         }
     }
@@ -253,12 +253,12 @@ public final class RunControl {
      * @return {@code false} if the run was asked to stop
      * @throws HaltException if there was no progress for the stall timeout
      */
-    public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> nextPoll) {
+    public boolean until(String what, Consumer<List<String>> waiting, Supplier<PollResult> nextPoll) {
         return until(what, waiting, nextPoll, () -> requested != null);
     }
 
     /** The same, with its own condition for stopping. */
-    public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> nextPoll, BooleanSupplier stopped) {
+    public boolean until(String what, Consumer<List<String>> waiting, Supplier<PollResult> nextPoll, BooleanSupplier stopped) {
         Wait wait = new Wait(what, waiting, stopped);
         try {
             return detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> wait.nextPause(), time)
@@ -292,7 +292,7 @@ public final class RunControl {
         try {
             return retry(tries, attempt, result -> {
                 List<String> left = missing.apply(result);
-                wait.trackProgress(new Look(left, left.size(), Optional.empty()));
+                wait.trackProgress(new PollResult(left, left.size(), Optional.empty()));
                 return left.isEmpty();
             });
         } finally {
@@ -301,11 +301,11 @@ public final class RunControl {
     }
 
     /** Repeats a step, which must begin with a read, until no transient error ends it. Empty if the run was told to end first. */
-    public <T> Optional<T> complete(String what, Supplier<T> step) {
+    public <T> Optional<T> retryUntilAnswered(String what, Supplier<T> step) {
         AtomicReference<T> result = new AtomicReference<>();
-        Supplier<Look> attempt = () -> {
+        Supplier<PollResult> attempt = () -> {
             result.set(step.get());
-            return new Look(List.of());
+            return new PollResult(List.of());
         };
         until(what, missing -> {}, attempt, this::isAborted);
         return Optional.ofNullable(result.get());
@@ -321,7 +321,7 @@ public final class RunControl {
         try {
             return step.get();
         } catch (ClusterObservationException | KafkaException e) {
-            if (!CallErrors.mayPass(e)) {
+            if (!CallErrors.isRetriable(e)) {
                 throw e;
             }
             Poller.pause(time, Duration.ofMillis(BACKOFF.apply(1)), "the next attempt");
@@ -353,7 +353,7 @@ public final class RunControl {
         private long idle;
 
         private int unanswered;
-        private int loginPauses = logins.pauses();
+        private int loginPauses = logins.pauseCount();
         private boolean waitedForWakeUp;
         private boolean stalled;
 
@@ -363,21 +363,21 @@ public final class RunControl {
             this.stopped = stopped;
         }
 
-        boolean poll(Supplier<Look> nextPoll) {
+        boolean poll(Supplier<PollResult> nextPoll) {
 
-            Look found = logins.repeat(() -> attempt(nextPoll), Look::missing);
-            if (loginPauses != logins.pauses()) {
-                loginPauses = logins.pauses();
+            PollResult found = logins.repeatWhileLoginFails(() -> attempt(nextPoll), PollResult::missing);
+            if (loginPauses != logins.pauseCount()) {
+                loginPauses = logins.pauseCount();
                 lastPoll = time.nanos(); // a wait for a login is no stall
             }
             if (found.missing().isEmpty()) {
                 return true;
             }
-            logins.givenUp().ifPresent(why -> {
+            logins.givenUpReason().ifPresent(why -> {
                 throw HaltException.blind(what, List.of(why));
             });
             trackProgress(found);
-            boolean blind = copying && found.mark() instanceof Blind;
+            boolean blind = copying && found.progressMark() instanceof Blind;
             Duration limit = stallTimeout.multipliedBy(blind ? BLIND_TIMEOUTS : 1);
             if (Duration.ofNanos(idle).compareTo(limit) > 0) {
                 List<String> reasons = new ArrayList<>(List.of(
@@ -385,17 +385,17 @@ public final class RunControl {
                 found.missing().stream().limit(10).forEach(reasons::add);
                 throw blind ? HaltException.blind(what, reasons) : new HaltException(what, reasons);
             }
-            waitedForWakeUp = found.news().isPresent();
-            found.news().ifPresent(this::awaitWakeUp);
+            waitedForWakeUp = found.wakeUp().isPresent();
+            found.wakeUp().ifPresent(this::awaitWakeUp);
             return false;
         }
 
-        void trackProgress(Look found) {
+        void trackProgress(PollResult found) {
             long now = time.nanos();
-            if (found.mark() == WAITING) {
+            if (found.progressMark() == WAITING) {
                 lastExcused = now;
-            } else if (!found.mark().equals(mark)) {
-                mark = found.mark();
+            } else if (!found.progressMark().equals(mark)) {
+                mark = found.progressMark();
                 lastProgressAt = now;
                 lastExcused = now;
                 waiting.accept(found.missing());
@@ -422,13 +422,13 @@ public final class RunControl {
             }
         }
 
-        private Look attempt(Supplier<Look> nextPoll) {
+        private PollResult attempt(Supplier<PollResult> nextPoll) {
             try {
-                Look found = nextPoll.get();
+                PollResult found = nextPoll.get();
                 unanswered = 0;
                 return found;
             } catch (ClusterObservationException | KafkaException e) {
-                if (!CallErrors.mayPass(e)) {
+                if (!CallErrors.isRetriable(e)) {
                     throw e;
                 }
                 unanswered++;
@@ -436,7 +436,7 @@ public final class RunControl {
                         ? unseen.gap().describe()
                         : Reasons.causedBy("Kafka returned a retriable error: " + e.getMessage(), e);
                 // The message of a timeout has timestamps, which must not count as progress.
-                return Look.blind(List.of(reason), e.getClass());
+                return PollResult.blind(List.of(reason), e.getClass());
             }
         }
 
@@ -448,13 +448,13 @@ public final class RunControl {
         }
 
         /** Waits for one to four poll intervals. A full poll precedes and follows, so no request is sent at either end. */
-        private void awaitWakeUp(News news) {
+        private void awaitWakeUp(WakeUpCheck news) {
             long limit = Math.max(poll.toNanos(), Math.min(news.patienceNanos(), 4 * poll.toNanos()));
             long end = time.nanos() + limit;
             AtomicBoolean hasPaused = new AtomicBoolean();
             Supplier<Boolean> check = () -> hasPaused.getAndSet(true)
                     && end - time.nanos() > 0
-                    && news.isThere().getAsBoolean();
+                    && news.isDue().getAsBoolean();
             Poller poller = Poller.pacedBy(
                             (polls, elapsed) -> MIN_PAUSE.plus(pauseLength(lastProgressAt, WAKE_UP_DIVISOR)), time)
                     .timeout(Duration.ofNanos(limit))
@@ -471,7 +471,7 @@ public final class RunControl {
     }
 
     /** Returns a sentence for each gap of these sections. Throws a {@link HaltException} if a gap is fatal, such as a denial. */
-    public static List<String> unseen(Observed<?>... sections) {
+    public static List<String> describeGapsOrHalt(Observed<?>... sections) {
         List<String> missing = new ArrayList<>();
         for (Observed<?> section : sections) {
             section.gaps().stream().filter(CallErrors::isFatal).findFirst().ifPresent(gap -> {
@@ -485,7 +485,7 @@ public final class RunControl {
     /** Ends the run if no broker will ever report its log dirs. A single broker that does not is waited for. */
     static void requireLogDirs(ClusterState state) {
         if (state.logDirs().orElse(Map.of()).isEmpty()) {
-            unseen(state.logDirs());
+            describeGapsOrHalt(state.logDirs());
         }
     }
 }

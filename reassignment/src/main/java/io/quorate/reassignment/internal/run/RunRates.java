@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredJson;
+import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.journal.JournalState;
@@ -30,12 +30,12 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
         return run.changedRates()
                 .or(() -> run.storedPlan()
                         .flatMap(plan ->
-                                StoredJson.read(plan, json -> json.get(FIELD).ifThere(JsonTree::text))))
-                .map(text -> StoredJson.read(
+                                StoredPlanJson.read(plan, json -> json.get(FIELD).mapIfPresent(JsonTree::text))))
+                .map(text -> StoredPlanJson.read(
                         text,
                         json -> new RunRates(
-                                json.get("throttle").ifThere(RunRates::readRate),
-                                json.get("window").ifThere(RunRates::readWindow),
+                                json.get("throttle").mapIfPresent(RunRates::readRate),
+                                json.get("window").mapIfPresent(RunRates::readWindow),
                                 readRate(json.get("lowest")))));
     }
 

@@ -52,7 +52,7 @@ public final class RunReporter {
         this.listener = listener;
     }
 
-    public void tell(ReassignmentEvent event) {
+    public void report(ReassignmentEvent event) {
         try {
             listener.onEvent(event);
         } catch (RuntimeException e) {
@@ -74,7 +74,7 @@ public final class RunReporter {
     private void alert(Object key, String warning) {
         if (!warning.equals(warnings.put(key, warning))) {
             LOGGER.warn("{}", warning);
-            holding(List.of(warning));
+            reportHolding(List.of(warning));
         }
     }
 
@@ -103,7 +103,7 @@ public final class RunReporter {
                 last = copy(
                         before, beginsRollback ? Map.of(MoveState.PENDING, before.total()) : before.moves(), before.inFlight());
             }
-            tell(new ReassignmentEvent.PhaseChanged(next));
+            report(new ReassignmentEvent.PhaseChanged(next));
         }
     }
 
@@ -126,22 +126,22 @@ public final class RunReporter {
     }
 
     /** Sets the reasons why moves are held back. The listener gets an event only if they have changed. */
-    public void holding(List<String> reasons) {
+    public void reportHolding(List<String> reasons) {
         holding = List.copyOf(reasons);
-        stalled(stall);
+        reportStall(stall);
     }
 
     /** Adds what a wait without progress is missing, unless the run has already given one of these reasons. */
-    public void stalled(List<String> reasons) {
+    public void reportStall(List<String> reasons) {
         stall = Collections.disjoint(holding, reasons) ? reasons : List.of();
         List<String> all = Stream.concat(holding.stream(), stall.stream()).toList();
         if (!all.equals(lastReportedReasons)) {
             lastReportedReasons = all;
-            tell(new ReassignmentEvent.Holding(all));
+            report(new ReassignmentEvent.Holding(all));
         }
     }
 
-    void advanced(ReassignmentProgress progress) {
+    void reportProgress(ReassignmentProgress progress) {
         ReassignmentProgress before = last().orElse(null);
         if (progress.phase() == ReassignmentPhase.MOVING_LOG_DIRS) {
             logDirs = progress;
@@ -153,7 +153,7 @@ public final class RunReporter {
                 || !before.moves().equals(progress.moves())
                 || (before.eta().isPresent() && progress.eta().isEmpty())
                 || before.copied().bytes() != progress.copied().bytes()) {
-            tell(new ReassignmentEvent.Advanced(progress));
+            report(new ReassignmentEvent.Advanced(progress));
         }
     }
 

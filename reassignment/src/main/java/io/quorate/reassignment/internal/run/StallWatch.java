@@ -57,7 +57,7 @@ final class StallWatch {
         growth = meter.growth();
         Duration limit = context.limits().stalledAfter();
         complete.values().removeIf(seen -> now - seen.last() > limit.toNanos());
-        meter.complete()
+        meter.fullyCopiedPartitions()
                 .forEach(name -> complete.merge(
                         name, new Complete(now, now), (before, any) -> new Complete(before.first(), now)));
         if (closedAt.isPresent() && now - closedAt.getAsLong() < limit.toNanos()) {
@@ -67,7 +67,7 @@ final class StallWatch {
         for (PartitionProgress copy : meter.notGainedFor(limit)) {
             stalled.add(copy.partition());
             if (reported.add(copy.partition())) {
-                context.reporter().tell(new ReassignmentEvent.Stalled(copy));
+                context.reporter().report(new ReassignmentEvent.Stalled(copy));
             }
         }
         reported.retainAll(stalled);
@@ -89,14 +89,14 @@ final class StallWatch {
         return now - grownAt < 2 * third.toNanos() ? Optional.of(third) : Optional.empty();
     }
 
-    Optional<String> fallingBehind(Set<Integer> online) {
+    Optional<String> describeFallingBehind(Set<Integer> online) {
         Map<PartitionProgress, Double> behind = meter.behindFor(context.limits().stalledAfter(), online);
         behind.keySet().removeIf(copy -> complete.containsKey(copy.partition()));
         return advice.describe(context, behind, meter.sharesBroker(behind.keySet()) ? FEWER : "");
     }
 
     /** Explains a move whose copy has long been complete. It grows with its producers and has no lag, so it does not look stalled. */
-    Optional<String> awaitsIsr(ObservedMove move, Set<Integer> online) {
+    Optional<String> describeIsrWait(ObservedMove move, Set<Integer> online) {
         Complete seen = complete.get(move.name());
         if (seen == null
                 || seen.last() - seen.first() < context.limits().stalledAfter().toNanos()) {

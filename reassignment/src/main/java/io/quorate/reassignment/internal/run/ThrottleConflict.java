@@ -34,20 +34,20 @@ public final class ThrottleConflict {
                 .filter(move -> !move.adding().isEmpty())
                 .flatMap(move -> Stream.concat(move.from().stream(), move.to().stream()))
                 .filter(online::contains)
-                .forEach(broker -> resources.add(ConfigCalls.broker(broker)));
+                .forEach(broker -> resources.add(ConfigCalls.brokerResource(broker)));
         others.forEach(
-                found -> resources.add(ConfigCalls.topic(found.partition().topic())));
+                found -> resources.add(ConfigCalls.topicResource(found.partition().topic())));
         var configs = throttles.read(resources).found();
         for (OngoingReassignment found : others) {
             // A topic whose configs cannot be read may be throttled.
             Map<String, String> topic =
-                    configs.get(ConfigCalls.topic(found.partition().topic()));
+                    configs.get(ConfigCalls.topicResource(found.partition().topic()));
             if (topic != null
                     && topic.getOrDefault(ThrottleGateway.FOLLOWER_REPLICAS, "").isEmpty()) {
                 continue;
             }
             for (int broker : found.replicas()) {
-                if (configs.getOrDefault(ConfigCalls.broker(broker), Map.of())
+                if (configs.getOrDefault(ConfigCalls.brokerResource(broker), Map.of())
                         .containsKey(ThrottleGateway.LEADER_RATE)) {
                     return Optional.of("Another reassignment (" + found.partition() + " to " + found.target()
                             + ") uses the throttle of broker " + broker + ", and a broker has only one rate.");

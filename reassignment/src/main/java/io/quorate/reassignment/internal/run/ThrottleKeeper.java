@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.LostBroker;
+import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThrottleKeeper {
     /** The remedy for a setting that stays on an offline broker. */
-    static final String LOST = ". The next run restores it once the broker is back. " + LostBroker.REMOVE
+    static final String LOST = ". The next run restores it once the broker is back. " + LostNodeRemedies.REMOVE_BROKER
             + " Before Kafka 4.0, use a new journal after that.";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ThrottleKeeper.class);
@@ -93,7 +93,7 @@ public final class ThrottleKeeper {
         }
     }
 
-    public void want(DataRate rate) {
+    public void setWantedRate(DataRate rate) {
         check(rate, lowest);
         wanted = wanted.withThrottle(rate);
     }
@@ -108,7 +108,7 @@ public final class ThrottleKeeper {
     }
 
     /** Writes a changed throttle to the journal. */
-    public void record() {
+    public void journalChangedRates() {
         RunRates now = wanted;
         if (!now.equals(recorded)) {
             PlanRecords.writeRates(journal, now.toJson(), control.time().now());
@@ -143,7 +143,7 @@ public final class ThrottleKeeper {
 
     /** Journals and applies the current rate, and runs the renewal. Without a rate it sets nothing, and returns a complete status. */
     ThrottleStatus renew(Function<ThrottleLease, ThrottleStatus> renewal, Set<Integer> online) {
-        record();
+        journalChangedRates();
         Optional<DataRate> rate = rate();
         if (rate.isEmpty()) {
             if (control.hasWindow()) {
@@ -164,7 +164,7 @@ public final class ThrottleKeeper {
 
     /** Restores the previous values until the next renewal. A run that waits for hours must leave the brokers' rates to others. */
     void suspend(Set<Integer> online) {
-        record();
+        journalChangedRates();
         if (!suspended) {
 
             suspended = reportAndThrowIfFatal(lease(lowest).release(online)).isComplete();
@@ -274,17 +274,17 @@ public final class ThrottleKeeper {
     }
 
     private ThrottleStatus reportEvents(ThrottleStatus status) {
-        status.events().forEach(event -> reporter.tell(new ReassignmentEvent.ThrottleNoticed(event)));
+        status.events().forEach(event -> reporter.report(new ReassignmentEvent.ThrottleNoticed(event)));
         return status;
     }
 
     /** Returns a sentence for each throttle that could not be restored. */
-    public static List<String> owed(ThrottleStatus status) {
+    public static List<String> describeUnrestored(ThrottleStatus status) {
         Set<String> owed = new TreeSet<>();
         status.missing()
                 .forEach((resource, why) -> owed.add("the throttle of "
                         + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why
-                        + (why.equals(LostBroker.OFFLINE) ? LOST : "")));
+                        + (why.equals(LostNodeRemedies.BROKER_OFFLINE) ? LOST : "")));
         return new ArrayList<>(owed);
     }
 

@@ -20,7 +20,7 @@ import io.quorate.reassignment.internal.ending.Unregistration;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
-import io.quorate.reassignment.internal.run.RunControl.Look;
+import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -53,17 +53,17 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     }
 
     /** Returns the poll to repeat until nothing is missing: for one step, or for several for which {@link #isMinIsr} holds. */
-    public Supplier<Look> look(List<DurabilityStep> together) {
+    public Supplier<PollResult> pollFor(List<DurabilityStep> together) {
         DurabilityStep step = together.get(0);
         if (step instanceof DurabilityStep.AwaitBrokers brokers) {
-            return () -> new Look(ClusterConditions.brokersOnline(brokers.nodeIds())
+            return () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
                     .missing(gateway.observe(Set.of(), name -> false)));
         }
         if (step instanceof DurabilityStep.AwaitFullIsr full) {
             return () -> {
                 ClusterState state = gateway.observe(Set.of(Section.TOPICS), full.topics()::contains);
-                List<String> unseen = RunControl.unseen(state.topics());
-                return new Look(
+                List<String> unseen = RunControl.describeGapsOrHalt(state.topics());
+                return new PollResult(
                         unseen.isEmpty()
                                 ? ClusterConditions.everyIsrFull(full.topics()::contains)
                                         .missing(state)
@@ -90,11 +90,11 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
      * Adds a voter once it has caught up as an observer. If it has a new disk, the voter with the {@code replaced} directory is removed
      * first.
      */
-    private Look addVoter(DurabilityStep.AddVoter step, Optional<Uuid> replaced) {
+    private PollResult addVoter(DurabilityStep.AddVoter step, Optional<Uuid> replaced) {
         ClusterState state = gateway.observe(Set.of(Section.QUORUM), name -> false);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         if (quorum.isEmpty()) {
-            return new Look(RunControl.unseen(state.quorum()));
+            return new PollResult(RunControl.describeGapsOrHalt(state.quorum()));
         }
         List<QuorumReplica> voters = quorum.get().voters().stream()
                 .filter(voter -> voter.nodeId() == step.nodeId())
@@ -102,17 +102,17 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         boolean isOld =
                 !voters.isEmpty() && replaced.equals(Optional.of(voters.get(0).directoryId()));
         if (!voters.isEmpty() && !isOld) {
-            return new Look(List.of());
+            return new PollResult(List.of());
         }
         Optional<QuorumReplica> observer = quorum.get().observers().stream()
                 .filter(found -> found.nodeId() == step.nodeId())
                 .max(Comparator.comparing(found -> found.directoryId().equals(step.directoryId())));
         if (observer.isEmpty()) {
-            return new Look(List.of(
+            return new PollResult(List.of(
                     "controller " + step.nodeId() + " is not an observer of the quorum; check that it is running"));
         }
         if (!quorum.get().isCaughtUp(observer.get(), QuorumImpact.TOLERANCE)) {
-            return new Look(List.of("controller " + step.nodeId() + " has not caught up with the metadata log"));
+            return new PollResult(List.of("controller " + step.nodeId() + " has not caught up with the metadata log"));
         }
         if (!observer.get().directoryId().equals(step.directoryId())) {
             throw HaltException.stalePlan(
@@ -137,14 +137,14 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                             + step.nodeId() + ", ...)",
                     e);
         }
-        return new Look(List.of("controller " + step.nodeId() + " is not a voter yet"));
+        return new PollResult(List.of("controller " + step.nodeId() + " is not a voter yet"));
     }
 
-    private Look forgetNode(ForgetNode gone) {
+    private PollResult forgetNode(ForgetNode gone) {
         Observed<MetadataQuorum> quorum =
                 gateway.observe(Set.of(Section.QUORUM), name -> false).quorum();
         if (gone.voter().isPresent() && quorum.value().isEmpty()) {
-            return new Look(RunControl.unseen(quorum));
+            return new PollResult(RunControl.describeGapsOrHalt(quorum));
         }
         boolean votes = quorum.value().stream()
                 .flatMap(seen -> seen.voters().stream().filter(voter -> seen.isCaughtUp(voter, QuorumImpact.TOLERANCE)))
@@ -154,7 +154,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         }
         Unregistration.run(gateway, gone.nodeId());
         gone.voter().ifPresent(directory -> gateway.removeVoter(clusterId, gone.nodeId(), directory));
-        return new Look(List.of());
+        return new PollResult(List.of());
     }
 
     /**
@@ -164,7 +164,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
      *
      * @param written the resources whose write Kafka has confirmed; this method adds to it
      */
-    private Look changeMinIsr(List<DurabilityStep> steps, Set<ConfigResource> written) {
+    private PollResult changeMinIsr(List<DurabilityStep> steps, Set<ConfigResource> written) {
         Set<String> topics = new HashSet<>();
         boolean all = false;
         for (DurabilityStep step : steps) {
@@ -177,21 +177,21 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             }
         }
         ClusterState state = gateway.observe(MIN_ISR_SECTIONS, all ? name -> true : topics::contains);
-        List<String> missing = RunControl.unseen(state.topics(), state.topicConfigs());
+        List<String> missing = RunControl.describeGapsOrHalt(state.topics(), state.topicConfigs());
         if (all) {
-            missing.addAll(RunControl.unseen(state.brokerConfigs()));
+            missing.addAll(RunControl.describeGapsOrHalt(state.brokerConfigs()));
         }
         if (!missing.isEmpty()) {
-            return new Look(missing);
+            return new PollResult(missing);
         }
         Map<ConfigResource, Integer> changes = new HashMap<>();
         for (DurabilityStep step : steps) {
             if (step instanceof DurabilityStep.RaiseMinIsr raise) {
-                refuseTooFewReplicas(sameTopic(state, raise.topic(), raise.topicId()), raise);
+                refuseTooFewReplicas(requireSameTopic(state, raise.topic(), raise.topicId()), raise);
                 int now = state.minIsr().lowest(raise.topic()).orElse(0);
                 addTopicChange(raise.topic(), now, Math.max(now, raise.to()), changes, missing);
             } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
-                sameTopic(state, lower.topic(), lower.topicId());
+                requireSameTopic(state, lower.topic(), lower.topicId());
                 int now = state.minIsr().highest(lower.topic()).orElse(0);
                 addTopicChange(lower.topic(), now, Math.min(now, lower.to()), changes, missing);
             } else if (step instanceof DurabilityStep.RaiseDefaultMinIsr raise) {
@@ -208,7 +208,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             }
             missing.addAll(0, objections);
         }
-        return new Look(missing);
+        return new PollResult(missing);
     }
 
     private List<String> objections(ClusterState polled, Set<ConfigResource> resources) {
@@ -268,7 +268,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     }
 
     /** Finds a topic in a complete poll. Throws if it is gone, or is another one of the same name. */
-    static Topic sameTopic(ClusterState state, String name, Uuid id) {
+    static Topic requireSameTopic(ClusterState state, String name, Uuid id) {
         Topic topic = state.topic(name).orElseThrow(() -> stale("topic " + name + " was deleted"));
         if (!topic.id().equals(id)) {
             throw stale("topic " + name + " was deleted and recreated: expected id " + id + ", found " + topic.id());

@@ -14,7 +14,7 @@ import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
-import io.quorate.reassignment.internal.run.RunControl.Look;
+import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.PlanProblem;
@@ -43,14 +43,14 @@ import org.apache.kafka.common.Uuid;
  */
 public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integer> dataLossAllowedOn) {
     /** Plans what is left to do of steps that add or remove replicas. Empty if the run was asked to stop. */
-    public Optional<ReassignmentPlan> change(List<ReplicaChange> steps) {
+    public Optional<ReassignmentPlan> planChanges(List<ReplicaChange> steps) {
         Set<String> topics = steps.stream().map(ReplicaChange::topic).collect(Collectors.toSet());
         var sections = Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.TOPIC_CONFIGS, Section.LOG_DIRS);
         return observe(steps.get(0), sections, topics).map(state -> {
             Ongoing ongoing = Ongoing.in(state);
             List<PartitionMove> moves = new ArrayList<>();
             for (ReplicaChange step : steps) {
-                Topic topic = ClusterSteps.sameTopic(state, step.topic(), step.topicId());
+                Topic topic = ClusterSteps.requireSameTopic(state, step.topic(), step.topicId());
                 step.moves().stream()
                         .filter(move -> ongoing.of(move.partition()).isPresent()
                                 || !isDone(
@@ -69,7 +69,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
     }
 
     /** Plans the new order of replicas. A partition that somebody else has changed is skipped: its leader does not affect safety. */
-    public Optional<ReassignmentPlan> reorder(DurabilityStep.SpreadLeaders step) {
+    public Optional<ReassignmentPlan> planReorder(DurabilityStep.SpreadLeaders step) {
         Set<String> topics =
                 step.reorders().stream().map(move -> move.partition().topic()).collect(Collectors.toSet());
         return observe(step, Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics)
@@ -105,7 +105,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
         control.until(activity(step), missing -> {}, () -> {
             ClusterState state = gateway.observe(sections, topics::contains);
             seen.set(state);
-            return new Look(RunControl.unseen(state.topics(), state.reassignments()));
+            return new PollResult(RunControl.describeGapsOrHalt(state.topics(), state.reassignments()));
         });
         return Optional.ofNullable(control.requested() == null ? seen.get() : null);
     }

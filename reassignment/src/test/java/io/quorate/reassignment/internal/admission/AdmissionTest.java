@@ -86,14 +86,14 @@ class AdmissionTest {
     @Test
     void knowsForGoneWhoWasGoneBeforeThoughALookShowsThemOnceMore() {
         BrokerWatch brokers = new BrokerWatch(Set.of(3), Duration.ofSeconds(30));
-        brokers.look(Set.of(1, 2, 3), 0);
+        brokers.recordPoll(Set.of(1, 2, 3), 0);
         assertThat(brokers.lost(Set.of(3))).isEmpty();
-        brokers.look(Set.of(1, 2), SECOND);
+        brokers.recordPoll(Set.of(1, 2), SECOND);
         assertThat(brokers.lost(Set.of(3))).containsExactly(3);
 
-        brokers.look(Set.of(1, 2, 3), 2 * SECOND);
-        brokers.look(Set.of(1, 2, 3), 8 * SECOND);
-        brokers.look(Set.of(1, 2), 9 * SECOND);
+        brokers.recordPoll(Set.of(1, 2, 3), 2 * SECOND);
+        brokers.recordPoll(Set.of(1, 2, 3), 8 * SECOND);
+        brokers.recordPoll(Set.of(1, 2), 9 * SECOND);
         assertThat(brokers.lost(Set.of(3))).isEmpty();
     }
 

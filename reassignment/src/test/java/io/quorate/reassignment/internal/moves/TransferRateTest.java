@@ -13,21 +13,21 @@ class TransferRateTest {
 
     @Test
     void isUnknownUntilItWasReadAFewTimes() {
-        rate.read(0, 0);
-        rate.read(10, SECOND);
-        rate.read(1_000, 2 * SECOND);
+        rate.record(0, 0);
+        rate.record(10, SECOND);
+        rate.record(1_000, 2 * SECOND);
         assertThat(rate.seconds(1_000)).isEmpty();
-        rate.read(2_000, 3 * SECOND);
+        rate.record(2_000, 3 * SECOND);
         assertThat(rate.seconds(1_000)).isPresent();
     }
 
     @Test
     void doesNotTakeItsFirstReadingForMoreThanTheOthers() {
         // A copy that has just begun has a few bytes: seen as an ETA of 933 s in a run of 12 s.
-        rate.read(0, 0);
-        rate.read(10, SECOND);
+        rate.record(0, 0);
+        rate.record(10, SECOND);
         for (int second = 2; second <= 6; second++) {
-            rate.read(10 + 1_000L * (second - 1), second * SECOND);
+            rate.record(10 + 1_000L * (second - 1), second * SECOND);
         }
         assertThat(rate.bytesPerSecond()).isBetween(750.0, 1_000.0);
     }
@@ -35,14 +35,14 @@ class TransferRateTest {
     @Test
     void countsNeitherTheTimeBeforeItsBeginningNorTimeInWhichThereIsNothingToDo() {
         for (int second = 0; second < 100; second++) {
-            rate.read(0, second * SECOND);
+            rate.record(0, second * SECOND);
         }
         for (int second = 100; second < 110; second++) {
-            rate.read(1_000L * (second - 99), second * SECOND);
+            rate.record(1_000L * (second - 99), second * SECOND);
         }
         assertThat(rate.bytesPerSecond()).isCloseTo(1_000, within(1.0));
         rate.skip(10_000, 200 * SECOND);
-        rate.read(11_000, 201 * SECOND);
+        rate.record(11_000, 201 * SECOND);
         assertThat(rate.bytesPerSecond()).isCloseTo(1_000, within(1.0));
     }
 
@@ -52,7 +52,7 @@ class TransferRateTest {
         long gained = 0;
         for (int second = 0; second < 10_060; second += 20) {
             gained += 20L * (second < 1_000 || second >= 10_000 ? 50 : -10);
-            net.read(gained, second * SECOND);
+            net.record(gained, second * SECOND);
             if (second == 9_000) {
                 assertThat(net.seconds(5_000)).isEmpty();
             }
@@ -63,10 +63,10 @@ class TransferRateTest {
     @Test
     void followsAThrottleThatIsChanged() {
         for (int second = 0; second < 100; second++) {
-            rate.read(1_000L * second, second * SECOND);
+            rate.record(1_000L * second, second * SECOND);
         }
         for (int second = 100; second < 160; second++) {
-            rate.read(99_000 + 5_000L * (second - 99), second * SECOND);
+            rate.record(99_000 + 5_000L * (second - 99), second * SECOND);
         }
         assertThat(rate.bytesPerSecond()).isBetween(4_000.0, 5_000.0);
     }

@@ -154,7 +154,7 @@ final class PartitionEpochs {
     }
 
     private Set<TopicPartition> readAllPartitions() {
-        return new HashSet<>(LeaderCalls.partitions(new RequiredReads(context)
+        return new HashSet<>(LeaderCalls.allPartitionsOf(new RequiredReads(context)
                 .read("the topics", () -> context.gateway().observeReplicas().topics())
                 .values()));
     }

@@ -189,7 +189,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
                 .collect(Collectors.toMap(
                         path -> path.equals(CLUSTER_DEFAULTS_PATH)
                                 ? new ConfigResource(ConfigResource.Type.BROKER, "")
-                                : ConfigCalls.topic(path.substring(TOPIC_CONFIGS_PATH.length())),
+                                : ConfigCalls.topicResource(path.substring(TOPIC_CONFIGS_PATH.length())),
                         path -> path));
         var inKraft = details.dynamicConfigs(Set.copyOf(paths.keySet()));
         List<Difference> found = new ArrayList<>();

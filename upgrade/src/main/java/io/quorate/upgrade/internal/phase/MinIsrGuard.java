@@ -55,7 +55,7 @@ final class MinIsrGuard {
         context.journal().recordIntent(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
         AdminCalls.writeAndRecheck(() -> context.gateway().setClusterMinIsr(value), () -> {
             Integer clusterWideValue = readMinIsrValues().get(CLUSTER_WIDE);
-            return Recheck.of(Objects.equals(clusterWideValue, value), clusterWideValue == null);
+            return Recheck.fromAppliedOrUnchanged(Objects.equals(clusterWideValue, value), clusterWideValue == null);
         });
         context.journal().recordResult(Action.MIN_ISR, "", Map.of());
         context.tracker()

@@ -125,7 +125,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
         lostRetention.ifPresent(time -> causes.add(
                 "After the rollback, brokers with a dynamic log setting use seven days instead of their retention in hours or minutes ("
                         + RetentionReset.BUG + "). Pin the longest retention of any broker: "
-                        + PinChange.describeCall(PinChange.CLUSTER, RetentionReset.RETENTION, time) + "."));
+                        + PinChange.describeCall(PinChange.CLUSTER, RetentionReset.RETENTION_KEY, time) + "."));
         return lostRetention.map(time ->
                 InheritedChange.Defaults.of(restoredSettings, StartHazards.withSevenDayRetention(restoredSettings)));
     }
@@ -134,7 +134,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
     private Set<String> topicsThatLoseRecords(Map<Integer, InheritedChange.Defaults> defaultsByBroker) {
         ClusterState state = new RequiredReads(context).readState("the topics", observed -> List.of(observed.topics()));
         List<InheritedChange> changes =
-                InheritedChange.of(state, StartHazards.RETENTION_KEYS, defaultsByBroker, Optional.empty()).stream()
+                InheritedChange.findAll(state, StartHazards.RETENTION_KEYS, defaultsByBroker, Optional.empty()).stream()
                         .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS))
                         .toList();
         Map<String, Instant> oldestRecordByTopic = context.gateway()

@@ -137,16 +137,16 @@ public final class UpgradeRun {
             reasons = List.of(
                     AdminErrors.reason(e),
                     AdminErrors.classify(e) == AdminErrors.Kind.DENIED
-                                    || LoginWait.failureIn(e).isPresent()
+                                    || LoginWait.failedLoginIn(e).isPresent()
                             ? RunStoppedException.remedyForDenial(AdminErrors.reason(e))
                             : "Repeat the call to continue.");
         }
         // If an abort or a detach has cut the wait for a login short, that signal decides the outcome.
         if (outcome == Outcome.BLOCKED
-                && context.signals().loginWait().givenUp().isPresent()) {
+                && context.signals().loginWait().givenUpReason().isPresent()) {
             outcome = context.signals().outcomeOfFailedLoginWait();
         }
-        context.signals().loginWait().end();
+        context.signals().loginWait().endWaiting();
         reasons = new ArrayList<>(reasons);
         if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
             // A result without reasons is a success, which names stopped nodes only in its warnings.

@@ -101,7 +101,7 @@ public final class BaselineVerifier {
             canary.openClients();
             isCanaryReady = true;
         }
-        return context.signals().loginWait().repeat(canary::writeAndReadBack, problems -> problems);
+        return context.signals().loginWait().repeatWhileLoginFails(canary::writeAndReadBack, problems -> problems);
     }
 
     /**

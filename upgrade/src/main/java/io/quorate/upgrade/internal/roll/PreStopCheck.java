@@ -113,10 +113,10 @@ final class PreStopCheck {
                 agreeingPolls = 0;
             }
             context.signals().pauseOrEndIfRequested(context.tracker());
-            int loginWaitsBefore = context.signals().loginWait().pauses();
+            int loginWaitsBefore = context.signals().loginWait().pauseCount();
             Poll poll = pollForNextWave(roll, excludedNodes);
             // The same holds if the read had to wait for a login.
-            if (loginWaitsBefore != context.signals().loginWait().pauses()) {
+            if (loginWaitsBefore != context.signals().loginWait().pauseCount()) {
                 waited.restart();
                 agreeingPolls = 0;
             }
@@ -322,9 +322,9 @@ final class PreStopCheck {
      * repeated if it had to wait for a login, because a part of it is then out of date.
      */
     LastPoll pollBeforeStop(Set<Integer> nodes) {
-        int loginWaitsBefore = context.signals().loginWait().pauses();
+        int loginWaitsBefore = context.signals().loginWait().pauseCount();
         LastPoll lastPoll = pollOnceBeforeStop(nodes);
-        return loginWaitsBefore == context.signals().loginWait().pauses() ? lastPoll : pollBeforeStop(nodes);
+        return loginWaitsBefore == context.signals().loginWait().pauseCount() ? lastPoll : pollBeforeStop(nodes);
     }
 
     private LastPoll pollOnceBeforeStop(Set<Integer> nodes) {

@@ -77,7 +77,7 @@ record SavedAccessSettings(RunContext context, int node) {
     private static boolean differs(String one, String other) {
         return List.of(one, other).contains(Secrets.HIDDEN)
                 ? one.isEmpty() || other.isEmpty()
-                : !BrokerSettings.same(one, other);
+                : !BrokerSettings.isSameValue(one, other);
     }
 
     /** Reads the values in the node's file. Where that is unreadable, a running broker reports at least which of them are set. */

@@ -44,7 +44,7 @@ public final class ControllerProbe {
         if (!topicExists()) {
             createTopic(brokers);
         }
-        return calls.replicas().logDirs(brokers, ControllerProbe::containsProbeTopic).all().entrySet().stream()
+        return calls.replicas().describeLogDirs(brokers, ControllerProbe::containsProbeTopic).all().entrySet().stream()
                 .filter(broker -> !broker.getValue())
                 .map(broker ->
                         "broker " + broker.getKey() + " has not received the probe topic from the new controller")
@@ -64,7 +64,7 @@ public final class ControllerProbe {
     }
 
     private boolean topicExists() {
-        return calls.topics().names().get().contains(TOPIC);
+        return calls.topics().listNames().get().contains(TOPIC);
     }
 
     private void createTopic(Set<Integer> brokers) {

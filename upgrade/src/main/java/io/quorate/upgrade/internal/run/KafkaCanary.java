@@ -64,7 +64,7 @@ public final class KafkaCanary implements Canary {
     public List<String> tryCreateTopic() {
         boolean isUnanswered = false;
         try {
-            Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).admin("canary", TIMEOUT));
+            Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).createAdmin("canary", TIMEOUT));
             admin = Optional.of(client);
             partitionCount = describeOrCreateTopic(new AdminCalls(client, TIMEOUT));
             return List.of();
@@ -115,14 +115,14 @@ public final class KafkaCanary implements Canary {
         // Close the clients that an earlier attempt has left open.
         close();
         ClientSettings settings = ClientSettings.of(clientConfig);
-        Map<String, Object> producerConfig = settings.forProducerWithin(TIMEOUT, Duration.ofSeconds(5));
+        Map<String, Object> producerConfig = settings.forSingleRecordProducer(TIMEOUT, Duration.ofSeconds(5));
         // Idempotence needs an ACL of its own on old clusters, and a single record per partition can do without it.
         producerConfig.put("enable.idempotence", false);
-        producer = Optional.of(KafkaClients.producer("canary", producerConfig, new StringSerializer()));
+        producer = Optional.of(KafkaClients.createProducer("canary", producerConfig, new StringSerializer()));
         Map<String, Object> consumerConfig =
                 settings.forConsumer(TIMEOUT.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, POLL_TIMEOUT);
         consumerConfig.put("auto.offset.reset", "latest");
-        Consumer<String, String> reader = KafkaClients.consumer("canary", consumerConfig, new StringDeserializer());
+        Consumer<String, String> reader = KafkaClients.createConsumer("canary", consumerConfig, new StringDeserializer());
         consumer = Optional.of(reader);
         List<TopicPartition> partitions = IntStream.range(0, partitionCount)
                 .mapToObj(index -> new TopicPartition(topic, index))

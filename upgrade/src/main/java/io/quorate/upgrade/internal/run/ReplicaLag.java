@@ -40,7 +40,7 @@ record ReplicaLag(AdminCalls calls) {
         Set<Integer> brokersToAsk = new HashSet<>(leadersOfLaggingReplicas.values());
         brokersToAsk.add(brokerId);
         Observed<Map<Integer, Map<TopicPartition, Long>>> read =
-                calls.replicas().logDirs(brokersToAsk, ReplicaLag::logSizes).observed(id -> "log dirs of broker " + id);
+                calls.replicas().describeLogDirs(brokersToAsk, ReplicaLag::logSizes).observed(id -> "log dirs of broker " + id);
         if (!read.isComplete()) {
             return OptionalLong.empty();
         }

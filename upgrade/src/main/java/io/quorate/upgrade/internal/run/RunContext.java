@@ -179,7 +179,7 @@ public record RunContext(
             if (!logins.mayWaitOutFailedLogin(e) || !logins.isRefusedByOtherBroker()) {
                 throw e;
             }
-            return signals.loginWait().repeat(check, missing -> missing);
+            return signals.loginWait().repeatWhileLoginFails(check, missing -> missing);
         }
     }
 }

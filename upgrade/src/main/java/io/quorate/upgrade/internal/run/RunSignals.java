@@ -60,13 +60,13 @@ public final class RunSignals {
     public void abort() {
         aborted = true;
         if (!abortAndPauseDeferred) {
-            loginWait.end();
+            loginWait.endWaiting();
         }
     }
 
     public void detach() {
         detached = true;
-        loginWait.end();
+        loginWait.endWaiting();
     }
 
     public void approve() {
@@ -113,7 +113,7 @@ public final class RunSignals {
         if (aborted) {
             throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
         }
-        loginWait.givenUp().ifPresent(reason -> {
+        loginWait.givenUpReason().ifPresent(reason -> {
             throw new RunStoppedException(
                     Outcome.BLOCKED, List.of(reason, RunStoppedException.remedyForDenial(reason)));
         });

@@ -119,7 +119,7 @@ public final class Secrets {
                 .findFirst()
                 .map(found -> line.substring(0, found.end()) + HIDDEN)
                 .orElse(line);
-        return SecretKeys.OPTION
+        return SecretKeys.EMBEDDED_SECRET
                 .matcher(shown)
                 .replaceAll(option -> option.group().endsWith(HIDDEN) ? "$0" : HIDDEN);
     }

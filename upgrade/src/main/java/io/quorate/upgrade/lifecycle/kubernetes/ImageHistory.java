@@ -32,7 +32,7 @@ final class ImageHistory {
     }
 
     /** Makes the template run a release. A new image is asked for only if neither the present nor the former one is that release. */
-    void install(Template template, KafkaVersion version, Supplier<String> newImage) {
+    void install(KafkaContainerSpec template, KafkaVersion version, Supplier<String> newImage) {
         String currentImage = template.image();
         Optional<KafkaVersion> running = release(currentImage);
         if (running.equals(Optional.of(version))) {
@@ -47,7 +47,7 @@ final class ImageHistory {
             return;
         }
         List<String> containers = former.isPresent() ? list(CONTAINERS) : template.containersWithItsImage();
-        template.image(next, containers);
+        template.setImage(next, containers);
         annotations.put(FORMER_IMAGE, currentImage);
         annotations.put(CONTAINERS, String.join(",", containers));
         annotations.put(

@@ -35,7 +35,7 @@ record KafkaImage(String name) {
     }
 
     /** Returns the same image of another release; empty if its tag is no Kafka release, or a digest makes the tag meaningless. */
-    Optional<KafkaImage> of(KafkaVersion other) {
+    Optional<KafkaImage> withRelease(KafkaVersion other) {
         Matcher tag = TAG.matcher(name);
         if (release().isEmpty() || name.contains("@") || !tag.matches()) {
             return Optional.empty();

@@ -46,24 +46,24 @@ record KafkaPod(Pod pod, String container) {
         return pod.getMetadata().getUid();
     }
 
-    Optional<Template> template() {
-        return Template.of(pod.getSpec(), container);
+    Optional<KafkaContainerSpec> template() {
+        return KafkaContainerSpec.of(pod.getSpec(), container);
     }
 
     /**
      * Adds to {@code next} the variables that admission webhooks put into this pod's {@code env}. A pod of the template's current revision
      * gives its whole {@code env}. {@code envFrom} is not copied, because an injected Secret would hide real edits.
      */
-    void addInjectedVariables(Template next, Optional<String> templateRevision) {
+    void addInjectedVariables(KafkaContainerSpec next, Optional<String> templateRevision) {
         String podRevision = pod.getMetadata().getLabels().get("controller-revision-hash");
-        Template present = template().orElse(next);
+        KafkaContainerSpec present = template().orElse(next);
         if (templateRevision.isPresent() && templateRevision.get().equals(podRevision)) {
-            next.environment(present.environment());
+            next.setEnvironment(present.environment());
         } else if (isManaged("f:name")) {
             // The API server records the fields of a new pod before webhooks run, so what they add has no manager.
             Stream<EnvVar> added =
                     present.environment().stream().filter(one -> !isManaged("f:env", managedFieldsKey(one.getName())));
-            next.environment(Stream.concat(added, next.environment().stream()).toList());
+            next.setEnvironment(Stream.concat(added, next.environment().stream()).toList());
         }
     }
 

@@ -21,7 +21,7 @@ final class KeptSecrets {
 
     static boolean isLiteralSecret(EnvVar variable) {
         String key = variable.getName().toLowerCase(Locale.ROOT).replace('_', '.');
-        return variable.getValue() != null && SecretKeys.isSecret(key, variable.getValue());
+        return variable.getValue() != null && SecretKeys.isKnownSecret(key, variable.getValue());
     }
 
     static boolean isFromSecret(EnvVar variable) {
@@ -57,7 +57,7 @@ final class KeptSecrets {
 
     static String hide(String file) {
         Map<String, String> hidden = new TreeMap<>(DataFile.parse(file));
-        hidden.entrySet().removeIf(setting -> !SecretKeys.isSecret(setting.getKey(), setting.getValue()));
+        hidden.entrySet().removeIf(setting -> !SecretKeys.isKnownSecret(setting.getKey(), setting.getValue()));
         hidden.replaceAll((key, value) -> Secrets.HIDDEN);
         return hidden.isEmpty() ? file : PropertiesLines.apply(ConfigChange.of(hidden, Set.of()), file);
     }

@@ -131,7 +131,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             NodeSet set = resolveNodeSet(nodeId);
             sets.dryRun(set, nodeId, installEdit(nodeId, version));
             configs.requireNode(set, nodeId);
-            return configs.read(set, nodeId)
+            return configs.readOwnFile(set, nodeId)
                     .map(file -> Observed.present(problems(file, version)))
                     .orElseGet(() -> BrokerLifecycle.super.validateConfig(nodeId, version));
         } catch (KubernetesClientException | LifecycleException e) {
@@ -166,7 +166,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                     }
                     if (!change.isEmpty()) {
                         sets.dryRun(set, nodeId, (template, annotations) -> {});
-                        configs.require(set, nodeId, change);
+                        configs.requireApplicable(set, nodeId, change);
                     }
                 })
                 .ifPresent(obstacles::add));
@@ -218,7 +218,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public void stop(Fence fence, int nodeId, StopRequest request) {
         withNodeSet(nodeId, "stop", set -> {
-            sets.own(set, nodeId, fence);
+            sets.recordOwner(set, nodeId, fence);
             Optional<KafkaPod> podToStop = pod(set, nodeId).filter(pod -> pod.uid().equals(request.startId()));
             if (podToStop.isEmpty()) {
                 return;
@@ -244,7 +244,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
      */
     private void deletePod(NodeSet set, int nodeId, String uid, Duration grace) {
         configs.requireNode(set, nodeId);
-        if (!await(nodeId, settings.startTimeout, () -> sets.isObserved(set, nodeId))) {
+        if (!await(nodeId, settings.startTimeout, () -> sets.hasObservedLatestGeneration(set, nodeId))) {
             throw StatefulSets.refusal(
                     nodeId,
                     "Kubernetes did not observe the change to " + set.describe() + " within "
@@ -282,7 +282,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                 new ImageHistory(annotations).install(template, version, () -> imageForRelease(nodeId, version, template));
     }
 
-    private String imageForRelease(int nodeId, KafkaVersion version, Template now) {
+    private String imageForRelease(int nodeId, KafkaVersion version, KafkaContainerSpec now) {
         if (settings.image != null) {
             return settings.image.apply(version);
         }
@@ -294,7 +294,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                             + " image with KubernetesLifecycleBuilder.image(...).");
         }
         return new KafkaImage(now.image())
-                .of(version)
+                .withRelease(version)
                 .map(KafkaImage::name)
                 .orElseThrow(() -> StatefulSets.refusal(
                         nodeId,
@@ -313,7 +313,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
      */
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
-        withNodeSet(nodeId, "save the settings of", set -> configs.keep(set, nodeId, fence, name));
+        withNodeSet(nodeId, "save the settings of", set -> configs.saveSettings(set, nodeId, fence, name));
     }
 
     @Override
@@ -334,7 +334,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             return pod(resolveNodeSet(nodeId), nodeId)
                     .filter(KafkaPod::isRunning)
                     .flatMap(KafkaPod::template)
-                    .flatMap(Template::clusterId)
+                    .flatMap(KafkaContainerSpec::clusterId)
                     .map(Observed::present)
                     .orElseGet(() -> Observed.unavailable(
                             new Gap(subject, Gap.Kind.UNSUPPORTED, "no running pod has it in its spec")));
@@ -351,14 +351,14 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     @Override
     public void start(Fence fence, int nodeId) {
         withNodeSet(nodeId, "start", set -> {
-            sets.own(set, nodeId, fence);
-            Template wanted = sets.template(set, nodeId);
+            sets.recordOwner(set, nodeId, fence);
+            KafkaContainerSpec wanted = sets.template(set, nodeId);
             // Kubernetes creates the pod by itself. Delete one that is not running only if it has crashed, or if its
             // image or variables differ from the template's.
             Optional<KafkaPod> stuck = pod(set, nodeId)
                     .filter(pod -> !pod.isRunning())
                     .filter(pod -> pod.hasCrashed()
-                            || pod.template().filter(wanted::isLike).isEmpty());
+                            || pod.template().filter(wanted::hasSameImageAndVariables).isEmpty());
             // With its own grace period: the kubelet may have restarted the container since it was read.
             stuck.ifPresent(pod -> deletePod(set, nodeId, pod.uid(), pod.grace()));
             Duration atMost = stuck.map(KafkaPod::grace).orElse(Duration.ZERO).plus(settings.startTimeout);

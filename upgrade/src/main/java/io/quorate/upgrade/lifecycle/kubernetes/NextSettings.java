@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * replaces both an earlier value and an earlier mark. Secrets are never read.
  */
 final class NextSettings {
-    private final Template template;
+    private final KafkaContainerSpec template;
     private final Set<String> keys;
     private final NextStart.Builder start;
 
@@ -35,7 +35,7 @@ final class NextSettings {
     private final Function<String, Optional<Map<String, String>>> configMaps;
 
     NextSettings(
-            Template template,
+            KafkaContainerSpec template,
             Set<String> keys,
             NextStart.Builder start,
             Function<String, Optional<Map<String, String>>> configMaps) {
@@ -45,7 +45,7 @@ final class NextSettings {
         this.configMaps = configMaps;
     }
 
-    void read(String pod, Optional<Template> running) {
+    void addToNextStart(String pod, Optional<KafkaContainerSpec> running) {
         List<String> arguments = template.command().serverArguments();
         if (!arguments.isEmpty()) {
             applyPropertiesFile(withPodName(arguments.get(0), pod));
@@ -57,13 +57,13 @@ final class NextSettings {
         }
     }
 
-    private void applyImageScript(Optional<Template> running) {
+    private void applyImageScript(Optional<KafkaContainerSpec> running) {
         KafkaImage image = new KafkaImage(template.image());
         image.defaults().forEach(this::set);
         running.filter(any -> !image.isVendorsBuild())
                 .ifPresent(pod -> markUnreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
-        if (template.mountOf(Template.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
-            applyPropertiesFile(Template.MOUNTED_FILE);
+        if (template.mountOf(KafkaContainerSpec.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
+            applyPropertiesFile(KafkaContainerSpec.MOUNTED_FILE);
         } else if (image.isApache()
                 && template.variableSources().isEmpty()
                 && template.lastVariable("KAFKA_PROCESS_ROLES").isEmpty()) {
@@ -71,7 +71,7 @@ final class NextSettings {
         }
         template.variableSources().forEach(this::applyEnvFrom);
         keys.forEach(
-                key -> template.lastVariable(Template.variable(key)).ifPresent(variable -> applyVariable(key, variable)));
+                key -> template.lastVariable(KafkaContainerSpec.variableName(key)).ifPresent(variable -> applyVariable(key, variable)));
         if (!image.isKnown()) {
             // An unknown image may have defaults and ignore variables. So only a variable that differs from the running
             // pod's stays readable: such an edit is judged as if it had been requested.
@@ -96,7 +96,7 @@ final class NextSettings {
                         () -> markUnreadable(
                                 name -> name.startsWith(prefix), "envFrom names a Secret or an unreadable ConfigMap"));
         keys.forEach(key ->
-                Optional.ofNullable(values.get(Template.variable(key))).ifPresent(value -> setIfLiteral(key, value)));
+                Optional.ofNullable(values.get(KafkaContainerSpec.variableName(key))).ifPresent(value -> setIfLiteral(key, value)));
     }
 
     private void applyVariable(String key, EnvVar variable) {
@@ -114,7 +114,7 @@ final class NextSettings {
     private void applyPropertiesFile(String path) {
         try {
             template.mountOf(path)
-                    .flatMap(mount -> mountedFileText(mount, Template.pathInVolume(mount, path)))
+                    .flatMap(mount -> mountedFileText(mount, KafkaContainerSpec.pathInVolume(mount, path)))
                     .map(DataFile::parse)
                     .ifPresentOrElse(
                             file -> file.forEach(this::set),
@@ -182,7 +182,7 @@ final class NextSettings {
     private void markUnreadable(Predicate<String> variable, String reason) {
         start.unreadable(
                 keys.stream()
-                        .filter(key -> variable.test(Template.variable(key)))
+                        .filter(key -> variable.test(KafkaContainerSpec.variableName(key)))
                         .collect(Collectors.toSet()),
                 reason);
     }

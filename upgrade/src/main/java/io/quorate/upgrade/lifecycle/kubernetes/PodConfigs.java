@@ -43,22 +43,22 @@ final class PodConfigs {
     }
 
     /** The settings of a node that has a file of its own, as in rendered manifests. */
-    Optional<Map<String, String>> read(NodeSet set, int nodeId) {
+    Optional<Map<String, String>> readOwnFile(NodeSet set, int nodeId) {
         return configMap(set, nodeId).map(found -> DataFile.parse(text(found, set, nodeId)));
     }
 
     /** What the next pod would start with. Without a present pod, the storage is that of a pod from the template. */
     NextStart nextStart(NodeSet set, int nodeId, Set<String> keys, Optional<KafkaPod> running) {
-        Optional<Template> present = running.flatMap(KafkaPod::template);
-        Template template = sets.nextPod(set, nodeId, running);
+        Optional<KafkaContainerSpec> present = running.flatMap(KafkaPod::template);
+        KafkaContainerSpec template = sets.nextPod(set, nodeId, running);
         String pod = set.pod(nodeId);
         NextStart.Builder start = NextStart.builder();
         sets.release(set, template.image()).ifPresent(start::release);
         Map<String, Optional<Map<String, String>>> read = new HashMap<>();
         new NextSettings(template, keys, start, name -> read.computeIfAbsent(name, any -> readableData(set, name)))
-                .read(pod, present);
+                .addToNextStart(pod, present);
         PodStorage next = new PodStorage(template, pod, sets.claimTemplates(set, nodeId));
-        present.map(now -> new PodStorage(now, pod, List.of())).orElse(next).compareWith(next, start);
+        present.map(now -> new PodStorage(now, pod, List.of())).orElse(next).addPersistenceOfDirectories(next, start);
         return start.build();
     }
 
@@ -76,10 +76,10 @@ final class PodConfigs {
 
     /** Those of the keys whose text, in the template or in the node's file, refers to a config provider. */
     Map<String, String> references(NodeSet set, int nodeId, Set<String> keys) {
-        Template template = sets.template(set, nodeId);
-        Map<String, String> texts = new TreeMap<>(read(set, nodeId).orElse(Map.of()));
+        KafkaContainerSpec template = sets.template(set, nodeId);
+        Map<String, String> texts = new TreeMap<>(readOwnFile(set, nodeId).orElse(Map.of()));
         if (isShared(set, nodeId)) {
-            keys.forEach(key -> template.lastVariable(Template.variable(key))
+            keys.forEach(key -> template.lastVariable(KafkaContainerSpec.variableName(key))
                     .map(EnvVar::getValue)
                     .ifPresent(value -> texts.put(key, value)));
         }
@@ -92,7 +92,7 @@ final class PodConfigs {
     /** Refuses to act on a pod whose file says that it is another node. */
     void requireNode(NodeSet set, int nodeId) {
         String expected = String.valueOf(nodeId);
-        String actual = read(set, nodeId)
+        String actual = readOwnFile(set, nodeId)
                 .orElse(Map.of())
                 .getOrDefault("node.id", expected)
                 .strip();
@@ -105,11 +105,11 @@ final class PodConfigs {
     }
 
     void apply(NodeSet set, int nodeId, Fence fence, ConfigChange change) {
-        sets.own(set, nodeId, fence);
+        sets.recordOwner(set, nodeId, fence);
         if (change.isEmpty()) {
             return;
         }
-        require(set, nodeId, change);
+        requireApplicable(set, nodeId, change);
         if (isShared(set, nodeId)) {
             sets.edit(set, nodeId, fence, (edited, annotations) -> edited.apply(change));
             return;
@@ -130,8 +130,8 @@ final class PodConfigs {
     }
 
     /** Refuses a change that would have no effect, or would disclose a secret. Writes nothing. */
-    void require(NodeSet set, int nodeId, ConfigChange change) {
-        Template template = sets.template(set, nodeId);
+    void requireApplicable(NodeSet set, int nodeId, ConfigChange change) {
+        KafkaContainerSpec template = sets.template(set, nodeId);
         if (template.isBitnami()) {
             throw noEffect(
                     nodeId,
@@ -141,11 +141,11 @@ final class PodConfigs {
         Set<String> keys = Changes.keys(change);
         if (isShared(set, nodeId)) {
             for (String key : keys) {
-                if (template.command().maySet(Template.variable(key))
+                if (template.command().maySet(KafkaContainerSpec.variableName(key))
                         || template.command().text().contains(key + "=")) {
                     throw noEffect(nodeId, "the command of its container may override " + key);
                 }
-                Optional<EnvVar> now = template.lastVariable(Template.variable(key));
+                Optional<EnvVar> now = template.lastVariable(KafkaContainerSpec.variableName(key));
                 now.filter(KeptSecrets::isFromSecret)
                         .filter(variable -> change.set().containsKey(key))
                         .map(variable -> variable.getValueFrom().getSecretKeyRef())
@@ -168,14 +168,14 @@ final class PodConfigs {
             throw noEffect(nodeId, "the command of its container overrides the setting");
         }
         requireNode(set, nodeId);
-        Map<String, String> file = read(set, nodeId).orElseThrow(() -> noFile(set, nodeId));
+        Map<String, String> file = readOwnFile(set, nodeId).orElseThrow(() -> noFile(set, nodeId));
         keys.forEach(key -> requireNoSecret(nodeId, change, key, Optional.ofNullable(file.get(key))));
     }
 
     /** Refuses a key whose new or present value is a secret. The present value counts because it would have to be copied for a revert. */
     private static void requireNoSecret(int nodeId, ConfigChange change, String key, Optional<String> present) {
         if (Stream.concat(Stream.ofNullable(change.set().get(key)), present.stream())
-                .anyMatch(value -> SecretKeys.isSecret(key, value))) {
+                .anyMatch(value -> SecretKeys.isKnownSecret(key, value))) {
             throw StatefulSets.refusal(
                     nodeId,
                     "the new or the present value of " + key + " is a secret, which Quorate does not write into a"
@@ -185,7 +185,7 @@ final class PodConfigs {
     }
 
     /** Saves a named copy of the settings. The copy stays in the object that holds the original, so no other account can read it. */
-    void keep(NodeSet set, int nodeId, Fence fence, String name) {
+    void saveSettings(NodeSet set, int nodeId, Fence fence, String name) {
         KubernetesSerialization json = client.getKubernetesSerialization();
         if (isShared(set, nodeId)) {
             sets.edit(
@@ -214,7 +214,7 @@ final class PodConfigs {
         if (isShared(set, nodeId)) {
             sets.edit(set, nodeId, fence, (template, annotations) -> {
                 Optional<String> kept = new KeptSettings(json, annotations.get(KEPT)).get(name);
-                kept.ifPresent(text -> template.environment(
+                kept.ifPresent(text -> template.setEnvironment(
                         KeptSecrets.restore(List.of(json.unmarshal(text, EnvVar[].class)), template.environment())));
                 found.set(kept.isPresent());
             });
@@ -230,7 +230,7 @@ final class PodConfigs {
     }
 
     private void editFiles(NodeSet set, int nodeId, Fence fence, Consumer<Map<String, String>> edit) {
-        sets.own(set, nodeId, fence);
+        sets.recordOwner(set, nodeId, fence);
         requireNode(set, nodeId);
         StatefulSets.retryingConflicts(() -> {
             ConfigMap found = configMap(set, nodeId).orElseThrow(() -> noFile(set, nodeId));
@@ -250,7 +250,7 @@ final class PodConfigs {
      * Refuses to remove a key that another source may also set. A variable of the container wins over those sources, so removing it would
      * only uncover their value.
      */
-    private void requireRemovable(NodeSet set, int nodeId, Template template, String key) {
+    private void requireRemovable(NodeSet set, int nodeId, KafkaContainerSpec template, String key) {
         if (template.mountsSettingsForItsImage()) {
             throw noEffect(nodeId, key + " may also be set in the server.properties that it mounts");
         }
@@ -260,7 +260,7 @@ final class PodConfigs {
         for (EnvFromSource source : template.variableSources()) {
             String prefix = Objects.requireNonNullElse(source.getPrefix(), "");
             if (variableNames(set, source).stream()
-                    .anyMatch(name -> Template.variable(key).equals(prefix + name))) {
+                    .anyMatch(name -> KafkaContainerSpec.variableName(key).equals(prefix + name))) {
                 throw noEffect(nodeId, key + " is set through envFrom");
             }
         }
@@ -278,7 +278,7 @@ final class PodConfigs {
     }
 
     private Optional<ConfigMap> configMap(NodeSet set, int nodeId) {
-        Template template = sets.template(set, nodeId);
+        KafkaContainerSpec template = sets.template(set, nodeId);
         return template.command().isDefault() || !template.mountsConfigMap(set.name())
                 ? Optional.empty()
                 : configMap(set, set.name()).filter(found -> found.getData().containsKey(fileName(set, nodeId)));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param claims the names of the volume claim templates, which replace volumes of the same name
  */
-record PodStorage(Template template, String pod, List<String> claims) {
+record PodStorage(KafkaContainerSpec template, String pod, List<String> claims) {
     /** Most known images declare a volume here. With containerd, it hides one that is mounted above it. */
     private static final String VOLUME_OF_IMAGE = "/var/lib/kafka/data";
 
@@ -23,7 +23,7 @@ record PodStorage(Template template, String pod, List<String> claims) {
      * Declares each mounted directory as persistent or ephemeral in {@code start}. A directory is persistent if the next pod has it at the
      * same place of the same volume.
      */
-    void compareWith(PodStorage next, NextStart.Builder start) {
+    void addPersistenceOfDirectories(PodStorage next, NextStart.Builder start) {
         List<String> directories = new ArrayList<>(List.of("/", VOLUME_OF_IMAGE));
         Stream.of(this, next)
                 .flatMap(one -> one.template.mounts().stream())
@@ -43,11 +43,11 @@ record PodStorage(Template template, String pod, List<String> claims) {
 
     private Optional<Place> place(String directory) {
         boolean mayBeHidden =
-                new KafkaImage(template.image()).declaresDataVolume() && Template.contains(VOLUME_OF_IMAGE, directory);
+                new KafkaImage(template.image()).declaresDataVolume() && KafkaContainerSpec.contains(VOLUME_OF_IMAGE, directory);
         return template.mountOf(directory)
-                .filter(mount -> !mayBeHidden || Template.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
+                .filter(mount -> !mayBeHidden || KafkaContainerSpec.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
                 .flatMap(mount ->
-                        volumeIdentity(mount).map(volume -> new Place(volume, Template.pathInVolume(mount, directory))));
+                        volumeIdentity(mount).map(volume -> new Place(volume, KafkaContainerSpec.pathInVolume(mount, directory))));
     }
 
     /** Empty for a volume that is deleted with its pod. */

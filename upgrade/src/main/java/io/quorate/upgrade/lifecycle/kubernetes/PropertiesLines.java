@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle.kubernetes;
 
-import io.quorate.internal.PropertiesText;
+import io.quorate.internal.PropertiesEntryFormat;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +19,12 @@ final class PropertiesLines {
             String key = key(line);
             if (change.set().containsKey(key)) {
                 missing.remove(key);
-                lines.add(PropertiesText.entry(key, change.set().getOrDefault(key, "")));
+                lines.add(PropertiesEntryFormat.entry(key, change.set().getOrDefault(key, "")));
             } else if (!change.unset().contains(key)) {
                 lines.add(line);
             }
         }
-        missing.forEach((key, value) -> lines.add(PropertiesText.entry(key, value)));
+        missing.forEach((key, value) -> lines.add(PropertiesEntryFormat.entry(key, value)));
         return String.join("\n", lines) + "\n";
     }
 

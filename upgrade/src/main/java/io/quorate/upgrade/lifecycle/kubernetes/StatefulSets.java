@@ -46,14 +46,14 @@ final class StatefulSets {
                 .get();
     }
 
-    Template template(NodeSet set, int nodeId) {
+    KafkaContainerSpec template(NodeSet set, int nodeId) {
         return template(get(set, nodeId), set, nodeId);
     }
 
     /** The container of the pod that would replace the present one. */
-    Template nextPod(NodeSet set, int nodeId, Optional<KafkaPod> present) {
+    KafkaContainerSpec nextPod(NodeSet set, int nodeId, Optional<KafkaPod> present) {
         StatefulSet found = get(set, nodeId);
-        Template next = template(found, set, nodeId);
+        KafkaContainerSpec next = template(found, set, nodeId);
         Optional<String> revision = Optional.ofNullable(found.getStatus())
                 .filter(status -> Objects.equals(
                         status.getObservedGeneration(), found.getMetadata().getGeneration()))
@@ -94,7 +94,7 @@ final class StatefulSets {
     }
 
     /** Until the StatefulSet controller has seen the latest template, it would recreate a pod from an older one. */
-    boolean isObserved(NodeSet set, int nodeId) {
+    boolean hasObservedLatestGeneration(NodeSet set, int nodeId) {
         StatefulSet found = get(set, nodeId);
         return Optional.ofNullable(found.getStatus())
                 .map(status -> status.getObservedGeneration())
@@ -102,8 +102,8 @@ final class StatefulSets {
                 .orElse(true);
     }
 
-    private Template template(StatefulSet found, NodeSet set, int nodeId) {
-        return Template.of(found.getSpec().getTemplate().getSpec(), container)
+    private KafkaContainerSpec template(StatefulSet found, NodeSet set, int nodeId) {
+        return KafkaContainerSpec.of(found.getSpec().getTemplate().getSpec(), container)
                 .orElseThrow(() -> new LifecycleException(
                         nodeId,
                         set.describe() + " has no container " + container
@@ -111,13 +111,13 @@ final class StatefulSets {
                         null));
     }
 
-    void own(NodeSet set, int nodeId, Fence fence) {
+    void recordOwner(NodeSet set, int nodeId, Fence fence) {
         edit(set, nodeId, fence, (template, annotations) -> {});
     }
 
     /** Changes the template and the annotations. */
     interface Edit {
-        void apply(Template template, Map<String, String> annotations);
+        void apply(KafkaContainerSpec template, Map<String, String> annotations);
     }
 
     void edit(NodeSet set, int nodeId, Fence fence, Edit change) {

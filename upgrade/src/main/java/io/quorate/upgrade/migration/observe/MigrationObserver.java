@@ -101,7 +101,7 @@ public final class MigrationObserver {
                 .orElse(Map.of())
                 .forEach((node, config) -> {
                     files.put(node, SettingsReader.settings(config));
-                    bySource.put(node, ConfigCalls.bySource(config));
+                    bySource.put(node, ConfigCalls.valuesByPrecedence(config));
                 });
         UpgradeSurvey cluster = observed.toBuilder().brokerSettings(bySource).build();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
@@ -132,7 +132,7 @@ public final class MigrationObserver {
     private Optional<Set<Integer>> reportedController() {
         return new AdminCalls(settings.admin, settings.callTimeout)
                 .cluster()
-                .controller()
+                .readControllerId()
                 .observed("the controller")
                 .orElse(Optional.empty())
                 .map(Set::of);
@@ -247,7 +247,7 @@ public final class MigrationObserver {
          * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder callTimeout(Duration value) {
-            this.callTimeout = Durations.positive("callTimeout", value);
+            this.callTimeout = Durations.requirePositive("callTimeout", value);
             return this;
         }
 

@@ -128,7 +128,7 @@ final class SignReader {
         try {
             Set<String> topics = new AdminCalls(settings.admin, settings.callTimeout)
                     .topics()
-                    .names()
+                    .listNames()
                     .get();
             Optional<String> any = topics.stream().sorted().findFirst();
             return Observed.present(any.map(this::controllersKnowTopic));
@@ -142,7 +142,7 @@ final class SignReader {
         try {
             quorum.call(admin -> new AdminCalls(admin, settings.callTimeout)
                     .configs()
-                    .describe(ConfigCalls.topic(topic))
+                    .describe(ConfigCalls.topicResource(topic))
                     .get());
             return true;
         } catch (KafkaException e) {

@@ -92,7 +92,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     @Override
     public String toJson() {
         return SafetyFacts.approval(preflight)
-                .write(PlanFacts.json(isExecutable(), facts())
+                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId())
                         .put("nodes", new TreeSet<>(brokerIds()))
                         .put("preflight", JsonWriter.embedded(preflight().toJson()))
@@ -115,7 +115,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     @Override
     public void requireSameAs(String approvedJson) {
         PlanChangedException.throwIfAny(SafetyFacts.approval(preflight)
-                .toleratingEarlier(facts(Secrets::hideSecretsAndPluginValues))
+                .toleratingEarlierWording(facts(Secrets::hideSecretsAndPluginValues))
                 .differences(facts(), facts(settings -> settings), approvedJson));
     }
 

@@ -38,7 +38,7 @@ import java.util.TreeSet;
  */
 final class MigrationPreflight {
     static final ReleaseLine BRIDGE = new ReleaseLine(3, 9);
-    static final KafkaVersion BEST = new KafkaVersion(3, 9, 2);
+    static final KafkaVersion RECOMMENDED_RELEASE = new KafkaVersion(3, 9, 2);
 
     /**
      * The checks of a plain restart whose findings are dropped, because a restart has no target release, and with ZooKeeper no quorum to
@@ -121,7 +121,7 @@ final class MigrationPreflight {
                 .forEach((node, values) -> brokers.put(
                         node,
                         new BrokerSettings(values)
-                                .with(Source.STATIC_BROKER, entering.contains(node) ? edits : Map.of())));
+                                .withEdits(Source.STATIC_BROKER, entering.contains(node) ? edits : Map.of())));
         findings.addAll(new KraftStart(brokers, request.overrides()).findings(survey::cluster));
     }
 
@@ -131,7 +131,7 @@ final class MigrationPreflight {
         new TreeMap<>(survey.cluster().versions()).forEach((node, version) -> {
             if (!version.line().equals(Optional.of(BRIDGE))) {
                 other.add("node " + node + " runs " + version.describe());
-            } else if (version.exact().filter(exact -> !exact.equals(BEST)).isPresent()) {
+            } else if (version.exact().filter(exact -> !exact.equals(RECOMMENDED_RELEASE)).isPresent()) {
                 older.add("node " + node + " runs " + version.describe());
             }
         });
@@ -140,14 +140,14 @@ final class MigrationPreflight {
                     PreflightCheck.VERSIONS,
                     Severity.IMPOSSIBLE,
                     other,
-                    "Upgrade every node to " + BEST + " first: 3.9 is the last release that supports both ZooKeeper and"
+                    "Upgrade every node to " + RECOMMENDED_RELEASE + " first: 3.9 is the last release that supports both ZooKeeper and"
                             + " KRaft, and this patch has the fewest known migration bugs.");
         } else if (!older.isEmpty()) {
             add(
                     PreflightCheck.VERSIONS,
                     Severity.WARNING,
                     older,
-                    BEST + " is recommended: it copies the metadata even if /migration is empty.");
+                    RECOMMENDED_RELEASE + " is recommended: it copies the metadata even if /migration is empty.");
         } else {
             add(PreflightCheck.VERSIONS, Severity.PASSED, List.of("every node runs " + BRIDGE), "");
         }

@@ -73,10 +73,10 @@ final class SecurityChecks {
                 brokers,
                 new MigrationSettings(request, brokers).controller(first).set());
         List<String> all = new ArrayList<>();
-        access.certain()
+        access.certainlyMissing()
                 .forEach(text ->
                         all.add(text + ". Unless their files have it, the run stops before it restarts a broker"));
-        all.addAll(access.likely());
+        all.addAll(access.likelyMissing());
         String protocol = request.protocol().toUpperCase(Locale.ROOT);
         String mechanism = request.controllerSettings().getOrDefault("sasl.mechanism.controller.protocol", "GSSAPI");
         if (protocol.equals("SSL")) {

@@ -80,7 +80,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
 
     private static Optional<KafkaVersion> next(Part part, KafkaVersion target) {
         return switch (part) {
-            case BRIDGE -> Optional.of(MigrationPreflight.BEST);
+            case BRIDGE -> Optional.of(MigrationPreflight.RECOMMENDED_RELEASE);
             case MIGRATION -> Optional.empty();
             case UPGRADE -> Optional.of(target);
         };
@@ -100,7 +100,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("From ZooKeeper to " + target + ", in three parts; you can stop after each:");
-        lines.add(line(Part.BRIDGE, "1. upgrade to " + MigrationPreflight.BEST + " and finalize"));
+        lines.add(line(Part.BRIDGE, "1. upgrade to " + MigrationPreflight.RECOMMENDED_RELEASE + " and finalize"));
         lines.add(line(Part.MIGRATION, "2. migrate from ZooKeeper to KRaft and finalize, which 4.x requires"));
         lines.add(line(Part.UPGRADE, "3. upgrade to " + target));
         switch (part) {

@@ -52,12 +52,12 @@ public record BrokerListeners(BrokerSettings broker) {
 
     /** Returns the broker's value of this key as {@link #parse} splits it; empty if it has none. */
     public Map<String, String> entries(String key) {
-        return parse(broker.strongest(key).map(ConfigValue::value).orElse(""));
+        return parse(broker.strongestValue(key).map(ConfigValue::value).orElse(""));
     }
 
     /** Returns the advertised listeners, which default to {@code listeners}. */
     Map<String, String> advertised() {
-        return entries(broker.strongest(ADVERTISED).isPresent() ? ADVERTISED : LISTENERS);
+        return entries(broker.strongestValue(ADVERTISED).isPresent() ? ADVERTISED : LISTENERS);
     }
 
     /** Whether the listener uses SSL or SASL_SSL. If the protocol map lacks it, its name is taken as its protocol. */

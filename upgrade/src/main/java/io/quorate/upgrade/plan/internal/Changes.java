@@ -51,7 +51,7 @@ public final class Changes {
                 .forEach((key, value) ->
                         edits.put(key, Optional.of(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER))));
         change.unset().forEach(key -> edits.put(key, Optional.empty()));
-        return broker.with(ConfigValue.Source.STATIC_BROKER, edits);
+        return broker.withEdits(ConfigValue.Source.STATIC_BROKER, edits);
     }
 
     /** Returns the keys that a change sets or removes, in a new set that the caller may modify. */

@@ -48,7 +48,7 @@ record DynamicListeners(BrokerSettings broker) {
                 : Stream.of(LISTENERS, ADVERTISED, PROTOCOLS)
                         .flatMap(
                                 key -> broker
-                                        .at(Source.DYNAMIC_BROKER, key)
+                                        .valueFrom(Source.DYNAMIC_BROKER, key)
                                         .map(dynamicValue -> key + "=" + dynamicValue.value())
                                         .stream())
                         .toList();
@@ -62,15 +62,15 @@ record DynamicListeners(BrokerSettings broker) {
         BrokerSettings file = settingsInFile();
         return broker.values().keySet().stream()
                 .filter(SECURITY_KEYS.asMatchPredicate())
-                .filter(key -> broker.at(Source.DYNAMIC_BROKER, key)
-                        .filter(dynamicValue -> !matches(dynamicValue, file.effective(key)))
+                .filter(key -> broker.valueFrom(Source.DYNAMIC_BROKER, key)
+                        .filter(dynamicValue -> !matches(dynamicValue, file.effectiveValue(key)))
                         .isPresent())
                 .sorted()
                 .toList();
     }
 
     private static boolean matches(ConfigValue dynamic, Optional<ConfigValue> inFile) {
-        return inFile.filter(value -> dynamic.isHidden() || BrokerSettings.same(dynamic.value(), value.value()))
+        return inFile.filter(value -> dynamic.isHidden() || BrokerSettings.isSameValue(dynamic.value(), value.value()))
                 .isPresent();
     }
 

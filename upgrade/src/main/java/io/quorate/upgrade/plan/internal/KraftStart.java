@@ -47,7 +47,7 @@ public final class KraftStart {
      */
     public KraftStart(Map<Integer, BrokerSettings> brokers, Map<PreflightCheck, String> overrides) {
         this.brokers = new TreeMap<>(brokers);
-        this.brokers.values().removeIf(broker -> broker.strongest("process.roles")
+        this.brokers.values().removeIf(broker -> broker.strongestValue("process.roles")
                 .filter(roles -> !roles.value().isBlank())
                 .isPresent());
         this.overrides = overrides;
@@ -71,7 +71,7 @@ public final class KraftStart {
             if (!keys.isEmpty()) {
                 securityProblems.add("the file of broker " + node + " lacks the dynamic " + Text.and(keys));
             }
-            ThreadCounts.rejected(broker).stream()
+            ThreadCounts.rejectedAtStart(broker).stream()
                     .filter(jump -> jump.isCheckedBy(MIGRATION_RELEASE.major(), MIGRATION_RELEASE.minor()))
                     .forEach(jump -> threadCountProblems.add(
                             (jump.perBroker() ? "on broker " + node + ", " : "") + jump.describe()));

@@ -50,7 +50,7 @@ public final class PendingEdits {
                             "log.dirs",
                             "log.dir",
                             METADATA_DIR,
-                            Tiering.BROKER_KEY,
+                            Tiering.BROKER_ENABLE_KEY,
                             "authorizer.class.name",
                             "offsets.retention.minutes",
                             "socket.request.max.bytes",
@@ -71,7 +71,7 @@ public final class PendingEdits {
     public static Map<String, Optional<String>> loadedValues(BrokerSettings broker, Set<String> keys) {
         Map<String, Optional<String>> values = new TreeMap<>();
         for (String key : keys) {
-            Optional<ConfigValue> inFile = broker.at(ConfigValue.Source.STATIC_BROKER, key);
+            Optional<ConfigValue> inFile = broker.valueFrom(ConfigValue.Source.STATIC_BROKER, key);
             if (inFile.filter(ConfigValue::isHidden).isEmpty()) {
                 values.put(key, inFile.map(ConfigValue::value));
             }
@@ -92,7 +92,7 @@ public final class PendingEdits {
             String after = next.settings().get(key);
             if (after == null) {
                 before.ifPresent(any -> unset.add(key));
-            } else if (before.filter(value -> BrokerSettings.same(value, after)).isEmpty()) {
+            } else if (before.filter(value -> BrokerSettings.isSameValue(value, after)).isEmpty()) {
                 set.put(key, after);
             }
         });
@@ -107,7 +107,7 @@ public final class PendingEdits {
         for (String key : COMPARED_KEYS) {
             Optional<String> value = Optional.ofNullable(start.settings().get(key));
             if (!start.unreadable().containsKey(key)
-                    && value.flatMap(text -> BrokerKeys.complaint(key, text)).isEmpty()) {
+                    && value.flatMap(text -> BrokerKeys.expectedIfInvalid(key, text)).isEmpty()) {
                 values.put(key, value);
             }
         }
@@ -130,7 +130,7 @@ public final class PendingEdits {
             if (isKnownToRelease
                     && !Changes.keys(runChange).contains(key)
                     && !PLACEHOLDER.matcher(value).matches()) {
-                BrokerKeys.complaint(key, value)
+                BrokerKeys.expectedIfInvalid(key, value)
                         .ifPresent(expected -> problems.add(
                                 "cannot start with " + key + "=" + value + ", because Kafka expects " + expected));
             }

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  */
 public record PinChange(String scope, String key, long from, long to) {
     public static final String CLUSTER = "cluster";
-    public static final List<String> KEYS = List.of(RetentionReset.RETENTION, "log.roll.ms");
+    public static final List<String> KEYS = List.of(RetentionReset.RETENTION_KEY, "log.roll.ms");
 
     private static final Pattern STORED_FORMAT =
             Pattern.compile("(cluster|\\d{1,10})/(log\\.(?:retention|roll)\\.ms)=(-?\\d+) -> (-?\\d+)");
@@ -57,7 +57,7 @@ public record PinChange(String scope, String key, long from, long to) {
 
     /** Returns the scope from which a broker takes a dynamic value: its id if it has a value of its own, and otherwise the cluster. */
     public static String scopeOf(int nodeId, BrokerSettings broker, String key) {
-        return broker.at(Source.DYNAMIC_BROKER, key).isPresent() ? String.valueOf(nodeId) : CLUSTER;
+        return broker.valueFrom(Source.DYNAMIC_BROKER, key).isPresent() ? String.valueOf(nodeId) : CLUSTER;
     }
 
     /** Returns the broker's dynamic time, its own or the cluster's; empty if it has none, or if that is not a number. */
@@ -72,12 +72,12 @@ public record PinChange(String scope, String key, long from, long to) {
 
     static BrokerSettings withoutDynamic(BrokerSettings broker, String key) {
         Map<String, Optional<ConfigValue>> removal = Map.of(key, Optional.empty());
-        return broker.with(Source.DYNAMIC_BROKER, removal).with(Source.DYNAMIC_CLUSTER_DEFAULT, removal);
+        return broker.withEdits(Source.DYNAMIC_BROKER, removal).withEdits(Source.DYNAMIC_CLUSTER_DEFAULT, removal);
     }
 
     private static Optional<Long> effectiveMillis(BrokerSettings broker, String key) {
         try {
-            return broker.effective(key)
+            return broker.effectiveValue(key)
                     .map(value -> Math.max(-1, Long.parseLong(value.value().strip())));
         } catch (NumberFormatException e) {
             return Optional.empty();
@@ -105,7 +105,7 @@ public record PinChange(String scope, String key, long from, long to) {
     public BrokerSettings settingsAfter(int nodeId, BrokerSettings broker) {
         Source level = scope.equals(CLUSTER) ? Source.DYNAMIC_CLUSTER_DEFAULT : Source.DYNAMIC_BROKER;
         return appliesTo(nodeId, broker)
-                ? broker.with(level, Map.of(key, Optional.of(new ConfigValue(String.valueOf(to), level))))
+                ? broker.withEdits(level, Map.of(key, Optional.of(new ConfigValue(String.valueOf(to), level))))
                 : broker;
     }
 
@@ -119,9 +119,9 @@ public record PinChange(String scope, String key, long from, long to) {
      * {@code quorate.configs()} may have to replace a removal with a pin.
      */
     public String remedy() {
-        return (isRaise() ? "To raise it to " : "To shorten it to ") + RetentionReset.describe(to)
+        return (isRaise() ? "To raise it to " : "To shorten it to ") + RetentionReset.describeRetention(to)
                 + (scope.equals(CLUSTER) ? " for the whole cluster" : "")
-                + (!isRaise() && key.equals(RetentionReset.RETENTION)
+                + (!isRaise() && key.equals(RetentionReset.RETENTION_KEY)
                         ? ", which deletes older records and may need Risk.DATA_LOSS"
                         : "")
                 + ", call " + describeCall();

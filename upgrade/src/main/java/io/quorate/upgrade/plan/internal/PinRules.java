@@ -119,7 +119,7 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
         // The file has a stronger synonym, such as log.retention.ms beside a changed log.retention.hours.
         for (String name : changedSynonyms) {
             PinChange.withoutDynamic(broker, key)
-                    .overriding(name)
+                    .overrideOfFileValue(name)
                     .ifPresent(other -> remarks.add(name + " has no effect, because the file also has "
                             + other.getKey() + "=" + other.getValue().value() + ", which overrides the " + name
                             + ". Set or remove " + other.getKey() + " in the request"));

@@ -34,15 +34,15 @@ public final class SafetyFacts {
         Approval approval = new Approval();
         for (PreflightFinding finding : preflight.findings()) {
             if (finding.severity() == PreflightFinding.Severity.FAILED) {
-                approval.onceAllowed(Map.of("check " + finding.check().name(), "overridden"), List.of());
+                approval.addPending(Map.of("check " + finding.check().name(), "overridden"), List.of());
             }
             if (finding.check() == PreflightCheck.UNCLEAN_ELECTION
                     && finding.severity() != PreflightFinding.Severity.PASSED) {
-                approval.terms(List.of("risk UNCLEAN_ELECTION"));
+                approval.addTerms(List.of("risk UNCLEAN_ELECTION"));
             }
         }
         // The facts hold only the request's values. So if the restart changes more than those, the cause of each loss
         // becomes a term too.
-        return PendingEdits.areFoundIn(preflight) ? approval.terms(TopicRiskFindings.lossCauses(preflight)) : approval;
+        return PendingEdits.areFoundIn(preflight) ? approval.addTerms(TopicRiskFindings.lossCauses(preflight)) : approval;
     }
 }

@@ -46,14 +46,14 @@ public final class StartHazards {
      * check that the release has the bug.
      */
     public static Optional<Long> lostRetention(BrokerSettings broker) {
-        Map<String, Long> lost = RetentionReset.lost(broker);
-        return Optional.ofNullable(lost.get(RetentionReset.RETENTION))
-                .filter(time -> !RetentionReset.hasShorterRetention(lost));
+        Map<String, Long> lost = RetentionReset.lostTimes(broker);
+        return Optional.ofNullable(lost.get(RetentionReset.RETENTION_KEY))
+                .filter(time -> !RetentionReset.hasRetentionBelowSevenDays(lost));
     }
 
     public static BrokerSettings withSevenDayRetention(BrokerSettings broker) {
         ConfigValue week = new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), Source.DEFAULT);
-        return broker.with(week.source(), Map.of(RetentionReset.RETENTION, Optional.of(week)));
+        return broker.withEdits(week.source(), Map.of(RetentionReset.RETENTION_KEY, Optional.of(week)));
     }
 
     /**
@@ -62,7 +62,7 @@ public final class StartHazards {
      */
     public static Optional<ThreadCounts.Jump> threadCountAtRiskOnEveryStart(
             BrokerSettings broker, ReleaseLine release) {
-        return ThreadCounts.rejected(broker).stream()
+        return ThreadCounts.rejectedAtStart(broker).stream()
                 .filter(jump -> jump.isCheckedBy(release.major(), release.minor())
                         && ThreadCounts.affectsEveryStart(release.major(), release.minor()))
                 .findFirst();
@@ -79,13 +79,13 @@ public final class StartHazards {
         BrokerSettings withClusterDefaults = withoutValuesAt(broker, Source.DYNAMIC_BROKER, keys);
         BrokerSettings fileOnly = withoutValuesAt(withClusterDefaults, Source.DYNAMIC_CLUSTER_DEFAULT, keys);
         // If the cluster's defaults have a rejected count too, only the file is left.
-        if (!ThreadCounts.rejected(withClusterDefaults).isEmpty()) {
+        if (!ThreadCounts.rejectedAtStart(withClusterDefaults).isEmpty()) {
             return fileOnly;
         }
         // The rejection can cost the broker its pin, and so expose it to the retention reset. That needs three things:
         // the broker has a dynamic log.retention.ms (the pin), its release line may have the bug, and without the
         // broker's own dynamic values the cluster's defaults trigger a reset that cuts the retention to seven days.
-        if (broker.isDynamic(RetentionReset.RETENTION)
+        if (broker.isDynamic(RetentionReset.RETENTION_KEY)
                 && RetentionReset.mayAffect(broker)
                 && lostRetention(withClusterDefaults).isPresent()) {
             withClusterDefaults = withSevenDayRetention(withClusterDefaults);
@@ -93,31 +93,31 @@ public final class StartHazards {
         // Start from the file alone. Take the other outcome's retention time if it is shorter than the file's, and its
         // size limit if it is smaller than the file's.
         Map<String, Optional<ConfigValue>> worseDefaults = new HashMap<>();
-        if (RetentionReset.keepsLess(withClusterDefaults, fileOnly)) {
-            worseDefaults.put(RetentionReset.RETENTION, withClusterDefaults.strongest(RetentionReset.RETENTION));
+        if (RetentionReset.retainsShorterThan(withClusterDefaults, fileOnly)) {
+            worseDefaults.put(RetentionReset.RETENTION_KEY, withClusterDefaults.strongestValue(RetentionReset.RETENTION_KEY));
         }
         if (sizeLimit(withClusterDefaults) < sizeLimit(fileOnly)) {
-            worseDefaults.put(RETENTION_BYTES, withClusterDefaults.strongest(RETENTION_BYTES));
+            worseDefaults.put(RETENTION_BYTES, withClusterDefaults.strongestValue(RETENTION_BYTES));
         }
         // Gaining a cleanup policy ("delete" or "compact") removes records. If the file has one that the broker does
         // not use at present, the file's value stays as the worst case. If the file adds no policy, it is harmless, so
         // take the cluster's default, if there is one, which may add a policy.
         if (cleanupPolicies(broker).containsAll(cleanupPolicies(fileOnly))) {
-            worseDefaults.put(CLEANUP_POLICY, withClusterDefaults.at(Source.DYNAMIC_CLUSTER_DEFAULT, CLEANUP_POLICY));
+            worseDefaults.put(CLEANUP_POLICY, withClusterDefaults.valueFrom(Source.DYNAMIC_CLUSTER_DEFAULT, CLEANUP_POLICY));
         }
-        return fileOnly.with(Source.DYNAMIC_CLUSTER_DEFAULT, worseDefaults);
+        return fileOnly.withEdits(Source.DYNAMIC_CLUSTER_DEFAULT, worseDefaults);
     }
 
     /** Returns the settings without the values that these keys have at one level. */
     public static BrokerSettings withoutValuesAt(BrokerSettings broker, Source level, Collection<String> keys) {
         Map<String, Optional<ConfigValue>> removals = new HashMap<>();
         keys.forEach(key -> removals.put(key, Optional.empty()));
-        return broker.with(level, removals);
+        return broker.withEdits(level, removals);
     }
 
     /** Returns {@code log.retention.bytes}, or {@code Long.MAX_VALUE} if it is unlimited or unknown. */
     private static long sizeLimit(BrokerSettings broker) {
-        return broker.strongest(RETENTION_BYTES)
+        return broker.strongestValue(RETENTION_BYTES)
                 .map(limit -> limit.value().strip())
                 .filter(text -> text.matches("\\d{1,18}"))
                 .map(Long::valueOf)
@@ -125,7 +125,7 @@ public final class StartHazards {
     }
 
     private static List<String> cleanupPolicies(BrokerSettings broker) {
-        return List.of(broker.strongest(CLEANUP_POLICY)
+        return List.of(broker.strongestValue(CLEANUP_POLICY)
                 .map(ConfigValue::value)
                 .orElse("delete")
                 .strip()

@@ -265,7 +265,7 @@ class ImagesAndSettingsIT {
         assertThat(lifecycle.restoreSettings(FENCE, 14, "roll")).isTrue();
         assertThat(file("shop-broker-b-1.properties")).isEqualTo(before);
         assertThat(file("shop-broker-b-0.properties")).contains("num.io.threads=many");
-        assertThat(Template.of(template("shop-broker-b"), "kafka").flatMap(Template::clusterId))
+        assertThat(KafkaContainerSpec.of(template("shop-broker-b"), "kafka").flatMap(KafkaContainerSpec::clusterId))
                 .contains("q1Sh-9_ISia_zwGINzRvyQ");
     }
 

@@ -242,8 +242,8 @@ class KubernetesLifecycleIT {
 
     @Test
     void namesSettingsAsTheImageReadsThem() {
-        assertThat(Template.variable("log.segment.bytes")).isEqualTo("KAFKA_LOG_SEGMENT_BYTES");
-        assertThat(Template.variable("a_b-c.d")).isEqualTo("KAFKA_A__B___C_D");
+        assertThat(KafkaContainerSpec.variableName("log.segment.bytes")).isEqualTo("KAFKA_LOG_SEGMENT_BYTES");
+        assertThat(KafkaContainerSpec.variableName("a_b-c.d")).isEqualTo("KAFKA_A__B___C_D");
     }
 
     @Test

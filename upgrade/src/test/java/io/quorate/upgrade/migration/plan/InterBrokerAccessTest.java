@@ -63,7 +63,7 @@ class InterBrokerAccessTest {
         InterBrokerAccess access = new InterBrokerAccess(
                 brokers,
                 new MigrationSettings(request.build(), brokers).controller(11).set());
-        assertThat(access.certain()).map(text -> text.split(":", 2)[0]).isEqualTo(certain);
-        assertThat(access.likely()).map(text -> text.split(":", 2)[0]).isEqualTo(likely);
+        assertThat(access.certainlyMissing()).map(text -> text.split(":", 2)[0]).isEqualTo(certain);
+        assertThat(access.likelyMissing()).map(text -> text.split(":", 2)[0]).isEqualTo(likely);
     }
 }

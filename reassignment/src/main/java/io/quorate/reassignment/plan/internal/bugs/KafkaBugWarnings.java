@@ -39,11 +39,11 @@ public final class KafkaBugWarnings {
     public static Optional<String> warningForMoves(Stream<PartitionMove> moves, ClusterState state) {
         Set<Integer> receivers = affectedBrokers(
                 state,
-                broker -> broker.strongest("process.roles")
+                broker -> broker.strongestValue("process.roles")
                                 .map(ConfigValue::value)
                                 .orElse("")
                                 .isEmpty()
-                        && BrokerRelease.mayRun(broker, "2.6", "3.4"),
+                        && BrokerRelease.mayRunLineBetween(broker, "2.6", "3.4"),
                 moves.filter(move -> mayHaveRecords(move.partition(), state)).flatMap(move -> move.adding().stream()));
         return receivers.isEmpty()
                 ? Optional.empty()
@@ -60,7 +60,7 @@ public final class KafkaBugWarnings {
                 .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.KAFKA_BUG, text)));
         Set<Integer> mayStopCleaning = affectedBrokers(
                 state,
-                broker -> BrokerRelease.mayRun(broker, "2.1", "3.7"),
+                broker -> BrokerRelease.mayRunLineBetween(broker, "2.1", "3.7"),
                 plan.logDirMoves().stream()
                         .filter(move -> copiesBetweenLogDirs(move, state))
                         .map(LogDirMove::broker));
@@ -75,7 +75,7 @@ public final class KafkaBugWarnings {
         }
         Set<Integer> mayFailOnFlush = affectedBrokers(
                 state,
-                broker -> BrokerRelease.mayRun(broker, "2.1", "3.9") || isKRaftBefore42(state),
+                broker -> BrokerRelease.mayRunLineBetween(broker, "2.1", "3.9") || isKRaftBefore42(state),
                 plan.logDirMoves().stream()
                         .filter(move -> copiesBetweenLogDirs(move, state) && mayHaveRecords(partitionOf(move), state))
                         .map(LogDirMove::broker));

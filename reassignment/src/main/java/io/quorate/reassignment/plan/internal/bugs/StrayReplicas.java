@@ -42,8 +42,8 @@ public final class StrayReplicas {
     }
 
     private static boolean usesZooKeeper(BrokerSettings broker) {
-        return BrokerRelease.mayRun(broker, "2.1", "3.9")
-                && broker.strongest("process.roles")
+        return BrokerRelease.mayRunLineBetween(broker, "2.1", "3.9")
+                && broker.strongestValue("process.roles")
                         .filter(roles -> !roles.value().isEmpty())
                         .isEmpty();
     }

@@ -101,13 +101,13 @@ public final class ReceiverRetention {
     public ReceiverRetention(Map<Integer, BrokerSettings> settingsByNode, Set<Integer> dataLossAllowedOn) {
         this.dataLossAllowedOn = dataLossAllowedOn;
         settingsByNode.forEach((node, settings) -> {
-            BrokerSettings broker = settings.with(ConfigValue.Source.DEFAULT, KAFKA_DEFAULTS);
-            Map<String, ConfigValue> defaults = broker.inherited();
-            Map<String, Long> lostTimes = RetentionReset.lost(broker);
+            BrokerSettings broker = settings.withEdits(ConfigValue.Source.DEFAULT, KAFKA_DEFAULTS);
+            Map<String, ConfigValue> defaults = broker.topicDefaults();
+            Map<String, Long> lostTimes = RetentionReset.lostTimes(broker);
             // The reset would change the retention, the configured one is longer than seven days, and the broker's
             // release may have the bug.
-            if (lostTimes.containsKey(RetentionReset.RETENTION)
-                    && !RetentionReset.hasShorterRetention(lostTimes)
+            if (lostTimes.containsKey(RetentionReset.RETENTION_KEY)
+                    && !RetentionReset.hasRetentionBelowSevenDays(lostTimes)
                     && RetentionReset.mayAffect(broker)) {
                 mayHaveResetRetention.add(node);
             }
@@ -147,7 +147,7 @@ public final class ReceiverRetention {
 
     /** Warns of receivers that do not use the cluster's dynamic defaults. The supplier is called only if there is such a broker. */
     public static List<Difference> findReceiversIgnoringDefaults(ClusterState state, Supplier<Set<Integer>> receivers) {
-        Map<Integer, List<String>> ignoredKeysByNode = IgnoredDefaults.byBroker(state);
+        Map<Integer, List<String>> ignoredKeysByNode = IgnoredDefaults.ignoredKeysByBroker(state);
         if (!ignoredKeysByNode.isEmpty()) {
             ignoredKeysByNode.keySet().retainAll(receivers.get());
         }
@@ -195,7 +195,7 @@ public final class ReceiverRetention {
         // No loss is certain if the topic's configs were not read (isRead), because it may have its own retention.
         // A smaller batch size rejects new records, but deletes none.
         Set<TopicPartition> partitionsAtRisk = suspects.stream()
-                .filter(one -> one.change().isRead() && !one.change().key().equals(BATCH_SIZE_KEY))
+                .filter(one -> one.change().areOverridesKnown() && !one.change().key().equals(BATCH_SIZE_KEY))
                 .map(one -> one.handover().partition())
                 .collect(Collectors.toSet());
         Map<TopicPartition, Instant> oldest =
@@ -209,12 +209,12 @@ public final class ReceiverRetention {
             boolean isReset = change.key().equals(RETENTION_TIME_KEY) && onlyReceiverMayBeReset(handover);
             // Some patch releases of 3.7 and 3.8 have the fix for the reset, so the loss is not certain there.
             boolean mayBeFixed = isReset
-                    && BrokerRelease.mayRun(Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
+                    && BrokerRelease.mayRunLineBetween(Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
             // The lambda compares the partition with retention.bytes. An unknown size is negative, so it never exceeds.
             boolean losesRecords = oldestRecordTime != null
                     && !mayBeFixed
                     && !change.key().equals(BATCH_SIZE_KEY)
-                    && change.isRead()
+                    && change.areOverridesKnown()
                     && change.losesRecords(oldestRecordTime, state.observedAt(), limit -> handover.bytes() > limit);
             Cause cause = new Cause(
                     handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, losesRecords);
@@ -260,7 +260,7 @@ public final class ReceiverRetention {
         var defaults = new InheritedChange.Defaults(
                 Objects.requireNonNull(topicDefaultsByNode.get(handover.leader())), receiverDefaults);
         return COMPARED_KEYS.stream()
-                .flatMap(key -> InheritedChange.of(topic, topicOverrides, defaults, key).stream())
+                .flatMap(key -> InheritedChange.findForKey(topic, topicOverrides, defaults, key).stream())
                 .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() != Risk.SAFE))
                 .map(change -> new Suspect(handover, change));
     }
@@ -268,7 +268,7 @@ public final class ReceiverRetention {
     /** Writes the message for one cause. It compares the receiver with the leader of the first handover. */
     private Difference describe(Cause cause, List<Handover> handovers) {
         int leader = handovers.get(0).leader();
-        String brokerKey = InheritedConfigs.brokerKey(cause.key()).orElseThrow();
+        String brokerKey = InheritedConfigs.strongestBrokerKeyOf(cause.key()).orElseThrow();
         Setting receiverSetting = cause.isReset()
                 ? new Setting(
                         brokerKey,
@@ -312,7 +312,7 @@ public final class ReceiverRetention {
 
     private boolean isSetAt(ConfigValue.Source source, int node, Setting setting) {
         return Objects.requireNonNull(brokers.get(node))
-                .at(source, setting.key())
+                .valueFrom(source, setting.key())
                 .isPresent();
     }
 
@@ -320,7 +320,7 @@ public final class ReceiverRetention {
     private Setting effectiveSetting(int node, String brokerKey) {
         BrokerSettings broker = Objects.requireNonNull(brokers.get(node));
         return InheritedConfigs.synonyms(brokerKey).stream()
-                .flatMap(key -> broker.strongest(key).stream()
+                .flatMap(key -> broker.strongestValue(key).stream()
                         .map(value -> new Setting(key, key + "=" + value.value(), broker.isDynamic(key))))
                 .findFirst()
                 .orElseThrow();

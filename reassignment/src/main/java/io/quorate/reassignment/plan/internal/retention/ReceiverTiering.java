@@ -39,7 +39,7 @@ public final class ReceiverTiering {
                 .map(broker -> new ReceiverRetention.Difference(
                         broker.getKey(),
                         "it lacks tiered storage, so a copy of " + Text.named("topic", broker.getValue())
-                                + " stalls if any record is only remote. Set " + Tiering.BROKER_KEY
+                                + " stalls if any record is only remote. Set " + Tiering.BROKER_ENABLE_KEY
                                 + "=true and the settings of the plugins in its file, and restart it.",
                         false))
                 .toList();

@@ -44,12 +44,12 @@ public final class InterBrokerAccess {
     }
 
     /** The missing settings that only a controller's properties can supply. */
-    public List<String> certain() {
+    public List<String> certainlyMissing() {
         return certainlyMissing;
     }
 
     /** The missing settings that the JVM may supply unseen, or that may not be needed. */
-    public List<String> likely() {
+    public List<String> likelyMissing() {
         return likelyMissing;
     }
 

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access;
+
+import io.quorate.internal.PlannedSteps;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclBinding;
+
+/**
+ * What a plan assumes beyond its steps, so that applying it can notice what others have changed in the meantime.
+ *
+ * @param target the ACLs that the cluster would have had with every drift removed
+ * @param ignored those of the target that brokers may never match, so they count as missing even if they exist
+ * @param isGiven tests whether a consent was given for the plan
+ * @param warnings the warning of each step that has one
+ */
+record AccessPlanBasis(
+        Set<AclBinding> target,
+        Set<AclBinding> ignored,
+        Predicate<AccessConsent> isGiven,
+        Map<AccessStep, String> warnings) {
+    AccessPlanBasis(Set<AclBinding> target, Set<AclBinding> ignored, Predicate<AccessConsent> isGiven) {
+        this(target, ignored, isGiven, Map.of());
+    }
+
+    AccessPlanBasis withWarnings(Map<AccessStep, String> byStep) {
+        return new AccessPlanBasis(target, ignored, isGiven, Map.copyOf(byStep));
+    }
+
+    /**
+     * Returns the basis attached to the steps. Steps that the caller assembled have none: their own result is then the target, and every
+     * consent counts as given.
+     */
+    static AccessPlanBasis of(List<AccessStep> steps, List<AclBinding> current) {
+        return PlannedSteps.basisOf(steps, AccessPlanBasis.class)
+                .orElseGet(() -> new AccessPlanBasis(AclGuard.after(current, steps), Set.of(), consent -> true));
+    }
+}

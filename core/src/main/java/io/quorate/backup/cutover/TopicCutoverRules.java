@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.cutover;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.text.Text;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks three rules for {@link CutoverCheck}: topics have the same partition counts and the same configs in both clusters, and no
+ * partition is offline or under min ISR.
+ */
+final class TopicCutoverRules {
+    private static final String HEARTBEATS =
+            "MirrorMaker prefixes a name that ends in heartbeats with the source's alias:"
+                    + " point its clients at that name, and check it separately with TopicMapping.prefixedWith";
+
+    /**
+     * MirrorMaker's default {@code config.properties.exclude}. It overwrites or removes a copy's other configs, except those for which the
+     * source reports a static broker value.
+     */
+    private static final Pattern NOT_SYNCED = Pattern.compile(
+            ".*throttled.replicas|message.timestamp.(type|difference.max.ms)|unclean.leader.election.enable|min.insync.replicas");
+
+    private final Cutover cutover;
+
+    TopicCutoverRules(Cutover cutover) {
+        this.cutover = cutover;
+    }
+
+    CutoverItem partitionsEqual() {
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.PARTITIONS_EQUAL);
+        ClusterState target = cutover.target().state();
+        if (cutover.checkSourceTopics(findings)
+                && findings.valueOrReportGaps("topics of the target", target.topics()).isPresent()) {
+            for (Topic topic : cutover.topics()) {
+                String name = cutover.targetName(topic.name());
+                Optional<Topic> copy = target.topic(name);
+                if (copy.isEmpty()) {
+                    findings.addViolation(
+                            "topic " + topic.name(),
+                            "topic " + name + " was not found at the target",
+                            name.equals(topic.name()) && name.endsWith("heartbeats")
+                                    ? HEARTBEATS
+                                    : "Check MirrorMaker's topic filter, and that the principal may describe " + name);
+                } else if (copy.get().partitionCount() != topic.partitionCount()) {
+                    findings.addViolation(
+                            "topic " + topic.name(),
+                            Text.count(topic.partitionCount(), "partition") + " at the source, "
+                                    + copy.get().partitionCount() + " at the target",
+                            topic.partitionCount() > copy.get().partitionCount()
+                                    ? "Let MirrorMaker add partitions (refresh.topics.interval.seconds)"
+                                    : "Partitions cannot be removed: mirror " + topic.name()
+                                            + " into a new topic, or keys will map to different partitions");
+                }
+            }
+        }
+        List<String> leftOut = heartbeatsLeftOut();
+        leftOut.stream()
+                .filter(name -> !belongsToMirror(name))
+                .forEach(name -> findings.addUnverified(
+                        "topic " + name,
+                        "was not checked, because it is named like MirrorMaker's heartbeats, but it may be an application's",
+                        "Select the other topics with topics(...), or use acceptUnknown. " + HEARTBEATS));
+        return findings.toItem(
+                Text.count(cutover.topics().size(), "topic") + " with "
+                        + Text.count(cutover.partitions().size(), "partition")
+                        + (leftOut.isEmpty() ? "" : "; left out as MirrorMaker's own: " + Text.list(leftOut)),
+                cutover.settings().accepted());
+    }
+
+    private Stream<String> sourceTopics() {
+        return cutover.source().state().topics().orElse(Map.of()).keySet().stream();
+    }
+
+    private List<String> heartbeatsLeftOut() {
+        return cutover.settings().topics().equals(CutoverCheck.DEFAULT_TOPICS)
+                ? sourceTopics()
+                        .filter(name -> ("." + name).endsWith(".heartbeats"))
+                        .sorted()
+                        .toList()
+                : List.of();
+    }
+
+    /** A mirror that wrote heartbeats has also left internal topics with the same alias. */
+    private boolean belongsToMirror(String topic) {
+        String alias = topic.contains(".") ? Pattern.quote(topic.substring(0, topic.indexOf('.'))) : ".*";
+        return sourceTopics()
+                .anyMatch(Pattern.compile("(mm2-.*\\." + alias + "|" + alias + "\\.checkpoints)\\.internal")
+                        .asMatchPredicate());
+    }
+
+    CutoverItem configsEqual() {
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.CONFIGS_EQUAL);
+        if (cutover.checkSourceTopics(findings)) {
+            var source = findings.valueOrReportGaps(
+                    "topic configs of the source", cutover.source().state().topicConfigs());
+            var target = findings.valueOrReportGaps(
+                    "topic configs of the target", cutover.target().state().topicConfigs());
+            if (source.isPresent() && target.isPresent()) {
+                for (Topic topic : cutover.topics()) {
+                    @Nullable ConfigSet sourceConfigs = source.get().get(topic.name());
+                    @Nullable ConfigSet there = target.get().get(cutover.targetName(topic.name()));
+                    if (sourceConfigs == null || there == null) {
+                        findings.addUnverified(
+                                "topic " + topic.name(),
+                                "its configs could not be read at the " + (sourceConfigs == null ? "source" : "target"));
+                    } else {
+                        reportConfigDifferences(topic.name(), sourceConfigs, there, findings);
+                    }
+                }
+            }
+        }
+        return findings.toItem(
+                "all overrides of " + Text.count(cutover.topics().size(), "topic") + ", and the effective values of "
+                        + CutoverCheck.COMPARED_CONFIGS.size() + " keys; not compared: "
+                        + new TreeSet<>(cutover.settings().mayDiffer()),
+                cutover.settings().accepted());
+    }
+
+    private void reportConfigDifferences(String topic, ConfigSet sourceConfigs, ConfigSet there, CutoverRuleFindings findings) {
+        Set<String> keys = new TreeSet<>(CutoverCheck.COMPARED_CONFIGS);
+        keys.addAll(overriddenKeys(sourceConfigs));
+        keys.addAll(overriddenKeys(there));
+        keys.removeAll(cutover.settings().mayDiffer());
+        for (String key : keys) {
+            Optional<String> mine = sourceConfigs.value(key);
+            Optional<String> other = there.value(key);
+            if (mine.isEmpty() && other.isEmpty()) {
+                // Neither cluster reports the key, so there is nothing to compare.
+                continue;
+            }
+            if (mine.isEmpty() || other.isEmpty() || !same(key, mine.get(), other.get())) {
+                findings.addViolation(
+                        "topic " + topic,
+                        key + " is " + mine.orElse("not set") + " at the source and " + other.orElse("not set")
+                                + " at the target",
+                        remedy(topic, key, sourceConfigs) + ", or list it in configsThatMayDiffer");
+            }
+        }
+    }
+
+    private String remedy(String topic, String key, ConfigSet sourceConfigs) {
+        String copy = cutover.targetName(topic);
+        if (sourceConfigs.value(key).isEmpty()) {
+            return "Remove any override of " + key + " from " + copy + " at the target";
+        }
+        if (overriddenKeys(sourceConfigs).contains(key) || NOT_SYNCED.matcher(key).matches()) {
+            return "Set " + key + " on " + copy + " at the target";
+        }
+        String value = "=" + sourceConfigs.value(key).orElseThrow();
+        return "MirrorMaker may remove an override from the copy, so set "
+                + InheritedConfigs.strongestBrokerKeyOf(key)
+                        .map(name -> name + value + " on the target's brokers or ")
+                        .orElse("")
+                + key + value + " on " + topic + " at the source";
+    }
+
+    private static Set<String> overriddenKeys(ConfigSet configs) {
+        Set<String> keys = new TreeSet<>();
+        configs.values().forEach((key, value) -> {
+            if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
+                keys.add(key);
+            }
+        });
+        return keys;
+    }
+
+    /** Compares {@code cleanup.policy} as a set, because brokers report a list in the order in which it was written. */
+    private static boolean same(String key, String mine, String other) {
+        return key.equals("cleanup.policy")
+                ? Set.copyOf(Arrays.asList(mine.split(",", -1))).equals(Set.copyOf(Arrays.asList(other.split(",", -1))))
+                : mine.equals(other);
+    }
+
+    CutoverItem minIsrMet() {
+        CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.MIN_ISR_MET);
+        int seen = reportUnderMinIsr("source", cutover.source().state(), findings)
+                + reportUnderMinIsr("target", cutover.target().state(), findings);
+        return findings.toItem(
+                Text.count(seen, "topic") + " in both clusters, including internal topics",
+                cutover.settings().accepted());
+    }
+
+    /** Adds a violation for each partition that is offline or under min ISR. Returns the number of topics that were examined. */
+    private static int reportUnderMinIsr(String side, ClusterState state, CutoverRuleFindings findings) {
+        Map<String, Topic> topics =
+                findings.valueOrReportGaps("topics of the " + side, state.topics()).orElse(Map.of());
+        state.topicVisibility()
+                .gap()
+                .or(state::replicaGap)
+                .ifPresent(gap -> findings.addUnverified("topics of the " + side, gap.describe()));
+        for (Topic topic : topics.values()) {
+            OptionalInt minIsr = state.minInSyncReplicas(topic.name());
+            if (minIsr.isEmpty()) {
+                findings.addUnverified("topic " + topic.name(), "its min.insync.replicas could not be read at the " + side);
+            } else {
+                topic.partitions().stream()
+                        .filter(one -> one.isOffline()
+                                || (!one.replicas().isEmpty()
+                                        && one.isr().size()
+                                                < state.minIsr().required(topic, one.index(), minIsr.getAsInt())))
+                        .forEach(one -> findings.addViolation(
+                                topic.name() + "-" + one.index() + " at the " + side,
+                                "leader " + one.leader() + ", ISR " + one.isr() + " of replicas " + one.replicas()
+                                        + ", min.insync.replicas=" + minIsr.getAsInt(),
+                                "Restart its offline brokers, or wait for its replicas to catch up"));
+            }
+        }
+        return topics.size();
+    }
+}

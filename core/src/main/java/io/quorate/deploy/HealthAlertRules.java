@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.deploy;
+
+import io.quorate.deploy.AlertRule.Text;
+import java.util.List;
+
+/** Alerts for missing, stale or truncated health metrics, and for an overall status that is unknown or critical. */
+final class HealthAlertRules {
+    private static final String STATUS = "kafka_health_status";
+
+    private HealthAlertRules() {}
+
+    static List<AlertRule> of(Selector selector) {
+        return List.of(
+                AlertRule.critical(
+                        "KafkaHealthNotReported",
+                        "absent(" + selector.series("kafka_health_snapshot_age_seconds") + ")",
+                        "5m",
+                        new Text(
+                                "No health metrics are reported for the cluster",
+                                "Check whether the application that runs the monitor is up and is scraped.")),
+                AlertRule.critical(
+                        "KafkaHealthBlind",
+                        selector.series("kafka_health_snapshot_age_seconds") + " > 60",
+                        "1m",
+                        new Text(
+                                "The monitor took its last snapshot {{ $value | humanizeDuration }} ago",
+                                "Check the log and the threads of the application that runs the monitor.")),
+                AlertRule.critical(
+                        "KafkaHealthUnknown",
+                        selector.series(STATUS, "status=\"unknown\"") + " == 1",
+                        "2m",
+                        new Text(
+                                "The health of the cluster is unknown",
+                                "Treat it as down until it responds. Check the brokers, the network and the"
+                                        + " permissions of the monitor's principal.")),
+                AlertRule.critical(
+                        "KafkaHealthCritical",
+                        criticalCondition(selector),
+                        "5m",
+                        new Text(
+                                "The cluster is in a critical state",
+                                "Read the findings of the monitor: each says what it means and what to do.")),
+                AlertRule.info(
+                        "KafkaMetricsLeftOut",
+                        selector.series("kafka_health_series_left_out") + " > 0",
+                        "1h",
+                        new Text(
+                                "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown",
+                                "Raise the limit in ClusterMetrics, or use only the totals.")));
+    }
+
+    /** A failing cluster can alternate between critical and unknown. Unknown counts as critical until its own alert fires. */
+    private static String criticalCondition(Selector selector) {
+        String critical = "status=\"critical\"";
+        return AlertRule.withStatus(
+                "critical",
+                selector.series(STATUS, critical) + " == 1 or ignoring (status) (" + selector.recently(STATUS, critical, "3m")
+                        + " and ignoring (status) " + selector.series(STATUS, "status=\"unknown\"") + " == 1 unless "
+                        + selector.firing("KafkaHealthUnknown") + ")");
+    }
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.ByPartition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What {@link GroupReader} has read of a group before it reads the log offsets: its listing, members and committed offsets.
+ *
+ * @param partitions the partitions that have a committed offset or are assigned to a member
+ */
+record GroupObservation(
+        ListedGroup listed,
+        Observed<GroupDescription> description,
+        Observed<Map<TopicPartition, GroupCommits.Commit>> commits,
+        Set<TopicPartition> partitions) {
+    static final Gap NO_READER = new Gap("lag", Gap.Kind.NOT_ASKED, "the group reads none of the selected topics");
+
+    static GroupObservation of(
+            ListedGroup listed,
+            Observed<GroupDescription> description,
+            Observed<Map<TopicPartition, GroupCommits.Commit>> commits) {
+        return new GroupObservation(listed, description, commits, partitions(description, commits));
+    }
+
+    private static Set<TopicPartition> partitions(
+            Observed<GroupDescription> description, Observed<Map<TopicPartition, GroupCommits.Commit>> commits) {
+        if (commits.value().isEmpty()) {
+            return Set.of();
+        }
+        Set<TopicPartition> committed = commits.value().get().keySet();
+        Set<TopicPartition> all = new HashSet<>();
+        for (GroupMember member :
+                description.value().map(GroupDescription::members).orElse(List.of())) {
+            if (!committed.containsAll(member.assignment())) {
+                all.addAll(member.assignment());
+            }
+        }
+        if (all.isEmpty()) {
+            return committed;
+        }
+        all.addAll(committed);
+        return all;
+    }
+
+    String id() {
+        return listed.groupId();
+    }
+
+    /** Drops the partitions of a group that is known to read none of the topics. */
+    GroupObservation withoutLagUnlessReaderOf(Set<String> topics) {
+        boolean mayRead = !description.isComplete()
+                || !commits.isComplete()
+                || partitions.stream().anyMatch(partition -> topics.contains(partition.topic()));
+        return mayRead ? this : of(listed, description, Observed.unavailable(NO_READER));
+    }
+
+    /** The same partitions with commits that were read later. */
+    GroupObservation withCommits(Observed<Map<TopicPartition, GroupCommits.Commit>> later) {
+        return new GroupObservation(listed, description, later, partitions);
+    }
+
+    ConsumerGroup toConsumerGroup(LogRanges ends, PartitionCounts counts) {
+        return new ConsumerGroup(
+                id(),
+                description.value().map(GroupDescription::type).orElse(listed.type()),
+                description.value().map(GroupDescription::phase).orElse(listed.phase()),
+                description
+                        .value()
+                        .map(described -> OptionalInt.of(described.members().size()))
+                        .orElse(OptionalInt.empty()),
+                commits.value()
+                        // Without the description, partitions that are assigned and have no commit are missing.
+                        .map(offsets -> Observed.of(lagByPartition(offsets, ends, counts), description.gaps()))
+                        .orElseGet(() -> Observed.unavailable(commits.gaps().get(0))),
+                description.value().map(GroupObservation::assignedTopics));
+    }
+
+    private static Set<String> assignedTopics(GroupDescription description) {
+        Set<String> topics = new HashSet<>();
+        description.members().forEach(member -> member.assignment()
+                .forEach(partition -> topics.add(partition.topic())));
+        return topics;
+    }
+
+    private Map<TopicPartition, GroupPartition> lagByPartition(
+            Map<TopicPartition, GroupCommits.Commit> offsets, LogRanges ends, PartitionCounts counts) {
+        Map<TopicPartition, GroupPartition> progress = new TreeMap<>(ByPartition.ORDER);
+        counts.otherPartitionsOfSameTopics(offsets.keySet())
+                .forEach(partition ->
+                        progress.put(partition, new GroupPartition(Optional.empty(), new PartitionLag.NoCommit())));
+        for (TopicPartition partition : partitions) {
+            GroupCommits.Commit found = offsets.get(partition);
+            progress.put(
+                    partition,
+                    found == null || found.commit().isEmpty()
+                            ? new GroupPartition(Optional.empty(), new PartitionLag.NoCommit())
+                            : new GroupPartition(
+                                    found.commit(),
+                                    found.pending()
+                                            ? lagOfPendingCommit(partition)
+                                            : correctShareLag(
+                                                    ends.lag(
+                                                            partition,
+                                                            found.commit().get().offset()),
+                                                    found.lag())));
+        }
+        return progress;
+    }
+
+    /**
+     * Corrects the lag of a share group with the lag that the brokers report, which excludes acknowledged records and so can be less than
+     * the distance to the log end. Other groups have no reported lag, and theirs stays unchanged.
+     */
+    private static PartitionLag correctShareLag(PartitionLag toEnd, OptionalLong reportedLag) {
+        if (toEnd instanceof PartitionLag.BelowLogStart below && reportedLag.isPresent()) {
+            // The stored start offset trails the acknowledgements, and only unacknowledged records can be lost.
+            long lost = Math.min(below.lost(), reportedLag.getAsLong() - below.remaining());
+            return lost > 0
+                    ? new PartitionLag.BelowLogStart(lost, below.remaining())
+                    : new PartitionLag.Lag(Math.max(0, reportedLag.getAsLong()));
+        }
+        return toEnd instanceof PartitionLag.Lag && reportedLag.isPresent()
+                ? new PartitionLag.Lag(Math.max(0, reportedLag.getAsLong()))
+                : toEnd;
+    }
+
+    private PartitionLag lagOfPendingCommit(TopicPartition partition) {
+        return new PartitionLag.EndUnknown(new Gap(
+                "offset of group " + id() + " in " + partition,
+                Gap.Kind.FAILED,
+                "the last commit is below the log start, but a transactional commit is pending;"
+                        + " records may be lost if that transaction is aborted"));
+    }
+}

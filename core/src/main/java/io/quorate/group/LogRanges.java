@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.ByPartition;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The start and end offsets of partitions' logs, from which lag and resets are computed. Creating an instance sends the requests, and each
+ * lookup waits for its response. A partition without a leader gets a gap, and does not delay the others.
+ */
+final class LogRanges {
+    private final ByPartition<Supplier<Observed<Long>>> starts;
+    private final ByPartition<Supplier<Observed<Long>>> ends;
+
+    /** The same as {@link #ends}, unless those are last stable offsets. */
+    private final ByPartition<Supplier<Observed<Long>>> highWatermarks;
+
+    private LogRanges(
+            ByPartition<Supplier<Observed<Long>>> starts,
+            LeaderCalls leaders,
+            Collection<TopicPartition> partitions,
+            IsolationLevel isolation) {
+        this.starts = starts;
+        this.ends = OffsetQuery.end(isolation).send(leaders, partitions);
+        this.highWatermarks =
+                isolation == IsolationLevel.READ_UNCOMMITTED ? ends : OffsetQuery.END.send(leaders, partitions);
+    }
+
+    static LogRanges ask(LeaderCalls leaders, Collection<TopicPartition> partitions) {
+        return ask(leaders, partitions, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    static LogRanges ask(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
+        return new LogRanges(OffsetQuery.START.send(leaders, partitions), leaders, partitions, isolation);
+    }
+
+    /** Keeps the starts, and asks again for the ends of some of the partitions. */
+    LogRanges withLaterEnds(LeaderCalls leaders, Collection<TopicPartition> partitions, IsolationLevel isolation) {
+        return new LogRanges(starts, leaders, partitions, isolation);
+    }
+
+    Observed<ResetObservation.Range> range(TopicPartition partition) {
+        Observed<Long> start = starts.get(partition).get();
+        Observed<Long> end = ends.get(partition).get();
+        List<Gap> gaps = new ArrayList<>(end.gaps());
+        gaps.addAll(start.gaps());
+        return gaps.isEmpty()
+                ? Observed.present(new ResetObservation.Range(
+                        start.value().orElseThrow(), end.value().orElseThrow()))
+                : Observed.unavailable(gaps.get(0));
+    }
+
+    /** The partition must be one of those that were asked about. */
+    PartitionLag lag(TopicPartition partition, long committed) {
+        Observed<Long> start = starts.get(partition).get();
+        Observed<Long> end = ends.get(partition).get();
+        if (end instanceof Observed.Present<Long> stable && committed > stable.content()) {
+            // A commit after the start of an open transaction has nothing to read yet, and is within the log.
+            Observed<Long> high = highWatermarks.get(partition).get();
+            end = high.value()
+                    .map(offset -> Observed.present(Math.min(offset, committed)))
+                    .orElse(high);
+        }
+        if (start instanceof Observed.Present<Long> first && end instanceof Observed.Present<Long> next) {
+            return PartitionLag.between(committed, first.content(), next.content());
+        }
+        return new PartitionLag.EndUnknown(
+                (end.isComplete() ? start : end).gaps().get(0));
+    }
+
+    /** False if the start is unknown, or was not asked for. */
+    boolean startsAfter(TopicPartition partition, long offset) {
+        return starts.contains(partition) && starts.get(partition).get().orElse(offset) > offset;
+    }
+}

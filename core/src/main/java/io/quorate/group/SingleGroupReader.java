@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.error.ClusterReadException;
+import io.quorate.internal.TextTable;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
+import io.quorate.time.Time;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/** Reads one group by its id for {@link ConsumerGroups}, and formats it as a table. */
+final class SingleGroupReader {
+    private final AdminCalls calls;
+    private final GroupReader reader;
+
+    SingleGroupReader(AdminCalls calls, GroupReader reader) {
+        this.calls = calls;
+        this.reader = reader;
+    }
+
+    Observed<ConsumerGroup> read(String groupId) {
+        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(groupId);
+        ListedGroup group = listed.orElse(Map.of()).get(groupId);
+        if (group == null) {
+            // A listing silently leaves out a group that is denied, or whose coordinator is offline. A request for its
+            // offsets reports those errors, and so tells them from a group that does not exist.
+            List<Gap> commitGaps = new ListingVisibility(calls.briefly()).hasNoGroups()
+                    ? List.of()
+                    : new ResetReader(calls, Time.system()).readCommits(groupId).gaps();
+            return Observed.unavailable(
+                    Stream.concat(commitGaps.stream(), listed.gaps().stream().filter(gap -> !gap.needsNewerClient()))
+                            .findFirst()
+                            .orElse(new Gap(
+                                    "group " + groupId,
+                                    Gap.Kind.VANISHED,
+                                    Reasons.typed(
+                                            "it does not exist; check the name and the cluster",
+                                            GroupIdNotFoundException::new))));
+        }
+        Observed<Map<String, ConsumerGroup>> read =
+                reader.read(Map.of(groupId, group), List.of(), calls.leaders(List.of()));
+        return Observed.of(Objects.requireNonNull(read.orElse(Map.of()).get(groupId)), read.gaps());
+    }
+
+    String table(String groupId) {
+        return table(read(groupId));
+    }
+
+    String tableOrThrow(String groupId) {
+        Observed<ConsumerGroup> observed = read(groupId);
+        Observed<?> needed = observed.value().isPresent() ? observed.value().get().partitions() : observed;
+        if (needed.value().isEmpty()) {
+            throw new ClusterReadException(needed.gaps().get(0), null);
+        }
+        return table(observed);
+    }
+
+    private String table(Observed<ConsumerGroup> observed) {
+        Set<Gap> gaps = new LinkedHashSet<>(observed.gaps());
+        return observed.value().map(group -> table(group, gaps)).orElse("")
+                + gaps.stream()
+                        .map(gap -> "Could not read " + Text.printable(gap.describe()) + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    private String table(ConsumerGroup group, Set<Gap> gaps) {
+        ListedGroup listed = new ListedGroup(group.groupId(), group.type(), "", group.phase());
+        Map<TopicPartition, GroupPartition> partitions = group.partitions().orElse(Map.of());
+        LogRanges ends = LogRanges.ask(calls.leaders(List.of()), partitions.keySet());
+        List<GroupMember> members = new ArrayList<>();
+        new DescribedGroups(calls).read(List.of(listed)).values().forEach(described -> {
+            described.value().ifPresent(found -> members.addAll(found.members()));
+            gaps.addAll(described.gaps());
+        });
+        // Members of a share group share partitions.
+        Map<TopicPartition, List<GroupMember>> owners = new HashMap<>();
+        members.forEach(member -> member.assignment()
+                .forEach(partition -> owners.computeIfAbsent(partition, any -> new ArrayList<>())
+                        .add(member)));
+        TextTable table = new TextTable(
+                "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID");
+        partitions.forEach((partition, one) -> {
+            Observed<ResetObservation.Range> log = ends.range(partition);
+            gaps.addAll(log.gaps());
+            List<GroupMember> owner = owners.getOrDefault(partition, List.of());
+            table.addRow(
+                    partition.topic(),
+                    partition.partition(),
+                    one.commit().map(commit -> String.valueOf(commit.offset())).orElse("-"),
+                    log.value().map(range -> String.valueOf(range.end())).orElse("?"),
+                    lag(one.lag()),
+                    joined(owner, GroupMember::memberId),
+                    joined(owner, GroupMember::host),
+                    joined(owner, GroupMember::clientId));
+        });
+        members.stream()
+                .filter(member -> member.assignment().isEmpty())
+                .forEach(member ->
+                        table.addRow("-", "-", "-", "-", "-", member.memberId(), member.host(), member.clientId()));
+        return group.describe() + "\n" + table.text();
+    }
+
+    private static String joined(List<GroupMember> members, Function<GroupMember, String> field) {
+        return members.isEmpty() ? "-" : members.stream().map(field).collect(Collectors.joining(","));
+    }
+
+    private static String lag(PartitionLag lag) {
+        if (lag instanceof PartitionLag.Lag known) {
+            return String.valueOf(known.offsets());
+        } else if (lag instanceof PartitionLag.BelowLogStart below) {
+            return below.remaining() + " (" + below.lost() + " lost)";
+        } else if (lag instanceof PartitionLag.BeyondLogEnd beyond) {
+            return "-" + beyond.missing();
+        }
+        return lag instanceof PartitionLag.NoCommit ? "-" : "?";
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.settings;
+
+import java.util.Locale;
+
+/**
+ * A setting as it is written in an application's configuration.
+ *
+ * @param name the full name in its original spelling
+ * @param parsed the name, split into its elements
+ * @param value the value, with unresolved placeholders
+ */
+public record WrittenSetting(String name, SettingName parsed, String value) {
+    boolean hasCanonicalSpelling() {
+        return name.equals(name.toLowerCase(Locale.ROOT)) && name.indexOf('_') < 0;
+    }
+
+    /** Leaves out the value, which may be a secret. */
+    @Override
+    public String toString() {
+        return name;
+    }
+}

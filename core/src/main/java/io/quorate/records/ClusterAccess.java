@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.MissingTopics;
+import io.quorate.internal.admin.Reply;
+import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * What all operations of {@link Records} share to reach the cluster: the Admin calls, the settings for consumers and producers, and whether
+ * the client has been closed. It also describes topics, and turns the errors of that into gaps. Thread-safe.
+ */
+record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier closed) {
+    /** Brokers learn of a new topic a moment after its creation has returned. */
+    private static final Duration NEW_TOPIC_WAIT = Duration.ofSeconds(1);
+
+    Duration stallTimeout() {
+        return ClientSettings.stallTimeout(calls.callTimeout());
+    }
+
+    void requireOpen() {
+        if (closed.getAsBoolean()) {
+            throw new IllegalStateException("Cannot read or write records: this Quorate has been closed.");
+        }
+    }
+
+    /**
+     * Describes a topic, and polls for up to a second while it is not found. Uses Admin, because the metadata request of a consumer or
+     * producer may create the topic.
+     */
+    Reply<Topic> describeTopic(String name) {
+        return Poller.every(Duration.ofMillis(100), Time.system())
+                .timeout(NEW_TOPIC_WAIT)
+                .until(
+                        "topic " + name,
+                        () -> calls.topics()
+                                .describe(List.of(name), ClusterAccess::toTopic)
+                                .only(),
+                        reply -> reply.error().filter(ClusterAccess::isMissing).isEmpty())
+                .last();
+    }
+
+    static boolean isMissing(KafkaException error) {
+        return AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
+    }
+
+    /** For the first request about a topic, whose name may be mistyped. */
+    static Gap gap(String topic, KafkaException error, MissingTopics missing) {
+        return isMissing(error) ? missing.gap(Gap.topicSubject(topic), topic) : gap(topic, error);
+    }
+
+    static Gap gap(String topic, KafkaException error) {
+        String subject = Gap.topicSubject(topic);
+        if (isMissing(error)) {
+            return new Gap(
+                    subject,
+                    Gap.Kind.VANISHED,
+                    Reasons.typed(
+                            "it does not exist; check the name and the cluster",
+                            UnknownTopicOrPartitionException::new));
+        }
+        if (error instanceof InvalidTopicException) {
+            return new Gap(
+                    subject,
+                    Gap.Kind.FAILED,
+                    Reasons.typed(
+                            "\"" + topic
+                                    + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'",
+                            InvalidTopicException::new));
+        }
+        Gap gap = AdminErrors.gap(subject, error);
+        return gap.kind() == Gap.Kind.UNREACHABLE && DiagnosedGap.diagnosisIn(gap).isEmpty()
+                ? new Gap(
+                        subject,
+                        gap.kind(),
+                        gap.cause() + "; check bootstrap.servers, the security settings and that a broker is running")
+                : gap;
+    }
+
+    private static Topic toTopic(TopicDescription description) {
+        Topic.Builder topic =
+                Topic.builder(description.name()).id(Objects.requireNonNullElse(description.topicId(), Uuid.ZERO_UUID));
+        for (TopicPartitionInfo info : description.partitions()) {
+            Node leader = info.leader();
+            topic.partition(Partition.builder(info.partition())
+                    .leader(leader == null || leader.isEmpty() ? Partition.NO_LEADER : leader.id())
+                    .replicas(info.replicas().stream().map(Node::id).toList())
+                    .isr(info.isr().stream().map(Node::id).toList())
+                    .build());
+        }
+        return (description.isInternal() ? topic.internal() : topic).build();
+    }
+}
