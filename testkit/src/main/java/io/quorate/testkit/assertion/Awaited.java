@@ -28,19 +28,23 @@ record Awaited(Time time, Duration atMost) {
         return new Awaited(time, other);
     }
 
-    /** Returns nothing if the condition held in time, and otherwise the last observation. */
-    <T> Optional<String> until(Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
+    /**
+     * Polls until the condition holds, and then returns empty. After a timeout or an interrupt, returns the end of the failure message,
+     * which after a timeout describes the last observation. A request that fails or times out counts as a poll in which the condition did
+     * not hold.
+     */
+    <T> Optional<String> until(Observation<T> observation, Predicate<T> condition, Function<T, String> text) {
         long began = time.nanos();
         int polls = 0;
         while (true) {
             polls++;
             String last;
             try {
-                T seen = observation.observe();
-                if (fits.test(seen)) {
+                T observed = observation.observe();
+                if (condition.test(observed)) {
                     return Optional.empty();
                 }
-                last = text.apply(seen);
+                last = text.apply(observed);
             } catch (ExecutionException e) {
                 last = "an error: " + e.getCause();
             } catch (TimeoutException e) {

@@ -13,11 +13,11 @@ import org.assertj.core.api.AbstractAssert;
  * @param <S> the type of the assertions
  */
 public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends AbstractAssert<S, Admin> {
-    private Awaited awaited;
+    private Awaited poller;
 
-    AwaitingAssert(Admin actual, Awaited awaited, Class<S> type) {
+    AwaitingAssert(Admin actual, Awaited poller, Class<S> type) {
         super(actual, type);
-        this.awaited = awaited;
+        this.poller = poller;
     }
 
     /**
@@ -28,18 +28,18 @@ public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends Abstra
      * @throws IllegalArgumentException if the timeout is negative
      */
     public S within(Duration atMost) {
-        awaited = awaited.within(atMost);
+        poller = poller.within(atMost);
         return myself;
     }
 
     Awaited awaited() {
-        return awaited;
+        return poller;
     }
 
     /** Polls until the condition holds, or fails with the last observation. */
     <T> S await(String expected, Awaited.Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
         isNotNull();
-        awaited.until(observation, fits, text).ifPresent(seen -> failWithMessage("%s", "Expected " + expected + seen));
+        poller.until(observation, fits, text).ifPresent(failure -> failWithMessage("%s", "Expected " + expected + failure));
         return myself;
     }
 }

@@ -33,8 +33,8 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
 
     private final String groupId;
 
-    GroupAssert(Admin actual, Awaited awaited, String groupId) {
-        super(actual, awaited, GroupAssert.class);
+    GroupAssert(Admin actual, Awaited poller, String groupId) {
+        super(actual, poller, GroupAssert.class);
         this.groupId = groupId;
     }
 
@@ -44,7 +44,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      * @return this
      */
     public GroupAssert isStable() {
-        return isIn("Stable");
+        return awaitState("Stable");
     }
 
     /**
@@ -53,7 +53,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      * @return this
      */
     public GroupAssert isEmpty() {
-        return isIn("Empty");
+        return awaitState("Empty");
     }
 
     /**
@@ -154,7 +154,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                 GroupAssert::text);
     }
 
-    private GroupAssert isIn(String state) {
+    private GroupAssert awaitState(String state) {
         return awaitGroup("to be in state " + state, group -> state(group).equals(state));
     }
 

@@ -17,8 +17,8 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     private final String topic;
     private final int partition;
 
-    PartitionAssert(Admin actual, Awaited awaited, String topic, int partition) {
-        super(actual, awaited, PartitionAssert.class);
+    PartitionAssert(Admin actual, Awaited poller, String topic, int partition) {
+        super(actual, poller, PartitionAssert.class);
         this.topic = topic;
         this.partition = partition;
     }

@@ -12,8 +12,8 @@ import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 
 /** Assertions about the metadata quorum. Each assertion polls until it passes or times out. */
 public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
-    QuorumAssert(Admin actual, Awaited awaited) {
-        super(actual, awaited, QuorumAssert.class);
+    QuorumAssert(Admin actual, Awaited poller) {
+        super(actual, poller, QuorumAssert.class);
     }
 
     /**
@@ -71,7 +71,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     public QuorumAssert hasVoterLagAtMost(long records) {
         return awaitQuorum(
                 "to have a voter lag of at most " + Seen.count(records, "record"),
-                seen -> seen.voters().stream().allMatch(voter -> end(seen) - voter.logEndOffset() <= records));
+                seen -> seen.voters().stream().allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
     }
 
     /**
@@ -94,7 +94,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
                 QuorumAssert::text);
     }
 
-    private static long end(QuorumInfo quorum) {
+    private static long leaderEndOffset(QuorumInfo quorum) {
         return quorum.voters().stream()
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
                 .mapToLong(ReplicaState::logEndOffset)

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.assertj.core.presentation.StandardRepresentation;
 import org.jspecify.annotations.Nullable;
 
-/** Formats observations for failure messages. */
+/** Helpers for the assertions of this package: they check and compare what was observed, and format it for failure messages. */
 final class Seen {
     private static final int MAX_ITEMS = 20;
     private static final int MAX_CHARACTERS = 200;

@@ -27,8 +27,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     private final String name;
     private final Supplier<Map<String, Object>> clientConfig;
 
-    TopicAssert(Admin actual, Awaited awaited, String name, Supplier<Map<String, Object>> clientConfig) {
-        super(actual, awaited, TopicAssert.class);
+    TopicAssert(Admin actual, Awaited poller, String name, Supplier<Map<String, Object>> clientConfig) {
+        super(actual, poller, TopicAssert.class);
         this.name = name;
         this.clientConfig = clientConfig;
     }
@@ -70,7 +70,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert hasReplicationFactor(int replicas) {
-        return awaitEach(
+        return awaitEachPartition(
                 "to have replication factor " + replicas, one -> one.replicas().size() == replicas);
     }
 
@@ -80,7 +80,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert isFullyInSync() {
-        return awaitEach("to have a leader and all replicas in sync for every partition", Seen::isFullyInSync);
+        return awaitEachPartition("to have a leader and all replicas in sync for every partition", Seen::isFullyInSync);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert hasNoOfflinePartitions() {
-        return awaitEach("to have a leader for every partition", Seen::isLed);
+        return awaitEachPartition("to have a leader for every partition", Seen::isLed);
     }
 
     /**
@@ -98,7 +98,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert isLedByPreferredLeaders() {
-        return awaitEach(
+        return awaitEachPartition(
                 "to have each partition led by its preferred leader",
                 one -> Seen.isLed(one)
                         && one.leader().id() == one.replicas().get(0).id());
@@ -197,7 +197,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
             throw new IllegalArgumentException("The number of records to wait for must be at least 1, found " + atLeast
                     + ". For an empty topic, use hasRecordCount(0).");
         }
-        return read(
+        return awaitMatchingRecords(
                 "to have at least " + Seen.count(atLeast, "record"),
                 keys,
                 values,
@@ -205,10 +205,10 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     private void awaitStrings(String expected, Predicate<List<ConsumerRecord<String, String>>> fits) {
-        read(expected, new StringDeserializer(), new StringDeserializer(), fits);
+        awaitMatchingRecords(expected, new StringDeserializer(), new StringDeserializer(), fits);
     }
 
-    private <K, V> List<ConsumerRecord<K, V>> read(
+    private <K, V> List<ConsumerRecord<K, V>> awaitMatchingRecords(
             String expected, Deserializer<K> keys, Deserializer<V> values, Predicate<List<ConsumerRecord<K, V>>> fits) {
         List<ConsumerRecord<K, V>> records = new ArrayList<>();
         try (TopicReader<K, V> reader = new TopicReader<>(clientConfig.get(), awaited(), keys, values)) {
@@ -239,7 +239,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
         return entry == null ? "(no such config)" : String.valueOf(entry.value());
     }
 
-    private TopicAssert awaitEach(String expected, Predicate<TopicPartitionInfo> fits) {
+    private TopicAssert awaitEachPartition(String expected, Predicate<TopicPartitionInfo> fits) {
         return awaitTopic(expected, topic -> topic.partitions().stream().allMatch(fits));
     }
 

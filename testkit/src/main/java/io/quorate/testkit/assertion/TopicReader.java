@@ -19,11 +19,11 @@ import org.apache.kafka.common.serialization.Deserializer;
 
 /** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. */
 final class TopicReader<K, V> implements AutoCloseable {
-    private final Awaited awaited;
+    private final Awaited poller;
     private final Consumer<K, V> consumer;
     private final List<ConsumerRecord<K, V>> records = new ArrayList<>();
 
-    TopicReader(Map<String, Object> clientConfig, Awaited awaited, Deserializer<K> keys, Deserializer<V> values) {
+    TopicReader(Map<String, Object> clientConfig, Awaited poller, Deserializer<K> keys, Deserializer<V> values) {
         Map<String, Object> config = new HashMap<>(clientConfig);
         config.remove(ConsumerConfig.GROUP_ID_CONFIG);
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
@@ -33,22 +33,22 @@ final class TopicReader<K, V> implements AutoCloseable {
         config.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
         // Other requests to a broker, and closing, wait for the pending fetch.
         config.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 20);
-        this.awaited = awaited;
+        this.poller = poller;
         this.consumer = new KafkaConsumer<>(config, keys, values);
     }
 
-    /** Reads on to the current end of every partition, and returns all records so far, by partition and offset. */
+    /** Continues reading up to the current end of every partition. Returns the records of all calls, sorted by partition and offset. */
     List<ConsumerRecord<K, V>> readToEnd(TopicDescription topic) throws InterruptedException, TimeoutException {
         List<TopicPartition> partitions = topic.partitions().stream()
                 .map(one -> new TopicPartition(topic.name(), one.partition()))
                 .toList();
-        long deadline = awaited.time().nanos() + Awaited.REQUEST_TIMEOUT.toNanos();
+        long deadline = poller.time().nanos() + Awaited.REQUEST_TIMEOUT.toNanos();
         try {
             consumer.assign(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, Awaited.REQUEST_TIMEOUT);
             while (ends.entrySet().stream()
                     .anyMatch(end -> consumer.position(end.getKey(), Awaited.REQUEST_TIMEOUT) < end.getValue())) {
-                if (awaited.time().nanos() - deadline > 0) {
+                if (poller.time().nanos() - deadline > 0) {
                     throw new TimeoutException();
                 }
                 consumer.poll(Duration.ofMillis(50)).forEach(records::add);

@@ -34,7 +34,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert lostNothing() {
-        return none(actual.lost(), "lost records");
+        return assertNone(actual.lost(), "lost records");
     }
 
     /**
@@ -43,7 +43,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert duplicatedNothing() {
-        return none(actual.duplicated(), "duplicated records");
+        return assertNone(actual.duplicated(), "duplicated records");
     }
 
     /**
@@ -52,7 +52,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert isOrdered() {
-        return none(actual.reordered(), "reordered records");
+        return assertNone(actual.reordered(), "reordered records");
     }
 
     /**
@@ -61,7 +61,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert corruptedNothing() {
-        return none(actual.corrupt(), "corrupt records");
+        return assertNone(actual.corrupt(), "corrupt records");
     }
 
     /**
@@ -70,7 +70,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert hasNoAbortedReads() {
-        return none(actual.abortedRead(), "reads of records from aborted transactions");
+        return assertNone(actual.abortedRead(), "reads of records from aborted transactions");
     }
 
     /**
@@ -90,7 +90,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      * @return this
      */
     public WorkloadReportAssert keptCommittedOffsets() {
-        return none(actual.commitRegressions(), "committed offsets that moved backwards");
+        return assertNone(actual.commitRegressions(), "committed offsets that moved backwards");
     }
 
     /**
@@ -138,7 +138,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      */
     public WorkloadReportAssert wasUnavailableAtMost(Duration longest) {
         isComplete();
-        return atMost("an acknowledgement", actual.longestTimeWithoutAck(), longest);
+        return assertGapAtMost("an acknowledgement", actual.longestTimeWithoutAck(), longest);
     }
 
     /**
@@ -150,7 +150,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      */
     public WorkloadReportAssert wasUnavailableAtMost(String phase, Duration longest) {
         isComplete();
-        return atMost(
+        return assertGapAtMost(
                 "an acknowledgement in phase \"" + phase + "\"",
                 actual.phase(phase).longestTimeWithoutAck(),
                 longest);
@@ -165,7 +165,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
      */
     public WorkloadReportAssert deliveredWithin(Duration longest) {
         isComplete();
-        return atMost("a delivery", actual.longestTimeWithoutDelivery(), longest);
+        return assertGapAtMost("a delivery", actual.longestTimeWithoutDelivery(), longest);
     }
 
     /**
@@ -183,7 +183,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
         return this;
     }
 
-    private WorkloadReportAssert none(long count, String what) {
+    private WorkloadReportAssert assertNone(long count, String what) {
         isComplete();
         if (count > 0) {
             fail("Expected no %s, but found %s".formatted(what, count));
@@ -191,7 +191,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
         return this;
     }
 
-    private WorkloadReportAssert atMost(String what, Duration seen, Duration longest) {
+    private WorkloadReportAssert assertGapAtMost(String what, Duration seen, Duration longest) {
         if (seen.compareTo(longest) > 0) {
             fail("Expected no partition to go without %s for longer than %s ms, but found a gap of %s ms"
                     .formatted(what, longest.toMillis(), seen.toMillis()));

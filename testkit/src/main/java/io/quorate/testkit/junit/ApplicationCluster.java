@@ -18,8 +18,11 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * The cluster of an application that Spring starts for tests. It is started before Spring looks at the application's
- * configuration, and closed after all beans: clients say goodbye to brokers that are still there.
+ * Starts the cluster for the application context of a Spring test, and points the application at that cluster.
+ * {@link ApplicationClusterFactory} adds this post-processor to the context.
+ *
+ * <p>The cluster starts before Spring processes the application's configuration. It is closed after all other beans, so that the
+ * application's clients close while the brokers are still running.
  */
 final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
     private static final String NAME = "quorateTestCluster";
@@ -34,11 +37,11 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
         this.application = application;
     }
 
-    /** Spring calls this first of all, so nothing of the application has read a property yet. */
+    /** Spring calls this method before it processes the application's configuration, so no bean has read a property yet. */
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         DefaultListableBeanFactory beans = (DefaultListableBeanFactory) registry;
-        TestCluster cluster = ofParent(beans).orElseGet(() -> start(beans)).cluster();
+        TestCluster cluster = clusterOfParentContext(beans).orElseGet(() -> start(beans)).cluster();
         Map<String, Object> connection = ApplicationProperties.connection(cluster.clientConfig());
         ApplicationRedirect redirect = new ApplicationRedirect(application.getEnvironment(), connection);
         if (ClassUtils.isPresent(BINDER, beans.getBeanClassLoader())) {
@@ -54,8 +57,8 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
         ConnectionDetails.preferOurs(beans);
     }
 
-    /** In a hierarchy of contexts each has a bean factory, and all are one application. */
-    private Optional<SharedCluster> ofParent(HierarchicalBeanFactory beans) {
+    /** Returns the cluster of a parent context, if it has equal settings. The contexts of a hierarchy form one application. */
+    private Optional<SharedCluster> clusterOfParentContext(HierarchicalBeanFactory beans) {
         BeanFactory parent = beans.getParentBeanFactory();
         return parent == null
                 ? Optional.empty()
@@ -66,14 +69,15 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
 
     private SharedCluster start(DefaultListableBeanFactory beans) {
         SharedCluster started = new SharedCluster(settings, application.getEnvironment()::resolvePlaceholders);
-        // The end of the JVM closes the context, which closes the cluster; both at once would cut its clients off.
+        // At JVM exit, Spring closes the context and then the cluster. If the testkit's shutdown hook closed the
+        // cluster at the same time, the application's clients would lose their brokers while they close.
         OpenClusters.addWithoutClosing(started.cluster());
         beans.registerSingleton(NAME, started.cluster());
         beans.registerSingleton(NAME + "OfTests", started);
-        // A test may close its application (@DirtiesContext) before JUnit ends what it was given: no broker is to hang
-        // then.
+        // With @DirtiesContext, the context can close before JUnit closes the objects that were injected into the test.
+        // Close those objects first, so that no fault keeps a broker hanging while the application shuts down.
         application.addApplicationListener((ApplicationListener<ContextClosedEvent>) event -> started.endUsers());
-        // What is registered first is destroyed last.
+        // Spring destroys beans in reverse order of registration, so the cluster is closed last.
         beans.registerDisposableBean(NAME, started::close);
         return started;
     }

@@ -21,7 +21,7 @@ import org.springframework.util.ReflectionUtils;
 final class ApplicationClusterFactory implements ContextCustomizerFactory {
     private static final String EMBEDDED = "org.springframework.kafka.test.context.EmbeddedKafka";
 
-    /** By name, because it needs JUnit 5.13. */
+    /** The annotation is referenced by name, because loading it needs JUnit 5.13. */
     private static final String VERSIONS = "io.quorate.testkit.junit.KafkaVersions";
 
     @Override
@@ -40,7 +40,10 @@ final class ApplicationClusterFactory implements ContextCustomizerFactory {
         return new Customizer(ClusterSettings.of(asked, null).forApplication());
     }
 
-    /** The test would get a cluster, but its application would connect to the configured one. So it must not start. */
+    /**
+     * Rejects a Spring test class without {@link KafkaTest} that asks for a cluster on a method or through {@code KafkaVersions}. The test
+     * would get a cluster, but its application would connect to the one in its own configuration.
+     */
     private static void failIfOnlyTestsHaveACluster(Class<?> testClass) {
         List<String> places = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(testClass))
                 .filter(method -> startsACluster(MergedAnnotations.from(method)))
@@ -64,7 +67,7 @@ final class ApplicationClusterFactory implements ContextCustomizerFactory {
         return annotations.isPresent(KafkaTest.class) || annotations.isPresent(VERSIONS);
     }
 
-    /** What Spring compares to find a context in its cache: equal annotations share a context, and with it a cluster. */
+    /** Part of the key of Spring's context cache: test classes can share a context, and its cluster, only if their settings are equal. */
     private record Customizer(ClusterSettings settings) implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {

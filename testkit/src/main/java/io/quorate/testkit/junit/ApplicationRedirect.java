@@ -29,14 +29,17 @@ final class ApplicationRedirect implements BeanPostProcessor {
 
     private final ConfigurableEnvironment environment;
     private final Map<String, Object> connection;
-    private List<String> applied = List.of();
+    private List<String> appliedFingerprint = List.of();
 
     ApplicationRedirect(ConfigurableEnvironment environment, Map<String, Object> connection) {
         this.environment = environment;
         this.connection = connection;
     }
 
-    /** Properties can be added while beans are created, for example by a {@code DynamicPropertyRegistrar}. */
+    /**
+     * Applies the overrides again, because properties can be added while beans are created, for example by a
+     * {@code DynamicPropertyRegistrar}.
+     */
     @Override
     public Object postProcessBeforeInitialization(Object bean, String beanName) {
         apply();
@@ -45,7 +48,7 @@ final class ApplicationRedirect implements BeanPostProcessor {
 
     /** Puts the overrides before all other sources, including the test's own, which may name another test's broker. */
     synchronized void apply() {
-        if (applied.equals(fingerprint())) {
+        if (appliedFingerprint.equals(fingerprint())) {
             return;
         }
         Map<String, Object> properties = new TreeMap<>(ApplicationProperties.of(connection));
@@ -64,7 +67,7 @@ final class ApplicationRedirect implements BeanPostProcessor {
         }
         sources.addFirst(new SystemEnvironmentPropertySource(VARIABLES, variables));
         sources.addFirst(new MapPropertySource(PROPERTIES, properties));
-        applied = fingerprint();
+        appliedFingerprint = fingerprint();
     }
 
     /**
@@ -73,8 +76,8 @@ final class ApplicationRedirect implements BeanPostProcessor {
      */
     void failIfBindersBypassIt() {
         List<String> bypassing = Stream.concat(
-                        bypassing("system property ", StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME),
-                        bypassing("environment variable ", StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
+                        conflictingBinderSettings("system property ", StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME),
+                        conflictingBinderSettings("environment variable ", StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
                 .sorted()
                 .toList();
         if (!bypassing.isEmpty()) {
@@ -86,7 +89,7 @@ final class ApplicationRedirect implements BeanPostProcessor {
         }
     }
 
-    private Stream<String> bypassing(String kind, String sourceName) {
+    private Stream<String> conflictingBinderSettings(String kind, String sourceName) {
         PropertySource<?> source = environment.getPropertySources().get(sourceName);
         if (source == null) {
             return Stream.empty();
@@ -94,11 +97,13 @@ final class ApplicationRedirect implements BeanPostProcessor {
         return names(source)
                 .filter(ApplicationProperties::isReadByBinder)
                 .filter(name -> ApplicationProperties.replacement(name, connection)
+                        // Ignore values that are only blanked, such as a store location that is unused without TLS.
                         .filter(ours -> !ours.equals("") && !ours.equals(source.getProperty(name)))
                         .isPresent())
                 .map(name -> kind + name);
     }
 
+    /** Returns the name and size of each property source, which reveals whether properties were added since the last update. */
     private List<String> fingerprint() {
         return environment.getPropertySources().stream()
                 .map(source -> source.getName() + "=" + names(source).count())

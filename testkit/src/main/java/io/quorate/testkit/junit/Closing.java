@@ -3,15 +3,18 @@ package io.quorate.testkit.junit;
 
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** What a store of JUnit closes at the end of its context, in every JUnit 5: by the old name up to 5.12, then by the new. */
+/**
+ * A value that JUnit's extension store closes when its context ends. Up to JUnit 5.12, the store closes a {@code CloseableResource}; later
+ * releases close an {@code AutoCloseable}. This interface extends both.
+ */
 @SuppressWarnings("deprecation")
 interface Closing extends ExtensionContext.Store.CloseableResource, AutoCloseable {
     @Override
     void close();
 
     /**
-     * The end of a test that was interrupted, say by its timeout, must not be: what waits for nothing leaves threads and
-     * processes behind. The thread is as interrupted afterwards as it was before.
+     * Wraps a cleanup so that it runs with the thread's interrupt flag cleared, and sets the flag again afterwards if it was set. A test
+     * may have been interrupted, for example by its timeout. Its cleanup could then not wait, and would leave threads and processes behind.
      */
     static Closing undisturbed(Runnable close) {
         return () -> {

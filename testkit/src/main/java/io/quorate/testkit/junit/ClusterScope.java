@@ -11,8 +11,9 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The closest {@link KafkaTest} around a test, and the context that it is on, which owns the cluster: a method, a class, or the
- * class around it. If Spring runs the tests, the cluster that a class asks for is that of its application.
+ * Decides which cluster a test uses, for {@link KafkaTestExtension}. The closest {@link KafkaTest} around the test gives the settings. The
+ * JUnit context of the annotated method or class owns the cluster, and keeps it in its store. In a Spring test with an annotated class, the
+ * application context owns the cluster instead.
  */
 final class ClusterScope {
     static final Namespace NAMESPACE = Namespace.create(KafkaTestExtension.class);
@@ -20,43 +21,48 @@ final class ClusterScope {
     private final ExtensionContext test;
     private final ExtensionContext owner;
     private final ClusterSettings settings;
-    private final boolean isOfOneRun;
+    private final boolean needsOwnCluster;
 
-    private ClusterScope(ExtensionContext test, ExtensionContext owner, KafkaTest asked, @Nullable String version) {
+    private ClusterScope(ExtensionContext test, ExtensionContext owner, KafkaTest annotation, @Nullable String version) {
         this.test = test;
         this.owner = owner;
-        this.settings = ClusterSettings.of(asked, version);
-        this.isOfOneRun = version != null || owner.getTestMethod().isPresent();
+        this.settings = ClusterSettings.of(annotation, version);
+        this.needsOwnCluster = version != null || owner.getTestMethod().isPresent();
     }
 
-    /** Finds the scope of what JUnit runs now; the release, if given, goes before that of the annotation. */
+    /**
+     * Finds the scope by searching from the given context outwards. Without any {@link KafkaTest}, the default settings apply, and the
+     * owner is the closest class with {@code KafkaVersions}, or else the given context.
+     *
+     * @param version the release of the current {@code KafkaVersions} run, which overrides the annotation's; null outside such a run
+     */
     static ClusterScope around(ExtensionContext context, @Nullable String version) {
-        ExtensionContext inDefault = context;
+        ExtensionContext defaultOwner = context;
         Optional<ExtensionContext> current = Optional.of(context);
         while (current.isPresent()) {
             ExtensionContext owner = current.get();
-            Optional<KafkaTest> asked = askedOn(owner);
-            if (asked.isPresent()) {
-                return new ClusterScope(context, owner, asked.get(), version);
+            Optional<KafkaTest> annotation = annotationOn(owner);
+            if (annotation.isPresent()) {
+                return new ClusterScope(context, owner, annotation.get(), version);
             }
-            if (inDefault.equals(context) && owner.getTestMethod().isEmpty() && ReleaseRuns.areNamedBy(owner)) {
-                inDefault = owner;
+            if (defaultOwner.equals(context) && owner.getTestMethod().isEmpty() && ReleaseRuns.areNamedBy(owner)) {
+                defaultOwner = owner;
             }
             current = owner.getParent();
         }
-        return new ClusterScope(context, inDefault, Defaults.ANNOTATION, version);
+        return new ClusterScope(context, defaultOwner, Defaults.ANNOTATION, version);
     }
 
-    private static Optional<KafkaTest> askedOn(ExtensionContext context) {
+    private static Optional<KafkaTest> annotationOn(ExtensionContext context) {
         return AnnotationSupport.findAnnotation(context.getElement(), KafkaTest.class);
     }
 
-    /** Returns the cluster, which is started by whoever asks first, while others wait. */
+    /** Returns the cluster. The first caller starts it, and concurrent callers wait for that start. */
     SharedCluster cluster() {
-        if (!isOfApplication()) {
+        if (!usesSpringApplicationCluster()) {
             return store().getOrComputeIfAbsent(key(), key -> new SharedCluster(settings), SharedCluster.class);
         }
-        if (isOfOneRun) {
+        if (needsOwnCluster) {
             throw new ExtensionConfigurationException(
                     ("%s needs its own cluster, but the Spring application of %s already uses the cluster of the class. Move the test"
                                     + " to another class with its own @KafkaTest. For a cluster that the application does not use, call"
@@ -68,28 +74,31 @@ final class ClusterScope {
         return SpringTests.cluster(test);
     }
 
-    /** Returns the cluster if it was started, and started well. */
+    /** Returns the cluster if it was started successfully. Never starts one. */
     Optional<SharedCluster> clusterIfStarted() {
         try {
-            return isOfApplication()
+            return usesSpringApplicationCluster()
                     ? SpringTests.clusterIfAsked(test)
                     : Optional.ofNullable(store().get(key(), SharedCluster.class));
         } catch (RuntimeException e) {
-            // The store repeats the failure of the start, which has been told to the test that met it.
+            // The store rethrows the exception of a failed start, which has already failed the test that asked first.
             return Optional.empty();
         }
     }
 
-    private boolean isOfApplication() {
-        return SpringPresence.isAround(test) && isAskedByClass(test);
+    private boolean usesSpringApplicationCluster() {
+        return SpringPresence.isAround(test) && isInAnnotatedClass(test);
     }
 
-    private static boolean isAskedByClass(ExtensionContext context) {
-        return (context.getTestMethod().isEmpty() && askedOn(context).isPresent())
-                || context.getParent().filter(ClusterScope::isAskedByClass).isPresent();
+    private static boolean isInAnnotatedClass(ExtensionContext context) {
+        return (context.getTestMethod().isEmpty() && annotationOn(context).isPresent())
+                || context.getParent().filter(ClusterScope::isInAnnotatedClass).isPresent();
     }
 
-    /** A store also searches those of the enclosing classes, where a method must not find a cluster with equal settings. */
+    /**
+     * Returns the cluster's key in the store. A lookup also searches the stores of enclosing classes, so the key of an annotated method
+     * includes the method's id. Otherwise the method would get its class's cluster if their settings are equal.
+     */
     private Object key() {
         return owner.getTestMethod().isPresent() ? List.of(owner.getUniqueId(), settings) : settings;
     }
@@ -98,7 +107,7 @@ final class ClusterScope {
         return owner.getStore(NAMESPACE);
     }
 
-    /** Where the defaults of the annotation are read from, if there is none. */
+    /** Provides an annotation with the default values, for tests that have no {@link KafkaTest}. */
     @KafkaTest
     private static final class Defaults {
         private static final KafkaTest ANNOTATION = Defaults.class.getAnnotation(KafkaTest.class);

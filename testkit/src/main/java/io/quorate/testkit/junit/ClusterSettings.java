@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link KafkaTest} asks for, with the release that a {@link KafkaVersions} may put in place of its own. */
+/** The cluster that a {@link KafkaTest} describes. In a {@link KafkaVersions} run, that run's release replaces the annotation's. */
 record ClusterSettings(
         int nodes,
         int controllers,
@@ -36,8 +36,8 @@ record ClusterSettings(
     }
 
     /**
-     * The same for an application: topics that it uses and nobody has made are made by the brokers, as they would be by any other
-     * Kafka, and outlive the loss of a broker.
+     * Returns these settings with defaults for a complete application. The brokers auto-create topics, as Kafka does by default, with one
+     * replica per broker, up to 3. Properties of the annotation override both defaults.
      */
     ClusterSettings forApplication() {
         Map<String, String> all = new LinkedHashMap<>();

@@ -13,9 +13,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * The bean {@code KafkaConnectionDetails}, which Spring Boot asks for the address before it looks at properties. An application,
- * or a container of its tests, may bring one too. The interface lives in one package up to Boot 3.5 and in another since 4.0, and
- * is the same in both.
+ * Registers a {@code KafkaConnectionDetails} bean with the test cluster's address, for {@link ApplicationCluster}. Spring Boot prefers such
+ * a bean to properties, and the application or one of its test containers may define its own.
+ *
+ * <p>The bean is a proxy, because the same interface is in one package up to Boot 3.5 and in another since 4.0.
  */
 final class ConnectionDetails {
     private static final String NAME = "quorateKafkaConnectionDetails";
@@ -41,7 +42,7 @@ final class ConnectionDetails {
                                 })));
     }
 
-    /** Takes all others out of the choice. */
+    /** Excludes all other such beans from autowiring. Ours is not affected, because it is a singleton without a bean definition. */
     static void preferOurs(ConfigurableListableBeanFactory beans) {
         type(beans).stream()
                 .flatMap(type -> Arrays.stream(beans.getBeanNamesForType(type, true, false)))

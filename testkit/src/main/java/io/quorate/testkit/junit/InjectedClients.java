@@ -16,9 +16,9 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 
-/** Producers and consumers with the serializers that the parameter's type asks for. */
+/** Creates the producers and consumers that are injected into tests. The parameter's type arguments choose the serializers. */
 final class InjectedClients {
-    private static final Duration CLOSE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private InjectedClients() {}
 
@@ -28,7 +28,7 @@ final class InjectedClients {
         configure(point, config);
         Producer<?, ?> producer = new KafkaProducer<>(
                 config, serde(point, 0).serializer(), serde(point, 1).serializer());
-        return point.closedAfterwards(producer, () -> producer.close(CLOSE));
+        return point.closedAfterwards(producer, () -> producer.close(CLOSE_TIMEOUT));
     }
 
     static Object consumer(InjectionPoint point) {
@@ -38,7 +38,7 @@ final class InjectedClients {
         configure(point, config);
         Consumer<?, ?> consumer = new KafkaConsumer<>(
                 config, serde(point, 0).deserializer(), serde(point, 1).deserializer());
-        return point.closedAfterwards(consumer, () -> Consumers.close(consumer, CLOSE));
+        return point.closedAfterwards(consumer, () -> Consumers.close(consumer, CLOSE_TIMEOUT));
     }
 
     private static void configure(InjectionPoint point, Map<String, Object> config) {
@@ -54,13 +54,13 @@ final class InjectedClients {
             try {
                 return Serdes.serdeFrom(raw);
             } catch (IllegalArgumentException e) {
-                throw unknown(point, e);
+                throw unsupportedTypes(point, e);
             }
         }
-        throw unknown(point, null);
+        throw unsupportedTypes(point, null);
     }
 
-    private static ParameterResolutionException unknown(
+    private static ParameterResolutionException unsupportedTypes(
             InjectionPoint point, @org.jspecify.annotations.Nullable Throwable cause) {
         String message =
                 ("Cannot inject %s: the key and value types must have built-in Kafka serializers, such as String, byte[],"

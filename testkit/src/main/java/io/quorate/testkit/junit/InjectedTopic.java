@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** A new topic under a name of its own. */
+/** Creates a topic with a unique name for a parameter with {@link KafkaTopic}, or for an injected workload. */
 final class InjectedTopic {
     private InjectedTopic() {}
 

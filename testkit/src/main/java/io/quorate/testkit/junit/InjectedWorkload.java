@@ -7,23 +7,23 @@ import io.quorate.testkit.load.WorkloadBuilder;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** A workload on the cluster of the test. */
+/** Creates the values of {@link Workload} and {@link WorkloadBuilder} parameters, for the test's cluster. */
 final class InjectedWorkload {
     private static final int PARTITIONS = 6;
 
-    /** A request, its replication and a commit for each record would take a whole core from the cluster under test. */
+    /** Batches records. A request, its replication and a commit for each record would take a whole core from the cluster under test. */
     private static final int LINGER_MS = 100;
 
     private InjectedWorkload() {}
 
     static Object builder(InjectionPoint point) {
-        return describe(point);
+        return newBuilder(point);
     }
 
     static Object running(InjectionPoint point) {
         String topic = (String)
-                (point.annotation(KafkaTopic.class).isPresent() ? InjectedTopic.name(point) : defaultTopic(point));
-        Workload workload = describe(point)
+                (point.annotation(KafkaTopic.class).isPresent() ? InjectedTopic.name(point) : createDefaultTopic(point));
+        Workload workload = newBuilder(point)
                 .topics(topic)
                 .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", LINGER_MS))
                 .producer(
@@ -32,12 +32,12 @@ final class InjectedWorkload {
         return point.closedAfterwards(workload, workload::close);
     }
 
-    private static WorkloadBuilder describe(InjectionPoint point) {
+    private static WorkloadBuilder newBuilder(InjectionPoint point) {
         return Workload.builder(point.cluster().clientConfig()).group(point.name("workload"), 2);
     }
 
-    /** A topic that keeps its word as far as the cluster allows: all replicas, and one of them may be missing. */
-    private static String defaultTopic(InjectionPoint point) {
+    /** Creates a topic with one replica per broker, up to 3. With two or more replicas, its min ISR allows one of them to be missing. */
+    private static String createDefaultTopic(InjectionPoint point) {
         int replicas = point.shared().replicas();
         NewTopic topic = new NewTopic(point.name("workload"), PARTITIONS, (short) replicas)
                 .configs(Map.of("min.insync.replicas", String.valueOf(Math.max(1, replicas - 1))));

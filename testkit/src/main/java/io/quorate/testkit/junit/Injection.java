@@ -14,10 +14,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.extension.ParameterContext;
 
-/** Makes the value of one kind of parameter. */
+/** Creates the value for one kind of test parameter. {@link KafkaTestExtension} finds the injection for a parameter with {@link #of}. */
 @FunctionalInterface
 interface Injection {
-    /** By the type of the parameter, which must be exactly this one: what is more special somebody else may provide. */
+    /** The injections by parameter type. The type must match exactly, because another extension may provide a subtype. */
     Map<Class<?>, Injection> BY_TYPE = Map.of(
             TestCluster.class, InjectionPoint::cluster,
             Admin.class, point -> point.cluster().admin(),
@@ -31,7 +31,7 @@ interface Injection {
 
     Object inject(InjectionPoint point);
 
-    /** Undone at the end of the test, before anything else learns that it is over. */
+    /** Creates a {@link Faults} whose faults are undone when the test ends, or before the cluster closes if that happens first. */
     private static Object faults(InjectionPoint point) {
         Faults faults = Faults.on(point.cluster());
         return point.closedAfterwards(faults, faults::close);

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 
-/** A parameter that is to get a value: where it is, for which test, and on which cluster. */
+/** A parameter that needs a value, with the JUnit context of its test and the test's cluster. */
 record InjectionPoint(ParameterContext context, ExtensionContext test, SharedCluster shared) {
     TestCluster cluster() {
         return shared.cluster();
@@ -23,14 +23,14 @@ record InjectionPoint(ParameterContext context, ExtensionContext test, SharedClu
         return context.findAnnotation(type);
     }
 
-    /** Returns a name for a topic or a group that is not used twice. */
+    /** Returns a new topic or group name that is unique in the cluster and contains the name of the test. */
     String name(String what) {
         String place = test.getTestMethod().map(Method::getName).orElseGet(() -> test.getRequiredTestClass()
                 .getSimpleName());
         return shared.name(what, place);
     }
 
-    /** Closes something when what it was injected into has ended: the test, or its class. */
+    /** Registers {@code close} to run when the test or class that receives the value has ended, and returns the value. */
     <T> T closedAfterwards(T value, Runnable close) {
         Closing closing = shared.closedWithTest(close);
         test.getStore(ClusterScope.NAMESPACE).put(closing, closing);

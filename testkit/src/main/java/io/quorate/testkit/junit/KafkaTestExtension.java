@@ -15,8 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What {@link KafkaTest} registers, and {@link KafkaVersionsProvider} once more for each run on a release. The one on the class
- * keeps out of the runs of the other.
+ * The JUnit extension behind {@link KafkaTest}: starts the cluster, injects parameters, and keeps the nodes' files if a test fails.
+ *
+ * <p>Two instances can be registered for one test. {@link KafkaTest} registers one without a version, and {@link KafkaVersionsProvider}
+ * adds one with a version for each run on a release. Only the instance with a version acts in those runs.
  */
 final class KafkaTestExtension
         implements BeforeEachCallback,
@@ -36,13 +38,13 @@ final class KafkaTestExtension
         this.version = version;
     }
 
-    /** Injects into the constructor what belongs to the test, not to its class. */
+    /** Gives constructor parameters the test's context, so that injected objects are closed after the test, not after its class. */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
         return ExtensionContextScope.TEST_METHOD;
     }
 
-    /** Starts the cluster before any parameter is asked for, so that a failing start is told as what it is. */
+    /** Starts the cluster before the test's parameters are resolved, so that a failed start is not reported as a parameter error. */
     @Override
     public void beforeEach(ExtensionContext context) {
         if (isResponsible(context)) {
@@ -52,19 +54,23 @@ final class KafkaTestExtension
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return (isResponsible(context) || isBeforeTheFirstRelease(context))
+        return (isResponsible(context) || isOutsideReleaseRunsOfClass(context))
                 && Injection.of(parameter).isPresent()
                 && !SpringPresence.resolves(parameter, context);
     }
 
-    /** JUnit runs what is for all tests of a class once, not once for each run of the class. */
-    private boolean isBeforeTheFirstRelease(ExtensionContext context) {
+    /**
+     * Whether this is a class-level call, such as {@code @BeforeAll} or {@code @AfterAll}, of a class with {@link KafkaVersions}. JUnit
+     * makes such calls once, outside the runs on the releases, so there is no cluster. The extension still accepts the parameter, in order
+     * to fail with an explanation.
+     */
+    private boolean isOutsideReleaseRunsOfClass(ExtensionContext context) {
         return version == null && context.getTestMethod().isEmpty() && ReleaseRuns.areNamedBy(context);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        if (isBeforeTheFirstRelease(context)) {
+        if (isOutsideReleaseRunsOfClass(context)) {
             throw new ParameterResolutionException(
                     ("Cannot inject %s into %s: with @KafkaVersions on the class, this method runs only once, when no cluster is"
                                     + " running. Use @BeforeEach or @AfterEach.")
@@ -74,7 +80,7 @@ final class KafkaTestExtension
         return Injection.of(parameter).orElseThrow().inject(new InjectionPoint(parameter, context, cluster));
     }
 
-    /** Spring may close the application of a test, and with it the cluster, before this extension hears of the end of the test. */
+    /** Keeps the files early, because Spring may close the application, and with it the cluster, before {@link #afterEach} is called. */
     @Override
     public void afterTestExecution(ExtensionContext context) {
         keepFilesIfFailed(context);
@@ -90,6 +96,7 @@ final class KafkaTestExtension
         keepFilesIfFailed(context);
     }
 
+    /** Whether this instance handles the context: one with a version inside {@link KafkaVersions} runs, one without outside them. */
     private boolean isResponsible(ExtensionContext context) {
         return ReleaseRuns.include(context) == (version != null);
     }
@@ -104,7 +111,8 @@ final class KafkaTestExtension
         }
         ClusterScope.around(context, version).clusterIfStarted().ifPresent(shared -> {
             shared.cluster().keepFiles();
-            // Suppressed, because the failure must stay what it is: tools look at its type and its values.
+            // Add the note as a suppressed exception instead of wrapping the failure, because tools inspect the
+            // failure's type and values.
             failure.addSuppressed(new KeptFiles(shared.cluster()));
             LOGGER.warn(
                     "A test failed; keeping the logs and data of its brokers (test: {}, files: {})",

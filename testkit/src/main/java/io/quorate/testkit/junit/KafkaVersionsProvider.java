@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** One run of a test or of a class for each release of its {@link KafkaVersions}. */
+/** Makes JUnit run a test or a class once for each release of its {@link KafkaVersions}. */
 final class KafkaVersionsProvider
         implements TestTemplateInvocationContextProvider, ClassTemplateInvocationContextProvider {
     @Override
@@ -62,7 +62,7 @@ final class KafkaVersionsProvider
 
         @Override
         public void prepareInvocation(ExtensionContext context) {
-            // Both interfaces have it, and neither does anything.
+            // Both interfaces have an empty default for this method, so Java requires an override.
         }
 
         @Override

@@ -5,7 +5,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import java.util.stream.Collectors;
 
-/** A note that goes with the failure of a test: where the files of its cluster are, and how its nodes were. */
+/** A note that is added to a test's failure as a suppressed exception. It gives the cluster's directory and each node's state. */
 final class KeptFiles extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Properties as annotations hold them. */
+/** Parses the {@code key=value} strings of annotations. */
 final class KeyValues {
     private KeyValues() {}
 
-    /** Reads them, in their order, and tells all that are none at once. */
+    /** Parses the pairs, keeping their order. Reports all malformed pairs and repeated keys in one exception. */
     static Map<String, String> of(String where, String... pairs) {
         Map<String, String> values = new LinkedHashMap<>();
         List<String> problems = new ArrayList<>();

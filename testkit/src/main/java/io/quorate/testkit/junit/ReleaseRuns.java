@@ -12,7 +12,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class ReleaseRuns {
     private ReleaseRuns() {}
 
-    /** Whether what JUnit runs now does so once for each release: by itself, or because a class around it does. */
+    /** Whether the context runs once per release, because its own method or class, or an enclosing class, has {@link KafkaVersions}. */
     static boolean include(ExtensionContext context) {
         return areNamedBy(context) || include(context.getParent());
     }

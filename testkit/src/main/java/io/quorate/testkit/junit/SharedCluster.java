@@ -8,14 +8,17 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
-/** A cluster that several tests use, with the numbers that keep their names apart, and what of theirs is still open. */
+/**
+ * The running cluster of a {@link KafkaTest}, which several tests may share. It hands out unique topic and group names, and tracks the
+ * injected objects that are still open, so that they are closed before the cluster.
+ */
 final class SharedCluster implements Closing {
     static final int MOST_REPLICAS = 3;
 
     private final ClusterSettings settings;
     private final TestCluster cluster;
-    private final AtomicInteger names = new AtomicInteger();
-    private final Deque<Runnable> users = new ConcurrentLinkedDeque<>();
+    private final AtomicInteger nameCounter = new AtomicInteger();
+    private final Deque<Runnable> pendingCleanups = new ConcurrentLinkedDeque<>();
 
     SharedCluster(ClusterSettings settings) {
         this(settings, UnaryOperator.identity());
@@ -45,9 +48,9 @@ final class SharedCluster implements Closing {
 
     /** Returns a name that no other topic or group of this cluster has. */
     String name(String what, String test) {
-        // Kafka takes up to 249 characters; the number at the end is what makes it the only one.
+        // Topic names have at most 249 characters. Shorten before appending the number, which makes the name unique.
         String readable = (what + "-" + test).replaceAll("[^a-zA-Z0-9._-]", "_");
-        return readable.substring(0, Math.min(200, readable.length())) + "-" + names.incrementAndGet();
+        return readable.substring(0, Math.min(200, readable.length())) + "-" + nameCounter.incrementAndGet();
     }
 
     private int brokers() {
@@ -60,11 +63,14 @@ final class SharedCluster implements Closing {
         return Math.min(MOST_REPLICAS, brokers());
     }
 
-    /** Ends something with its test; or before the cluster, should that be closed first. */
+    /**
+     * Registers the cleanup of an injected object. It runs once: when the returned handle is closed at the end of the test, or in
+     * {@link #endUsers}, whichever comes first.
+     */
     Closing closedWithTest(Runnable close) {
-        users.addLast(close);
+        pendingCleanups.addLast(close);
         return Closing.undisturbed(() -> {
-            if (users.remove(close)) {
+            if (pendingCleanups.remove(close)) {
                 close.run();
             }
         });
@@ -79,9 +85,9 @@ final class SharedCluster implements Closing {
         }
     }
 
-    /** Ends what tests were given and is still open: faults are undone, workloads and clients closed. */
+    /** Undoes the faults and closes the workloads and clients that are still open, newest first. Continues if one of them throws. */
     void endUsers() {
-        Runnable last = users.pollLast();
+        Runnable last = pendingCleanups.pollLast();
         if (last != null) {
             try {
                 last.run();

@@ -4,7 +4,7 @@ package io.quorate.testkit.junit;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 
-/** The only way to {@link SpringTests}, which cannot be loaded without Spring. */
+/** Checks whether Spring runs a test. Ask this class before calling {@link SpringTests}, which cannot be loaded without Spring. */
 final class SpringPresence {
     private static final boolean ON_CLASS_PATH = isOnClassPath();
 
@@ -22,12 +22,11 @@ final class SpringPresence {
         }
     }
 
-    /** Whether Spring runs this test. */
     static boolean isAround(ExtensionContext test) {
         return ON_CLASS_PATH && SpringTests.include(test);
     }
 
-    /** Whether Spring gives this parameter its value, say because it is {@code @Autowired}: JUnit wants only one who does. */
+    /** Whether Spring resolves this parameter, for example because it is {@code @Autowired}. JUnit allows only one resolver for it. */
     static boolean resolves(ParameterContext parameter, ExtensionContext test) {
         return isAround(test) && SpringTests.resolve(parameter, test);
     }

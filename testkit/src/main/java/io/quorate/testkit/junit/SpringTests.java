@@ -13,7 +13,10 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** Tests whose application Spring starts, and its cluster. Called only where {@link SpringPresence} has seen Spring. */
+/**
+ * Gives the JUnit extensions access to a Spring test's application and its cluster. Call it only after {@link SpringPresence} has found
+ * Spring on the class path.
+ */
 final class SpringTests {
     private SpringTests() {}
 
@@ -25,7 +28,7 @@ final class SpringTests {
                 || context.getParent().filter(SpringTests::include).isPresent();
     }
 
-    /** Returns the cluster of the test's application, which is started if it does not run. */
+    /** Returns the cluster of the test's application. Spring starts the application, and thereby the cluster, if it is not running. */
     static SharedCluster cluster(ExtensionContext context) {
         SharedCluster cluster = SpringExtension.getApplicationContext(context)
                 .getBeanProvider(SharedCluster.class)
@@ -40,7 +43,7 @@ final class SpringTests {
         return cluster;
     }
 
-    /** Returns what {@link #cluster} did last for this test, and starts nothing. */
+    /** Returns the cluster that {@link #cluster} last returned for this test. Never starts an application. */
     static Optional<SharedCluster> clusterIfAsked(ExtensionContext context) {
         return Optional.ofNullable(context.getStore(ClusterScope.NAMESPACE).get(Asked.class, Asked.class))
                 .map(Asked::cluster);
@@ -50,7 +53,7 @@ final class SpringTests {
         return new SpringExtension().supportsParameter(parameter, context);
     }
 
-    /** Closes the application of a test class, if there is one, and has Spring forget it. */
+    /** Closes the application context of a test class, if there is one, and removes it from Spring's cache. */
     static void closeApplication(Class<?> testClass) {
         TestContext test = new TestContextManager(testClass).getTestContext();
         if (test.hasApplicationContext()) {
@@ -58,6 +61,6 @@ final class SpringTests {
         }
     }
 
-    /** Keeps the store from closing what belongs to the application. */
+    /** Wraps the cluster so that JUnit's store does not close it. The application context owns the cluster. */
     private record Asked(SharedCluster cluster) {}
 }

@@ -83,7 +83,10 @@ record TopicCreation(TestCluster cluster, List<NewTopic> topics) {
         }
     }
 
-    /** An admin client asks any broker. A new consumer sends its first request to its bootstrap server. */
+    /**
+     * Whether this broker knows the leaders of all partitions. The check uses a new consumer, which sends its first request to its
+     * bootstrap server; an admin client would ask any broker.
+     */
     private boolean areKnownTo(String broker) {
         Map<String, Object> config = cluster.clientConfig();
         config.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, broker);

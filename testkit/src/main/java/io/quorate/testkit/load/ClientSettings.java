@@ -9,7 +9,10 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** The configurations of a workload's clients: what the caller gave, over what a workload needs. */
+/**
+ * Builds the configs of a workload's clients. The caller's settings override the workload's defaults, but not the settings that the
+ * workload depends on, such as serializers and the group id.
+ */
 final class ClientSettings {
     private final Map<String, Object> common;
 
@@ -21,7 +24,7 @@ final class ClientSettings {
         Map<String, Object> config = new HashMap<>();
         // A call that blocks for the default minute would hold up the end of the workload while the cluster is down.
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 5_000);
-        // The transaction of a client that was given up holds readers back for this long.
+        // The open transaction of an abandoned client can block read_committed consumers for this long.
         config.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, 20_000);
         config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "quorate-load-" + spec.name());
         config.putAll(common);
@@ -39,22 +42,23 @@ final class ClientSettings {
         config.putAll(given);
         config.put(CommonClientConfigs.GROUP_ID_CONFIG, group);
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
-        // The group's start is committed before its members join. What is out of range later is a log that was cut.
+        // The group's starting offsets are committed before its members join. An offset is therefore reset only if it
+        // is lost or out of range, for example after the log was truncated.
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-        return reading(config);
+        return withFixedConsumerSettings(config);
     }
 
-    /** A consumer that asks where logs end, and may commit for the group while it has no members. */
+    /** Returns the config of a consumer that reads end offsets, and can commit for the group while the group has no members. */
     Map<String, Object> logEnds(String group) {
         Map<String, Object> config = new HashMap<>(common);
         config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "quorate-load-ends");
         config.put(CommonClientConfigs.GROUP_ID_CONFIG, group);
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
-        return reading(config);
+        return withFixedConsumerSettings(config);
     }
 
-    /** A consumer that reads what an application wrote, and asks how far the application's group is. */
+    /** Returns the config of a consumer that reads an application's output topic and the committed offsets of its group. */
     Map<String, Object> passage(String group) {
         Map<String, Object> config = new HashMap<>(logEnds(group));
         config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "quorate-load-passage");
@@ -62,7 +66,7 @@ final class ClientSettings {
         return Map.copyOf(config);
     }
 
-    private static Map<String, Object> reading(Map<String, Object> config) {
+    private static Map<String, Object> withFixedConsumerSettings(Map<String, Object> config) {
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);

@@ -15,7 +15,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  * <p>Immutable: configuration methods return a modified copy.
  */
 public final class ProducerSpec {
-    private static final Set<String> OURS =
+    private static final Set<String> RESERVED_KEYS =
             Set.of(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG);
 
     private final String name;
@@ -26,7 +26,7 @@ public final class ProducerSpec {
         this.name = name;
         this.settings = Map.copyOf(settings);
         this.shape = shape;
-        refuse();
+        validate();
     }
 
     /**
@@ -128,12 +128,12 @@ public final class ProducerSpec {
         return (isTransactional() ? "transactional producer " : "producer ") + name;
     }
 
-    private void refuse() {
+    private void validate() {
         if (name.isBlank()) {
             throw new IllegalArgumentException("A producer of a workload needs a name, found \"%s\".".formatted(name));
         }
         for (String key : settings.keySet()) {
-            if (OURS.contains(key)) {
+            if (RESERVED_KEYS.contains(key)) {
                 throw new IllegalArgumentException(
                         "Producer %s sets %s=%s, but the workload writes its own records. Leave it out."
                                 .formatted(name, key, settings.get(key)));

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** A report as text. */
+/** Formats a {@link WorkloadReport} as text. */
 final class ReportText {
     private static final int MAX_LINES_EACH = 20;
 
@@ -17,24 +17,24 @@ final class ReportText {
     static String of(WorkloadReport report) {
         List<String> lines = new ArrayList<>();
         lines.add(report.summary());
-        counts(report, lines);
+        addCountLines(report, lines);
         lines.add(rates(report));
         lines.add("acknowledgement " + report.ackLatency().describe());
         lines.add("end to end " + report.endToEndLatency().describe());
-        add(lines, "not complete", report.incompleteBecause().stream());
-        add(lines, "phase", report.phases().stream().map(ReportText::phase));
-        add(lines, "partition", report.partitions().stream().map(ReportText::partition));
-        add(
+        addSection(lines, "not complete", report.incompleteBecause().stream());
+        addSection(lines, "phase", report.phases().stream().map(ReportText::phase));
+        addSection(lines, "partition", report.partitions().stream().map(ReportText::partition));
+        addSection(
                 lines,
                 "added after the start, neither written nor verified:",
                 report.partitionsAddedLater().stream().map(TopicPartition::toString));
-        add(
+        addSection(
                 lines,
                 "anomaly",
                 report.partitions().stream()
                         .flatMap(partition -> partition.anomalies().stream())
                         .map(Anomaly::describe));
-        add(lines, "failure", report.failures().stream().map(ClientFailure::describe));
+        addSection(lines, "failure", report.failures().stream().map(ClientFailure::describe));
         return String.join("\n", lines);
     }
 
@@ -48,7 +48,7 @@ final class ReportText {
                 Texts.millis(report.longestTimeWithoutDelivery()));
     }
 
-    private static void counts(WorkloadReport report, List<String> lines) {
+    private static void addCountLines(WorkloadReport report, List<String> lines) {
         RecordFaults faults = report.faults();
         RecordCounts counts = report.counts();
         lines.add("corrupt %s, aborted but read %s, rewritten %s, commits regressed %s, unverified %s"
@@ -89,7 +89,7 @@ final class ReportText {
                         Texts.millis(one.longestTimeWithoutAck()));
     }
 
-    private static void add(List<String> lines, String heading, Stream<String> entries) {
+    private static void addSection(List<String> lines, String heading, Stream<String> entries) {
         List<String> all = entries.toList();
         all.stream().limit(MAX_LINES_EACH).forEach(entry -> lines.add("  " + heading + " " + entry));
         if (all.size() > MAX_LINES_EACH) {

@@ -15,20 +15,20 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Puts the report together from what was recorded: a pure function of the history. */
+/** Builds a {@link WorkloadReport} from a {@link WorkloadHistory}. The result depends on nothing but the history. */
 final class Reporter {
-    private final WorkloadHistory facts;
+    private final WorkloadHistory history;
     private final LoadHistory records;
-    private final Service service;
+    private final Service timings;
 
-    Reporter(WorkloadHistory facts) {
-        this.facts = facts;
-        this.records = facts.records();
-        this.service = facts.service();
+    Reporter(WorkloadHistory history) {
+        this.history = history;
+        this.records = history.records();
+        this.timings = history.service();
     }
 
     WorkloadReport report() {
-        List<String> incomplete = new ArrayList<>(facts.problems());
+        List<String> incomplete = new ArrayList<>(history.problems());
         IntStream.range(0, records.producers().size())
                 .filter(producer -> records.acknowledgedBy(producer) == 0)
                 .forEach(producer -> incomplete.add(
@@ -53,39 +53,39 @@ final class Reporter {
                 incomplete.add(partition.partition() + " had no record acknowledged");
             }
         }
-        return new WorkloadReport(facts, partitions, timing(), incomplete);
+        return new WorkloadReport(history, partitions, timing(), incomplete);
     }
 
     private PartitionReport partition(int index) {
         PartitionHistory one = records.partition(index);
-        Judge.Verdict verdict = Judge.judge(one, records.producers(), facts.isolation());
+        Judge.Verdict verdict = Judge.judge(one, records.producers(), history.isolation());
         return new PartitionReport(
                 one.partition(),
                 verdict.counts(),
                 verdict.faults(),
                 verdict.anomalies(),
-                service.acknowledgements().longest(index),
-                service.deliveries().longest(index),
+                timings.acknowledgements().longest(index),
+                timings.deliveries().longest(index),
                 one.whyNotReadToEnd());
     }
 
     private Timing timing() {
-        List<Phase> acknowledgements = service.acknowledgements().phases();
-        List<Phase> deliveries = service.deliveries().phases();
+        List<Phase> acknowledgements = timings.acknowledgements().phases();
+        List<Phase> deliveries = timings.deliveries().phases();
         return new Timing(
-                service.acknowledgements().length(),
+                timings.acknowledgements().length(),
                 IntStream.range(0, acknowledgements.size())
                         .mapToObj(index -> phase(acknowledgements.get(index), deliveries.get(index)))
                         .toList(),
-                service.ackLatency(),
-                service.endToEndLatency());
+                timings.ackLatency(),
+                timings.endToEndLatency());
     }
 
     private PhaseReport phase(Phase acknowledgements, Phase deliveries) {
         return new PhaseReport(
                 acknowledgements.name(),
                 Duration.ofNanos(
-                        acknowledgements.beganAt() - service.acknowledgements().startedAt()),
+                        acknowledgements.beganAt() - timings.acknowledgements().startedAt()),
                 acknowledgements.length(),
                 acknowledgements.count(),
                 longest(acknowledgements),

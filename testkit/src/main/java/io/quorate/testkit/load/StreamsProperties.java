@@ -19,7 +19,7 @@ import java.util.Map;
  * }</pre>
  */
 public final class StreamsProperties {
-    private static final int STRETCHED = 3;
+    private static final int MAX_REPLICAS = 3;
 
     private StreamsProperties() {}
 
@@ -40,7 +40,7 @@ public final class StreamsProperties {
                     "A Streams application needs an id and at least 1 broker; found \"%s\" and %s."
                             .formatted(applicationId, brokers));
         }
-        int replicas = Math.min(STRETCHED, brokers);
+        int replicas = Math.min(MAX_REPLICAS, brokers);
         Map<String, Object> config = new HashMap<>(clientConfig);
         config.put("application.id", applicationId);
         config.put("processing.guarantee", "exactly_once_v2");
@@ -48,9 +48,9 @@ public final class StreamsProperties {
         config.put("topic.min.insync.replicas", String.valueOf(Math.max(1, replicas - 1)));
         config.put("num.standby.replicas", replicas > 1 ? 1 : 0);
         config.put("state.dir", stateDirectory.toString());
-        // Its group has no offsets when it starts, and what was written before belongs to it too.
+        // The application's group has no offsets at first, and must also process the records written before its start.
         config.put("main.consumer.auto.offset.reset", "earliest");
-        // A request to a broker that hangs is given up in time to find the next leader.
+        // Time out a request to a hanging broker early enough to retry it with the next leader.
         config.put("producer.request.timeout.ms", 5_000);
         config.put("producer.delivery.timeout.ms", 120_000);
         return config;

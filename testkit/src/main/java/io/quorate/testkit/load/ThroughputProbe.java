@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: each measurement has a producer of its own.
  */
 public final class ThroughputProbe {
-    private static final Duration CLOSE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<String, Object> config;
     private final String topic;
@@ -72,7 +72,7 @@ public final class ThroughputProbe {
      */
     public Throughput measure() {
         byte[] payload = new byte[recordBytes];
-        // The same bytes in every run, and not to be compressed into nothing.
+        // The fixed seed gives the same bytes in every run. Random bytes keep compression from shrinking the records.
         new SplittableRandom(recordBytes).nextBytes(payload);
         try (Closed closed = new Closed(new KafkaProducer<>(config))) {
             send(closed.producer, payload, Math.max(1, records / 10));
@@ -111,11 +111,11 @@ public final class ThroughputProbe {
                 cause);
     }
 
-    /** The producer, which closes within a time of its own choice otherwise. */
+    /** Closes the producer with a timeout, because {@code Producer.close()} would wait without a limit. */
     private record Closed(Producer<byte[], byte[]> producer) implements AutoCloseable {
         @Override
         public void close() {
-            producer.close(CLOSE);
+            producer.close(CLOSE_TIMEOUT);
         }
     }
 

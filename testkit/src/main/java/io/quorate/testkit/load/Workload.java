@@ -100,7 +100,7 @@ public final class Workload implements AutoCloseable {
                             new RecordCodec(run, one.partition(), spec.volume().recordBytes()))
                     .toList();
             Workload workload = new Workload(spec, logEnds, new LoadContext(spec.time(), history, codecs));
-            workload.begin();
+            workload.startClients();
             return workload;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -108,11 +108,11 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    private void begin() throws InterruptedException {
+    private void startClients() throws InterruptedException {
         for (int index = 0; index < spec.producers().size(); index++) {
             ProducerSpec producer = spec.producers().get(index);
             Map<String, Object> config = spec.clients().producer(producer);
-            // A setting that no client accepts is told now, not met again every 200 ms.
+            // Validate the config here. The producer's thread would only retry an invalid one every 200 ms.
             new ProducerConfig(new HashMap<>(config));
             Pace pace = new Pace(spec.time(), spec.volume().recordsPerSecond());
             producers.add(
@@ -132,6 +132,7 @@ public final class Workload implements AutoCloseable {
         members.forEach(member -> readers.start(member.name(), member));
         producers.forEach(producer -> senders.start(producer.name(), producer));
         awaitFirstRecords();
+        // Discard the latencies of the start-up.
         context.ackLatencies().drain();
         context.readLatencies().drain();
         context.begin(FIRST_PHASE);
@@ -140,7 +141,7 @@ public final class Workload implements AutoCloseable {
     private void awaitFirstRecords() throws InterruptedException {
         List<String> waiting;
         try {
-            waiting = awaitNone(this::waitingFor, spec.startTimeout());
+            waiting = awaitEmpty(this::unmetStartConditions, spec.startTimeout());
         } catch (InterruptedException e) {
             close();
             throw e;
@@ -156,8 +157,8 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /** Returns what is still missing when the time is up, or nothing as soon as nothing is. */
-    private <T> List<T> awaitNone(Supplier<List<T>> missing, Duration timeout) throws InterruptedException {
+    /** Polls until the supplied list is empty or the timeout expires, and returns the last list. */
+    private <T> List<T> awaitEmpty(Supplier<List<T>> missing, Duration timeout) throws InterruptedException {
         long deadline = context.time().nanos() + timeout.toNanos();
         List<T> left = missing.get();
         while (!left.isEmpty() && context.time().nanos() - deadline < 0) {
@@ -167,7 +168,7 @@ public final class Workload implements AutoCloseable {
         return left;
     }
 
-    private List<String> waitingFor() {
+    private List<String> unmetStartConditions() {
         LoadHistory history = context.history();
         List<String> waiting = new ArrayList<>();
         for (int index = 0; index < history.producers().size(); index++) {
@@ -215,7 +216,7 @@ public final class Workload implements AutoCloseable {
     public void awaitTraffic(Duration timeout) {
         long since = context.time().nanos();
         try {
-            List<TopicPartition> silent = awaitNone(() -> context.silentSince(since), timeout);
+            List<TopicPartition> silent = awaitEmpty(() -> context.silentSince(since), timeout);
             if (!silent.isEmpty()) {
                 throw new WorkloadException(
                         "No new record was acknowledged in %s within %s. Check that the workload still sends, and that they have a leader and min.insync.replicas in sync."
@@ -245,7 +246,7 @@ public final class Workload implements AutoCloseable {
                 sinceLastAck);
     }
 
-    /** Lets the members stay members without reading: for tests that need records which nobody has read. */
+    /** Makes the consumers stop fetching, but stay in the group. For tests that need records that have not been read. */
     void pauseReading() {
         context.pauseReading();
     }
@@ -272,10 +273,10 @@ public final class Workload implements AutoCloseable {
         producers.forEach(producer -> producer.finishWithin(drain));
         context.stopSending();
         try {
-            // Longer than the producers have, so that those that use all of their time are not called stuck.
+            // Wait longer than the producers may take, so that one that uses all of its time is not reported as stuck.
             List<String> problems = new ArrayList<>(senders.join(drain.plus(CLOSE_TIMEOUT)));
             context.resumeReading();
-            problems.addAll(drain(drain));
+            problems.addAll(drainAndCheckCommits(drain));
             context.stopReading();
             problems.addAll(readers.join(CLOSE_TIMEOUT));
             return WorkloadHistory.of(context, spec.judgedAs(), problems).judge();
@@ -286,7 +287,8 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    private List<String> drain(Duration drain) throws InterruptedException {
+    /** Lets the group read to the end, then checks its committed offsets. Returns a problem for offsets that could not be read. */
+    private List<String> drainAndCheckCommits(Duration drain) throws InterruptedException {
         try {
             List<String> problems = new ArrayList<>();
             logEnds.awaitReadToEnd(context.history(), drain)

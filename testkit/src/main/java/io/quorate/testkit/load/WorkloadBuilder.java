@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class WorkloadBuilder {
-    /** What the workload decides itself, because its verdict depends on it. */
-    private static final Set<String> OURS = Set.of(
+    /** The consumer configs that the caller cannot set, because the workload's verdict depends on them. */
+    private static final Set<String> RESERVED_KEYS = Set.of(
             CommonClientConfigs.GROUP_ID_CONFIG,
             ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
             ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
@@ -113,7 +113,7 @@ public final class WorkloadBuilder {
      * @throws IllegalArgumentException if the workload must set this key itself
      */
     public WorkloadBuilder groupSetting(String key, Object value) {
-        if (OURS.contains(key)) {
+        if (RESERVED_KEYS.contains(key)) {
             throw new IllegalArgumentException(
                     "Did not set %s=%s for the group: the workload's verdict depends on its own value. Leave it out."
                             .formatted(key, value));
@@ -207,7 +207,7 @@ public final class WorkloadBuilder {
         return this;
     }
 
-    /** Judges reads by another promise than the one asked of the brokers: how a test shows that a broken one is found. */
+    /** Judges reads by this isolation level, whichever the consumers use. A test uses it to show that aborted reads are detected. */
     WorkloadBuilder judgedAs(Judge.Isolation isolation) {
         judgedAs = isolation;
         return this;

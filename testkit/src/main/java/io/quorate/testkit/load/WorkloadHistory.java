@@ -41,30 +41,30 @@ public final class WorkloadHistory {
     private static final int VERSION = 2;
 
     private final LoadHistory records;
-    private final Service service;
+    private final Service timings;
     private final List<ClientFailure> failures;
     private final Judge.Isolation isolation;
     private final List<String> problems;
 
     WorkloadHistory(
             LoadHistory records,
-            Service service,
+            Service timings,
             List<ClientFailure> failures,
             Judge.Isolation isolation,
             List<String> problems) {
         this.records = records;
-        this.service = service;
+        this.timings = timings;
         this.failures = List.copyOf(failures);
         this.isolation = isolation;
         this.problems = List.copyOf(problems);
     }
 
-    /** What a workload has recorded, once it has ended. */
+    /** Collects what a workload has recorded. Call it after the workload has ended. */
     static WorkloadHistory of(LoadContext context, Judge.Isolation isolation, List<String> problems) {
-        Service service = context.service();
+        Service timings = context.service();
         List<ClientFailure> failures =
-                context.failures().toList(service.acknowledgements().startedAt());
-        return new WorkloadHistory(context.history(), service, failures, isolation, problems);
+                context.failures().toList(timings.acknowledgements().startedAt());
+        return new WorkloadHistory(context.history(), timings, failures, isolation, problems);
     }
 
     /** {@return the report that results from verifying this history} The same history always produces the same report. */
@@ -121,11 +121,11 @@ public final class WorkloadHistory {
     private void write(DataOutput out) throws IOException {
         Wire.writeText(out, isolation.name());
         records.write(out);
-        service.acknowledgements().write(out);
-        service.deliveries().write(out);
-        service.activity().write(out);
-        service.ackLatency().write(out);
-        service.endToEndLatency().write(out);
+        timings.acknowledgements().write(out);
+        timings.deliveries().write(out);
+        timings.activity().write(out);
+        timings.ackLatency().write(out);
+        timings.endToEndLatency().write(out);
         out.writeInt(failures.size());
         for (ClientFailure one : failures) {
             one.write(out);
@@ -139,7 +139,7 @@ public final class WorkloadHistory {
     private static WorkloadHistory read(DataInput in) throws IOException {
         Judge.Isolation isolation = Judge.Isolation.valueOf(Wire.readText(in));
         LoadHistory records = LoadHistory.read(in);
-        Service service = new Service(
+        Service timings = new Service(
                 Gaps.read(in),
                 Gaps.read(in),
                 Activity.read(in),
@@ -153,7 +153,7 @@ public final class WorkloadHistory {
         for (int left = Wire.count(in); left > 0; left--) {
             problems.add(Wire.readText(in));
         }
-        return new WorkloadHistory(records, service, failures, isolation, problems);
+        return new WorkloadHistory(records, timings, failures, isolation, problems);
     }
 
     LoadHistory records() {
@@ -161,7 +161,7 @@ public final class WorkloadHistory {
     }
 
     Service service() {
-        return service;
+        return timings;
     }
 
     List<ClientFailure> failures() {

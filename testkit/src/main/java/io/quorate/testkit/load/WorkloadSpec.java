@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a workload is to do; the builder's values, checked. */
+/** The validated values of a {@link WorkloadBuilder}, from which a {@link Workload} is started. */
 record WorkloadSpec(
         ClientSettings clients,
         Set<String> topics,
@@ -23,13 +23,13 @@ record WorkloadSpec(
         producers = List.copyOf(producers);
     }
 
-    /** The readers. */
+    /** The consumer group that reads the records. */
     record Group(String id, int members, Map<String, Object> settings) {
         Group {
             settings = Map.copyOf(settings);
         }
     }
 
-    /** How much is written; a rate of 0 is flat out. */
+    /** How much is written. The rate applies to each producer, and 0 means unlimited. */
     record Volume(int recordsPerSecond, int recordBytes, long maxRecords) {}
 }

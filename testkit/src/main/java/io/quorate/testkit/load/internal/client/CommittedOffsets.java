@@ -16,30 +16,31 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks at the committed offsets of a member's partitions: whenever it is given some, because that is when a commit that was
- * lost does harm, and now and then, because the next commit would hide it.
+ * Checks whether the group's committed offsets have moved backwards, for the partitions of one consumer of a workload. It checks on every
+ * assignment, because that is when a lost commit does harm. It also checks once a second, because the next commit would hide the loss.
  *
- * <p>A coordinator that has just taken over may answer for a moment with less than its log holds, until its high watermark has
- * caught up. What such a member reads again is counted as redelivered; only an offset that stays back is a regression.
+ * <p>A new coordinator may briefly return older offsets than its log holds, until its high watermark has caught up. A low offset is
+ * therefore fetched again several times, and is a regression only if it stays low. Records that the consumer reads again because of such a
+ * response count as redelivered.
  */
 final class CommittedOffsets implements ConsumerRebalanceListener {
-    private static final Duration EVERY = Duration.ofSeconds(1);
-    /** Short, because the member does not read meanwhile; a coordinator that is away is asked again later. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    /** Short, because the consumer does not read while it waits. An unavailable coordinator is asked again in a later check. */
+    private static final Duration FETCH_TIMEOUT = Duration.ofMillis(500);
 
-    private static final int LOOKS = 6;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(300);
+    private static final int MAX_FETCHES = 6;
+    private static final Duration REFETCH_PAUSE = Duration.ofMillis(300);
 
     private final LoadContext context;
     private final String member;
     private final Consumer<byte[], byte[]> client;
-    private long lastLook;
+    private long lastCheckNanos;
 
     CommittedOffsets(LoadContext context, String member, Consumer<byte[], byte[]> client) {
         this.context = context;
         this.member = member;
         this.client = client;
-        this.lastLook = context.time().nanos();
+        this.lastCheckNanos = context.time().nanos();
     }
 
     @Override
@@ -53,27 +54,31 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
     }
 
     void lookIfDue() {
-        if (context.time().nanos() - lastLook >= EVERY.toNanos()) {
+        if (context.time().nanos() - lastCheckNanos >= CHECK_INTERVAL.toNanos()) {
             look(client.assignment());
         }
     }
 
     private void look(Collection<TopicPartition> partitions) {
         try {
-            look(context, client, partitions, PATIENCE);
+            look(context, client, partitions, FETCH_TIMEOUT);
         } catch (KafkaException e) {
             context.failed(member, "reading committed offsets", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        lastLook = context.time().nanos();
+        lastCheckNanos = context.time().nanos();
     }
 
+    /**
+     * Fetches the committed offsets, and records them in the history, which counts the regressions. Each offset is compared with the
+     * partition's floor (see {@code CommitLog}) from before the first request. Partitions added after the workload's start are ignored.
+     */
     static void look(
             LoadContext context,
             Consumer<byte[], byte[]> client,
             Collection<TopicPartition> partitions,
-            Duration patience)
+            Duration timeout)
             throws InterruptedException {
         LoadHistory history = context.history();
         Set<TopicPartition> asked = new HashSet<>(partitions);
@@ -82,18 +87,18 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
             return;
         }
         Map<TopicPartition, Long> floors = new HashMap<>();
-        asked.forEach(partition -> floors.put(partition, of(history, partition).committedFloor()));
-        Map<TopicPartition, OffsetAndMetadata> answer = client.committed(asked, patience);
-        for (int looks = 1; looks < LOOKS && isBack(answer, floors); looks++) {
-            context.time().sleep(BETWEEN_LOOKS);
-            answer = client.committed(asked, patience);
+        asked.forEach(partition -> floors.put(partition, partitionHistory(history, partition).committedFloor()));
+        Map<TopicPartition, OffsetAndMetadata> answer = client.committed(asked, timeout);
+        for (int fetches = 1; fetches < MAX_FETCHES && isAnyBelowFloor(answer, floors); fetches++) {
+            context.time().sleep(REFETCH_PAUSE);
+            answer = client.committed(asked, timeout);
         }
         for (TopicPartition partition : asked) {
-            of(history, partition).committedSeen(floor(floors, partition), offset(answer, partition));
+            partitionHistory(history, partition).committedSeen(floor(floors, partition), offset(answer, partition));
         }
     }
 
-    private static boolean isBack(Map<TopicPartition, OffsetAndMetadata> answer, Map<TopicPartition, Long> floors) {
+    private static boolean isAnyBelowFloor(Map<TopicPartition, OffsetAndMetadata> answer, Map<TopicPartition, Long> floors) {
         return floors.keySet().stream().anyMatch(partition -> offset(answer, partition) < floor(floors, partition));
     }
 
@@ -106,7 +111,7 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
         return floors.getOrDefault(partition, 0L);
     }
 
-    private static PartitionHistory of(LoadHistory history, TopicPartition partition) {
+    private static PartitionHistory partitionHistory(LoadHistory history, TopicPartition partition) {
         Integer index = history.index(partition);
         if (index == null) {
             throw new IllegalArgumentException(partition + " is not a partition of the workload");

@@ -20,8 +20,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * One member of the group: reads, notes what it read, then commits. A client that cannot continue is replaced, and the
- * replacement begins where the group last committed.
+ * One consumer thread of a workload's group. It polls, records what it read in the history, and then commits. A client that cannot continue
+ * is replaced, and the new client starts at the group's committed offsets.
  */
 public final class GroupMember implements Runnable {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -47,7 +47,7 @@ public final class GroupMember implements Runnable {
     public void run() {
         try {
             while (context.isReading()) {
-                member();
+                consumeWithNewClient();
                 if (context.isReading()) {
                     context.time().sleep(LoadContext.BACKOFF);
                 }
@@ -58,14 +58,14 @@ public final class GroupMember implements Runnable {
         }
     }
 
-    private void member() {
+    private void consumeWithNewClient() {
         Consumer<byte[], byte[]> client = null;
         try {
             client = new KafkaConsumer<>(config);
             CommittedOffsets committed = new CommittedOffsets(context, name, client);
             client.subscribe(topics, committed);
             while (context.isReading() && !Thread.currentThread().isInterrupted()) {
-                read(client);
+                pollAndCommit(client);
                 committed.lookIfDue();
             }
         } catch (KafkaException | IllegalStateException e) {
@@ -85,7 +85,7 @@ public final class GroupMember implements Runnable {
         }
     }
 
-    private void read(Consumer<byte[], byte[]> client) {
+    private void pollAndCommit(Consumer<byte[], byte[]> client) {
         if (context.isReadingPaused()) {
             client.pause(client.assignment());
         } else if (!client.paused().isEmpty()) {
@@ -94,17 +94,17 @@ public final class GroupMember implements Runnable {
         ConsumerRecords<byte[], byte[]> records = client.poll(POLL);
         long now = context.time().nanos();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            note(record, now);
+            recordDelivery(record, now);
         }
         for (TopicPartition partition : client.assignment()) {
-            notePosition(client, partition);
+            recordPosition(client, partition);
         }
         if (!records.isEmpty()) {
             commit(client, records);
         }
     }
 
-    private void note(ConsumerRecord<byte[], byte[]> record, long now) {
+    private void recordDelivery(ConsumerRecord<byte[], byte[]> record, long now) {
         Integer index = context.history().index(new TopicPartition(record.topic(), record.partition()));
         if (index == null) {
             return;
@@ -116,25 +116,25 @@ public final class GroupMember implements Runnable {
         }
     }
 
-    private void notePosition(Consumer<byte[], byte[]> client, TopicPartition partition) {
+    private void recordPosition(Consumer<byte[], byte[]> client, TopicPartition partition) {
         Integer index = context.history().index(partition);
         if (index == null) {
             return;
         }
         try {
-            // Known without asking a broker wherever records have been fetched from; elsewhere the next round will
-            // tell.
+            // The client knows its position without a request once it has fetched from the partition. Otherwise this
+            // call may time out, and is repeated after the next poll.
             long position = client.position(partition, Duration.ofMillis(1));
             context.history().partition(index).reached(position, client.currentLag(partition));
         } catch (TimeoutException e) {
-            // Nothing is noted: an old position can only delay the end, not bring it forward.
+            // Keep the old position. It can only delay the finding that the partition was read to its end.
             return;
         }
     }
 
     private void commit(Consumer<byte[], byte[]> client, ConsumerRecords<byte[], byte[]> records) {
         try {
-            // The next offset may be behind a marker of a transaction, which no record tells of.
+            // Commit the position, not the last record's offset + 1: the position also skips transaction markers.
             Map<TopicPartition, OffsetAndMetadata> ends = records.partitions().stream()
                     .collect(Collectors.toMap(one -> one, one -> new OffsetAndMetadata(client.position(one))));
             client.commitSync(ends, CALL_TIMEOUT);

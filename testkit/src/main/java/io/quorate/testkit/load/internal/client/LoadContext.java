@@ -17,18 +17,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** What the threads of one workload share: where facts are written, and the two words "stop sending" and "stop reading". */
+/**
+ * The state that the threads of one workload share: the history and timings that they record, and the flags that tell them to stop sending
+ * or reading. Partitions are identified by their index in the {@link LoadHistory}.
+ */
 public final class LoadContext {
     static final Duration BACKOFF = Duration.ofMillis(200);
 
     private final Time time;
     private final LoadHistory history;
     private final List<RecordCodec> codecs;
-    private final Gaps gaps;
+    private final Gaps ackGaps;
     /** For each partition, when the newest of its acknowledged records was due. */
     private final Map<Integer, Long> newestAcknowledged = new ConcurrentHashMap<>();
 
-    private final Gaps deliveries;
+    private final Gaps deliveryGaps;
     private final Activity activity;
     private final Failures failures = new Failures();
     private final Latencies ackLatencies = new Latencies();
@@ -41,8 +44,8 @@ public final class LoadContext {
         this.time = time;
         this.history = history;
         this.codecs = List.copyOf(codecs);
-        this.gaps = new Gaps(history.size());
-        this.deliveries = new Gaps(history.size());
+        this.ackGaps = new Gaps(history.size());
+        this.deliveryGaps = new Gaps(history.size());
         this.activity = new Activity(history.size());
     }
 
@@ -62,38 +65,37 @@ public final class LoadContext {
         return codecs.get(partition);
     }
 
-    /** Returns the gaps between acknowledgements. */
     public Gaps gaps() {
-        return gaps;
+        return ackGaps;
     }
 
     /** Returns the gaps between deliveries to the group. */
     public Gaps deliveries() {
-        return deliveries;
+        return deliveryGaps;
     }
 
     public void begin(String phase) {
         long now = time.nanos();
-        gaps.start(phase, now);
-        deliveries.start(phase, now);
+        ackGaps.start(phase, now);
+        deliveryGaps.start(phase, now);
     }
 
     public void mark(String phase) {
         long now = time.nanos();
-        gaps.mark(phase, now);
-        deliveries.mark(phase, now);
+        ackGaps.mark(phase, now);
+        deliveryGaps.mark(phase, now);
     }
 
-    /** Ends the load; what is acknowledged and delivered later is no matter of gaps. */
+    /** Ends the measurement of gaps and activity, which ignore later acknowledgements and deliveries. It stops no thread. */
     public void end() {
         long now = time.nanos();
-        gaps.end(now);
-        deliveries.end(now);
+        ackGaps.end(now);
+        deliveryGaps.end(now);
     }
 
-    /** Returns the timings, once nothing is recorded any more. */
+    /** Returns the timings, and resets the latency histograms. Call it once, after recording has ended. */
     public Service service() {
-        return new Service(gaps, deliveries, activity, ackLatencies.drain(), readLatencies.drain());
+        return new Service(ackGaps, deliveryGaps, activity, ackLatencies.drain(), readLatencies.drain());
     }
 
     public Failures failures() {
@@ -140,16 +142,16 @@ public final class LoadContext {
         failures.add(client, operation, error, time.nanos());
     }
 
-    /** Notes the final acknowledgement of a record that was due at the given time. */
+    /** Records the final acknowledgement of a record that was due at the given time. In a transaction, that is the commit's. */
     public void acknowledged(int partition, long dueNanos) {
         long now = time.nanos();
-        gaps.happened(partition, now);
-        note(Activity.Kind.ACKNOWLEDGED, partition, now);
+        ackGaps.happened(partition, now);
+        recordActivity(Activity.Kind.ACKNOWLEDGED, partition, now);
         ackLatencies.record(now - dueNanos);
         newestAcknowledged.merge(partition, dueNanos, Math::max);
     }
 
-    /** The partitions that have acknowledged no record that was due after this time. */
+    /** Returns the partitions in which no record that was due after this time has been acknowledged. */
     public List<TopicPartition> silentSince(long nanos) {
         return IntStream.range(0, history.size())
                 .filter(index -> newestAcknowledged.getOrDefault(index, nanos) <= nanos)
@@ -157,16 +159,16 @@ public final class LoadContext {
                 .toList();
     }
 
-    /** Notes that the group was given a record that was due at the given time. */
+    /** Records that the group received a record that was due at the given time. */
     public void delivered(int partition, long dueNanos, long now) {
-        deliveries.happened(partition, now);
-        note(Activity.Kind.DELIVERED, partition, now);
+        deliveryGaps.happened(partition, now);
+        recordActivity(Activity.Kind.DELIVERED, partition, now);
         readLatencies.record(now - dueNanos);
     }
 
-    private void note(Activity.Kind kind, int partition, long now) {
-        if (gaps.isRunning()) {
-            activity.note(kind, partition, now - gaps.startedAt());
+    private void recordActivity(Activity.Kind kind, int partition, long now) {
+        if (ackGaps.isRunning()) {
+            activity.note(kind, partition, now - ackGaps.startedAt());
         }
     }
 }

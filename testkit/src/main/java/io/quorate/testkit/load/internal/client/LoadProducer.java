@@ -32,9 +32,9 @@ public abstract class LoadProducer implements Runnable {
     private final Map<String, Object> config;
     private final Pace pace;
     private int incarnation = -1;
-    private int turn;
+    private int partitionCursor;
     private volatile boolean broken;
-    private volatile boolean stoppedByBound;
+    private volatile boolean reachedRecordLimit;
     private volatile Duration timeToFinish = CLOSE_TIMEOUT;
 
     public LoadProducer(LoadContext context, int index, Map<String, Object> config, Pace pace) {
@@ -44,14 +44,14 @@ public abstract class LoadProducer implements Runnable {
         this.config = Map.copyOf(config);
         this.pace = pace;
         // Producers that begin at different partitions do not all visit the same leader at the same time.
-        this.turn = index;
+        this.partitionCursor = index;
     }
 
     @Override
     public final void run() {
         try {
             while (maySend()) {
-                incarnate();
+                sendWithNewClient();
                 if (maySend()) {
                     context.time().sleep(LoadContext.BACKOFF);
                 }
@@ -62,7 +62,7 @@ public abstract class LoadProducer implements Runnable {
         }
     }
 
-    private void incarnate() throws InterruptedException {
+    private void sendWithNewClient() throws InterruptedException {
         incarnation = Math.min(incarnation + 1, MAX_INCARNATION);
         broken = false;
         Producer<byte[], byte[]> client = null;
@@ -80,7 +80,7 @@ public abstract class LoadProducer implements Runnable {
 
     private void close(Producer<byte[], byte[]> client) {
         try {
-            // A client that works is given the time to finish; from one that is broken nothing more is to be had.
+            // A working client gets time to complete its pending sends. A broken one is closed at once.
             client.close(broken ? Duration.ZERO : timeToFinish);
         } catch (KafkaException e) {
             context.failed(name, "close", e);
@@ -90,24 +90,28 @@ public abstract class LoadProducer implements Runnable {
     /** Sends with this client while {@link #maySend()} and the client is not {@link #isBroken() broken}. */
     public abstract void sendWith(Producer<byte[], byte[]> client) throws InterruptedException;
 
-    /** Waits for its turn, then sends the next record to the next partition and answers through the callback. */
-    final void sendNext(Producer<byte[], byte[]> client, CallbackFactory answer) throws InterruptedException {
+    /**
+     * Waits until the next record is due, and sends it to the next partition. Sends nothing if the workload has stopped sending or has
+     * reached its record limit. A send error that is not retriable marks the client as broken.
+     */
+    final void sendNext(Producer<byte[], byte[]> client, CallbackFactory callbackFactory) throws InterruptedException {
         long due = pace.next(() -> !context.isSending());
         if (!context.isSending()) {
             return;
         }
         if (!context.history().takeRoom()) {
-            stoppedByBound = true;
+            reachedRecordLimit = true;
             return;
         }
-        int at = Math.floorMod(turn++, context.history().size());
-        PartitionHistory partition = context.history().partition(at);
-        Sent sent = new Sent(at, partition.send(index), due);
-        byte[] value = context.codec(at).encode(new Stamp(index, incarnation, sent.sequence(), due));
-        Callback callback = answer.of(sent);
+        int partitionIndex = Math.floorMod(partitionCursor++, context.history().size());
+        PartitionHistory partition = context.history().partition(partitionIndex);
+        Sent sent = new Sent(partitionIndex, partition.send(index), due);
+        byte[] value = context.codec(partitionIndex).encode(new Stamp(index, incarnation, sent.sequence(), due));
+        Callback callback = callbackFactory.of(sent);
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
                 partition.partition().topic(), partition.partition().partition(), key(sent), value);
-        // What is thrown here, and not answered through the callback, means that the client is of no more use.
+        // If send throws instead of calling the callback, the client is unusable. The exception leads to its
+        // replacement.
         Future<RecordMetadata> unused = client.send(record, (metadata, error) -> {
             if (error == null) {
                 partition.stored(metadata.hasOffset() ? metadata.offset() : -1);
@@ -121,7 +125,7 @@ public abstract class LoadProducer implements Runnable {
         });
     }
 
-    /** Unlike any other key of the partition, so that compaction has nothing to remove. */
+    /** Returns a key that no other record of this workload has in the partition, so that compaction removes none of them. */
     private byte[] key(Sent sent) {
         return ByteBuffer.allocate(Short.BYTES + Integer.BYTES)
                 .putShort((short) index)
@@ -130,7 +134,7 @@ public abstract class LoadProducer implements Runnable {
     }
 
     final boolean maySend() {
-        return context.isSending() && !stoppedByBound && !Thread.currentThread().isInterrupted();
+        return context.isSending() && !reachedRecordLimit && !Thread.currentThread().isInterrupted();
     }
 
     public final boolean isBroken() {
@@ -162,7 +166,7 @@ public abstract class LoadProducer implements Runnable {
         return index;
     }
 
-    /** Where and as what a record went, and when it was due. */
+    /** A sent record: the index of its partition, its sequence number, and when it was due. */
     record Sent(int partition, int sequence, long dueNanos) {}
 
     /** Makes the callback for one record. */

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The named daemon threads of one side of a workload. None of them ends unseen. */
+/** Runs either the producers or the consumers of a workload on named daemon threads, and reports threads that crash or do not end. */
 public final class LoadThreads {
     private final LoadContext context;
     private final List<Thread> threads = new ArrayList<>();
@@ -33,7 +33,7 @@ public final class LoadThreads {
         thread.start();
     }
 
-    /** Waits for all of them, for the given time in all, and returns what is wrong with those that did not end well. */
+    /** Waits for all threads, with one timeout for all of them. Returns a problem for each that crashed or is still running. */
     public List<String> join(Duration timeout) throws InterruptedException {
         long deadline = context.time().nanos() + timeout.toNanos();
         for (Thread thread : threads) {

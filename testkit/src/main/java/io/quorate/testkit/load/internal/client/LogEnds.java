@@ -25,7 +25,10 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Asks where the logs end, before the first record and after the last. */
+/**
+ * Reads the end offsets of a workload's partitions. At the start they become the group's starting offsets, and at the end they show whether
+ * the group has read everything.
+ */
 public final class LogEnds {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -33,17 +36,17 @@ public final class LogEnds {
     private final Time time;
 
     /**
-     * Prepares to ask.
+     * Creates a reader of end offsets.
      *
-     * @param config of a consumer with {@code isolation.level=read_uncommitted}: the end that counts is the high watermark,
-     *     which a transaction that hangs does not hold back
+     * @param config a consumer config with {@code isolation.level=read_uncommitted}, so that the end offset is the high watermark,
+     *     which a hanging transaction does not hold back
      */
     public LogEnds(Map<String, Object> config, Time time) {
         this.config = Map.copyOf(config);
         this.time = time;
     }
 
-    /** Returns where every partition of the topics ends, and commits that as the group's start. */
+    /** Returns the end offset of every partition of the topics, and commits these as the group's starting offsets. */
     public Map<TopicPartition, Long> begin(Set<String> topics, Duration timeout) throws InterruptedException {
         long deadline = time.nanos() + timeout.toNanos();
         Consumer<byte[], byte[]> client = new KafkaConsumer<>(config);
@@ -89,7 +92,12 @@ public final class LogEnds {
         return ends;
     }
 
-    /** Waits until the group has read every partition to its end, at most for the given time; what it saw is in the history. */
+    /**
+     * Waits until the group has read every partition to its end, or the timeout expires. Meanwhile it polls the end offsets and records
+     * them in the history, which tells afterwards which partitions were read to their end.
+     *
+     * @return the last failure to read end offsets, if there was one and the timeout expired; otherwise empty, even after a timeout
+     */
     public Optional<KafkaException> awaitReadToEnd(LoadHistory history, Duration timeout) throws InterruptedException {
         long deadline = time.nanos() + timeout.toNanos();
         KafkaException lastFailure = null;
@@ -107,7 +115,7 @@ public final class LogEnds {
                         return Optional.ofNullable(lastFailure);
                     }
                     try {
-                        ask(client, asked);
+                        fetchAndRecordEnds(client, asked);
                     } catch (KafkaException e) {
                         lastFailure = e;
                     }
@@ -119,7 +127,7 @@ public final class LogEnds {
         }
     }
 
-    /** Looks whether the group's committed offsets are still where they were acknowledged to be, and for new partitions. */
+    /** Checks the group's committed offsets for regressions, and records added partitions. Returns the error if a request fails. */
     public Optional<KafkaException> lookAtCommitted(LoadContext context) throws InterruptedException {
         try (Consumer<byte[], byte[]> client = new KafkaConsumer<>(config)) {
             CommittedOffsets.look(context, client, context.history().allPartitions(), CALL_TIMEOUT);
@@ -136,12 +144,12 @@ public final class LogEnds {
         }
     }
 
-    /** One partition without a leader fails the whole question; asked one by one, the others answer. */
+    /** Splits the partitions into one request each, because one partition without a leader fails the request for all of them. */
     private static List<List<PartitionHistory>> oneByOne(Collection<PartitionHistory> partitions) {
         return partitions.stream().map(List::of).toList();
     }
 
-    private static void ask(Consumer<byte[], byte[]> client, List<PartitionHistory> asked) {
+    private static void fetchAndRecordEnds(Consumer<byte[], byte[]> client, List<PartitionHistory> asked) {
         Map<TopicPartition, Long> ends = client.endOffsets(
                 asked.stream().map(PartitionHistory::partition).toList(), Duration.ofSeconds(2));
         for (PartitionHistory one : asked) {

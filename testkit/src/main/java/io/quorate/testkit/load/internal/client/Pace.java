@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * When the next record is due.
+ * Schedules the records of one producer of a workload at a fixed rate.
  *
  * <p>An open loop: a producer that was held up catches up afterwards, and its records count as sent when they were due. So the
  * records that an outage delayed are in the latencies, also those that could not even be handed to the client.
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * <p>Not thread-safe: one per producer.
  */
 public final class Pace {
-    private static final Duration LONGEST_NAP = Duration.ofMillis(50);
+    private static final Duration MAX_SLEEP = Duration.ofMillis(50);
 
     private final Time time;
     private final long intervalNanos;
@@ -36,11 +36,12 @@ public final class Pace {
         if (intervalNanos == 0) {
             return time.nanos();
         }
-        // The first record is due when the producer is ready for it: how long that takes is not the load's affair.
+        // The schedule starts with the first call, so the time that the producer takes to start is not counted as
+        // latency.
         due = begun ? due + intervalNanos : time.nanos();
         begun = true;
         for (long left = due - time.nanos(); left > 0 && !givenUp.getAsBoolean(); left = due - time.nanos()) {
-            time.sleep(Duration.ofNanos(Math.min(left, LONGEST_NAP.toNanos())));
+            time.sleep(Duration.ofNanos(Math.min(left, MAX_SLEEP.toNanos())));
         }
         return due;
     }

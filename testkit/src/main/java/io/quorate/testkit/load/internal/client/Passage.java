@@ -23,8 +23,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Reads the topic to which an application copies the records of a workload that has ended, until the application has
- * committed that it has read all of them, and from there to the end.
+ * Reads the output topic to which an application copies the records of a stopped workload, and passes each record to a
+ * {@link PassageJudge}. {@code Workload.judgePassage} uses it.
+ *
+ * <p>It first reads until the application's group has committed past all acknowledged input records, and then on to the end of the output.
+ * If the deadline passes in either step, the report is incomplete.
  */
 public final class Passage {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -42,28 +45,28 @@ public final class Passage {
         this.deadline = time.nanos() + atMost.toNanos();
     }
 
-    /** Reads with a consumer that is configured as if it were of the application's group, which it does not join. */
+    /** Reads and judges the output. The config has the application's group id to fetch its offsets, but the consumer does not join. */
     public PassageReport read(Map<String, Object> config, String topic) throws InterruptedException {
         Consumer<byte[], byte[]> client = new KafkaConsumer<>(config);
         try {
-            List<TopicPartition> partitions = partitions(client, topic);
+            List<TopicPartition> partitions = awaitPartitions(client, topic);
             if (partitions.isEmpty()) {
                 return judge.report(List.of("topic " + topic + " was not found"));
             }
             client.assign(partitions);
             client.seekToBeginning(partitions);
-            List<String> behind = behind(client);
-            while (!behind.isEmpty() && !isLate()) {
+            List<String> behind = describeUncommittedInput(client);
+            while (!behind.isEmpty() && !isPastDeadline()) {
                 poll(client);
-                behind = behind(client);
+                behind = describeUncommittedInput(client);
             }
             if (!behind.isEmpty()) {
                 return judge.report(behind);
             }
-            List<String> unread = unread(client, partitions);
-            while (!unread.isEmpty() && !isLate()) {
+            List<String> unread = describeUnreadOutput(client, partitions);
+            while (!unread.isEmpty() && !isPastDeadline()) {
                 poll(client);
-                unread = unread(client, partitions);
+                unread = describeUnreadOutput(client, partitions);
             }
             return judge.report(unread);
         } finally {
@@ -71,21 +74,21 @@ public final class Passage {
         }
     }
 
-    private boolean isLate() {
+    private boolean isPastDeadline() {
         return time.nanos() - deadline >= 0;
     }
 
-    private List<TopicPartition> partitions(Consumer<byte[], byte[]> client, String topic) throws InterruptedException {
+    private List<TopicPartition> awaitPartitions(Consumer<byte[], byte[]> client, String topic) throws InterruptedException {
         while (true) {
             try {
                 List<TopicPartition> found = client.partitionsFor(topic, CALL_TIMEOUT).stream()
                         .map(info -> new TopicPartition(topic, info.partition()))
                         .toList();
-                if (!found.isEmpty() || isLate()) {
+                if (!found.isEmpty() || isPastDeadline()) {
                     return found;
                 }
             } catch (KafkaException e) {
-                failUnlessPassing(e);
+                throwUnlessRetriable(e);
             }
             time.sleep(LoadContext.BACKOFF);
         }
@@ -97,14 +100,14 @@ public final class Passage {
         }
     }
 
-    /** What the application has not committed yet to have read. */
-    private List<String> behind(Consumer<byte[], byte[]> client) {
+    /** Describes each input partition whose acknowledged records the application has not all committed, or a retriable failure. */
+    private List<String> describeUncommittedInput(Consumer<byte[], byte[]> client) {
         Set<TopicPartition> sources = history.allPartitions();
         Map<TopicPartition, OffsetAndMetadata> committed;
         try {
             committed = client.committed(sources, CALL_TIMEOUT);
         } catch (KafkaException e) {
-            failUnlessPassing(e);
+            throwUnlessRetriable(e);
             return List.of(
                     "the committed offsets of group " + client.groupMetadata().groupId() + " could not be read: " + e);
         }
@@ -125,7 +128,7 @@ public final class Passage {
         return behind;
     }
 
-    private List<String> unread(Consumer<byte[], byte[]> client, List<TopicPartition> partitions) {
+    private List<String> describeUnreadOutput(Consumer<byte[], byte[]> client, List<TopicPartition> partitions) {
         try {
             Map<TopicPartition, Long> ends = client.endOffsets(partitions, CALL_TIMEOUT);
             List<String> unread = new ArrayList<>();
@@ -137,12 +140,12 @@ public final class Passage {
             }
             return unread;
         } catch (KafkaException e) {
-            failUnlessPassing(e);
+            throwUnlessRetriable(e);
             return List.of("the end offsets of " + partitions + " could not be read: " + e);
         }
     }
 
-    private static void failUnlessPassing(KafkaException e) {
+    private static void throwUnlessRetriable(KafkaException e) {
         if (!(e instanceof RetriableException)) {
             throw new WorkloadException("Did not verify the output of an application: " + e, e);
         }

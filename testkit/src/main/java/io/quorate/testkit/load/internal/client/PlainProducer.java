@@ -5,7 +5,7 @@ import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import java.util.Map;
 import org.apache.kafka.clients.producer.Producer;
 
-/** A producer without transactions: a record is acknowledged when its broker says so. */
+/** A producer without transactions. A record counts as acknowledged when its send succeeds. */
 public final class PlainProducer extends LoadProducer {
     public PlainProducer(LoadContext context, int index, Map<String, Object> config, Pace pace) {
         super(context, index, config, pace);

@@ -3,7 +3,10 @@ package io.quorate.testkit.load.internal.client;
 
 import java.time.Duration;
 
-/** How long transactions are and which are aborted. */
+/**
+ * When a transactional producer ends a transaction: after {@code records} records or after {@code atMost}, whichever comes first. It aborts
+ * every {@code abortEvery}-th transaction, or none if that is 0.
+ */
 public record TransactionShape(int records, Duration atMost, int abortEvery) {
     public static final TransactionShape DEFAULT = new TransactionShape(100, Duration.ofSeconds(1), 10);
 

@@ -12,21 +12,21 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * A producer with transactions: its records are acknowledged when the commit is.
+ * A producer with transactions. Its records count as acknowledged when their commit succeeds.
  *
- * <p>A transaction for which a commit was never asked is aborted, whether the abort was answered or not: nobody else can
- * commit it. A commit that was asked and not answered with success leaves the outcome unknown.
+ * <p>If the commit was never requested, the records count as aborted, even if the abort got no response, because nobody else can commit
+ * them. If the commit was requested but did not succeed, their outcome stays unknown.
  */
 public final class TransactionalProducer extends LoadProducer {
     /** How long one call is repeated after timeouts before the client is given up. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(60);
 
     /** How long the records of a transaction that is to be aborted may take to reach the log. */
     private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(10);
 
     private final TransactionShape shape;
     private final AtomicInteger unanswered = new AtomicInteger();
-    private final List<Sent> open = new ArrayList<>();
+    private final List<Sent> openRecords = new ArrayList<>();
     private long transactions;
 
     public TransactionalProducer(
@@ -37,32 +37,32 @@ public final class TransactionalProducer extends LoadProducer {
 
     @Override
     public void sendWith(Producer<byte[], byte[]> client) throws InterruptedException {
-        patiently("initTransactions", client::initTransactions);
+        retryOnTimeout("initTransactions", client::initTransactions);
         while (maySend() && !isBroken()) {
-            transaction(client);
+            runTransaction(client);
         }
     }
 
-    private void transaction(Producer<byte[], byte[]> client) throws InterruptedException {
+    private void runTransaction(Producer<byte[], byte[]> client) throws InterruptedException {
         boolean commitAsked = false;
-        open.clear();
+        openRecords.clear();
         unanswered.set(0);
         try {
             client.beginTransaction();
-            fill(client);
+            fillTransaction(client);
             transactions++;
             if (shape.abortEvery() > 0 && transactions % shape.abortEvery() == 0) {
                 awaitWritten();
-                patiently("abortTransaction", client::abortTransaction);
+                retryOnTimeout("abortTransaction", client::abortTransaction);
             } else {
                 commitAsked = true;
-                patiently("commitTransaction", client::commitTransaction);
+                retryOnTimeout("commitTransaction", client::commitTransaction);
                 settle(Outcome.ACKNOWLEDGED);
-                open.forEach(sent -> context().acknowledged(sent.partition(), sent.dueNanos()));
-                open.clear();
+                openRecords.forEach(sent -> context().acknowledged(sent.partition(), sent.dueNanos()));
+                openRecords.clear();
             }
         } catch (KafkaException | IllegalStateException e) {
-            // Whatever it was: the next incarnation's initTransactions ends the transaction.
+            // Replace the client after any error. The next client's initTransactions ends the open transaction.
             breakClient();
             throw e;
         } finally {
@@ -72,11 +72,11 @@ public final class TransactionalProducer extends LoadProducer {
         }
     }
 
-    private void fill(Producer<byte[], byte[]> client) throws InterruptedException {
+    private void fillTransaction(Producer<byte[], byte[]> client) throws InterruptedException {
         long end = context().time().nanos() + shape.atMost().toNanos();
         for (int record = 0; record < shape.records() && maySend() && !isBroken(); record++) {
             sendNext(client, sent -> {
-                open.add(sent);
+                openRecords.add(sent);
                 unanswered.incrementAndGet();
                 return (metadata, error) -> unanswered.decrementAndGet();
             });
@@ -86,7 +86,10 @@ public final class TransactionalProducer extends LoadProducer {
         }
     }
 
-    /** A client that aborts drops what it has not sent yet, and an aborted record that never left it proves nothing. */
+    /**
+     * Waits, for a limited time, until all sends of the open transaction have completed. An abort drops the records that the client has not
+     * sent yet, and only an aborted record that is in the log can show whether consumers skip it.
+     */
     private void awaitWritten() throws InterruptedException {
         long end = context().time().nanos() + WRITTEN_WITHIN.toNanos();
         while (unanswered.get() > 0
@@ -98,11 +101,11 @@ public final class TransactionalProducer extends LoadProducer {
     }
 
     private void settle(Outcome outcome) {
-        open.forEach(sent -> context().history().partition(sent.partition()).settle(index(), sent.sequence(), outcome));
+        openRecords.forEach(sent -> context().history().partition(sent.partition()).settle(index(), sent.sequence(), outcome));
     }
 
     /** Repeats a call that timed out, as the client allows; each try is bounded by {@code max.block.ms}. */
-    private void patiently(String operation, Runnable call) {
+    private void retryOnTimeout(String operation, Runnable call) {
         long began = context().time().nanos();
         while (true) {
             try {
@@ -110,8 +113,8 @@ public final class TransactionalProducer extends LoadProducer {
                 return;
             } catch (TimeoutException e) {
                 context().failed(name(), operation, e);
-                Duration patience = context().isSending() ? PATIENCE : timeToFinish();
-                if (context().time().nanos() - began >= patience.toNanos()) {
+                Duration retryTimeout = context().isSending() ? RETRY_TIMEOUT : timeToFinish();
+                if (context().time().nanos() - began >= retryTimeout.toNanos()) {
                     throw e;
                 }
             }

@@ -9,8 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How many records of each partition were acknowledged and delivered in each slice of time. However long the run, there are no
- * more slices than a picture has room for: when they are used up, each two become one of twice the length.
+ * Counts the acknowledged and delivered records of each partition per slice of time, for the timeline of a workload. A delivery check uses
+ * it with keys in place of partitions. There are at most {@link #MAX_SLICES} slices: when a run outlasts them, neighboring slices are
+ * merged in pairs, which doubles their length.
  *
  * <p>Thread-safe.
  */
@@ -20,7 +21,7 @@ public final class Activity {
     private static final Duration FIRST_LENGTH = Duration.ofMillis(50);
 
     private final long[][] counts;
-    private long length = FIRST_LENGTH.toNanos();
+    private long sliceNanos = FIRST_LENGTH.toNanos();
 
     public Activity(int partitions) {
         this(new long[partitions * KINDS][16]);
@@ -31,19 +32,19 @@ public final class Activity {
     }
 
     public synchronized void note(Kind kind, int partition, long sinceStart) {
-        while (sinceStart / length >= MAX_SLICES) {
-            length *= 2;
-            Arrays.setAll(counts, row -> halved(counts[row]));
+        while (sinceStart / sliceNanos >= MAX_SLICES) {
+            sliceNanos *= 2;
+            Arrays.setAll(counts, row -> mergedInPairs(counts[row]));
         }
         int row = row(kind, partition);
-        int slice = (int) (Math.max(0, sinceStart) / length);
+        int slice = (int) (Math.max(0, sinceStart) / sliceNanos);
         if (slice >= counts[row].length) {
             counts[row] = Arrays.copyOf(counts[row], Math.max(slice + 1, counts[row].length * 2));
         }
         counts[row][slice]++;
     }
 
-    private static long[] halved(long[] slices) {
+    private static long[] mergedInPairs(long[] slices) {
         long[] half = new long[(slices.length + 1) / 2];
         for (int slice = 0; slice < slices.length; slice++) {
             half[slice / 2] += slices[slice];
@@ -52,10 +53,10 @@ public final class Activity {
     }
 
     public synchronized Duration sliceLength() {
-        return Duration.ofNanos(length);
+        return Duration.ofNanos(sliceNanos);
     }
 
-    /** Returns the counts of a partition in the first so many slices. */
+    /** Returns a partition's counts in the first {@code count} slices, padded with zeros. */
     public synchronized List<Long> slices(Kind kind, int partition, int count) {
         return Arrays.stream(Arrays.copyOf(counts[row(kind, partition)], count))
                 .boxed()
@@ -67,7 +68,7 @@ public final class Activity {
     }
 
     public synchronized void write(DataOutput out) throws IOException {
-        out.writeLong(length);
+        out.writeLong(sliceNanos);
         out.writeInt(counts.length / KINDS);
         for (long[] row : counts) {
             Wire.writeLongs(out, row, row.length);
@@ -80,9 +81,9 @@ public final class Activity {
         if (length <= 0 || partitions > 1 << 20) {
             throw new IOException("slices of %s ns of %s partitions".formatted(length, partitions));
         }
-        // The rows are made as they are read: the count may be damaged.
+        // Allocate each row only when it is read, because the number of partitions in the file may be damaged.
         Activity activity = new Activity(new long[partitions * KINDS][]);
-        activity.length = length;
+        activity.sliceNanos = length;
         for (int row = 0; row < activity.counts.length; row++) {
             activity.counts[row] = Wire.readLongs(in);
         }

@@ -8,15 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The committed offsets of a group in one partition: what was acknowledged, and what was answered when somebody asked.
+ * Detects regressions of a group's committed offset in one partition.
  *
- * <p>Whoever asks takes the floor first: an answer below it has lost a commit that was acknowledged before the question. From a
- * regression on, the floor is the offset that was seen, so that one loss is not counted at each look.
+ * <p>The <i>floor</i> is the highest offset that is known to be committed. A caller reads the floor before it fetches the committed offset.
+ * A response below that floor means that a commit was lost that had been acknowledged before the request. The floor then drops to the
+ * observed offset, so that later checks do not count the same loss again.
  *
  * <p>Not thread-safe; {@link PartitionHistory} guards it.
  */
 public final class CommitLog {
-    private final List<Long> told = new ArrayList<>();
+    private final List<Long> regressedOffsets = new ArrayList<>();
     private long floor;
     private long regressions;
 
@@ -33,19 +34,20 @@ public final class CommitLog {
         return floor;
     }
 
-    /** Notes an answer, -1 for none, to a question that was asked when the floor was this. */
+    /** Records a fetched committed offset, or -1 if there was none. It is a regression if it is below the floor before the request. */
     public void seen(long floorWhenAsked, long offset) {
         if (offset >= floorWhenAsked) {
             acknowledged(offset);
             return;
         }
         if (floor < floorWhenAsked) {
-            return; // Another member asked at the same time, and this regression is counted.
+            return; // A concurrent check has already counted this regression and lowered the floor.
         }
         regressions++;
-        if (told.size() < PartitionHistory.LISTED) {
-            told.add(offset);
+        if (regressedOffsets.size() < PartitionHistory.LISTED) {
+            regressedOffsets.add(offset);
         }
+        // If the floor has risen since the request, a newer commit has succeeded, and the floor stays.
         if (floor == floorWhenAsked) {
             floor = offset;
         }
@@ -57,20 +59,20 @@ public final class CommitLog {
 
     /** Returns the offsets of the first regressions. */
     public List<Long> told() {
-        return List.copyOf(told);
+        return List.copyOf(regressedOffsets);
     }
 
     public void write(DataOutput out) throws IOException {
         out.writeLong(floor);
         out.writeLong(regressions);
-        Wire.writeLongs(out, told.stream().mapToLong(Long::longValue).toArray(), told.size());
+        Wire.writeLongs(out, regressedOffsets.stream().mapToLong(Long::longValue).toArray(), regressedOffsets.size());
     }
 
     void readInto(DataInput in) throws IOException {
         floor = in.readLong();
         regressions = in.readLong();
         for (long offset : Wire.readLongs(in)) {
-            told.add(offset);
+            regressedOffsets.add(offset);
         }
     }
 }

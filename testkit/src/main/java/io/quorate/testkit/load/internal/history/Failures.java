@@ -8,31 +8,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the clients met, folded: one entry per client, operation and class of error, and a bound on the number of entries.
+ * Counts the errors of a workload's clients, with one entry per client, operation and exception class. Once there are {@link #MAX_ENTRIES}
+ * entries, errors that would need a new entry are dropped.
  *
  * <p>Thread-safe.
  */
 public final class Failures {
     private static final int MAX_ENTRIES = 500;
 
-    private final Map<Key, Seen> seen = new LinkedHashMap<>();
+    private final Map<Key, Seen> entries = new LinkedHashMap<>();
 
     public synchronized void add(String client, String operation, Throwable error, long now) {
         Key key = new Key(client, operation, error.getClass().getSimpleName());
-        Seen before = seen.get(key);
+        Seen before = entries.get(key);
         if (before != null) {
             before.count++;
-        } else if (seen.size() < MAX_ENTRIES) {
-            seen.put(key, new Seen(String.valueOf(error.getMessage()), now));
+        } else if (entries.size() < MAX_ENTRIES) {
+            entries.put(key, new Seen(String.valueOf(error.getMessage()), now));
         }
     }
 
     public synchronized long count() {
-        return seen.values().stream().mapToLong(one -> one.count).sum();
+        return entries.values().stream().mapToLong(one -> one.count).sum();
     }
 
     public synchronized List<ClientFailure> toList(long startedAt) {
-        return seen.entrySet().stream()
+        return entries.entrySet().stream()
                 .map(entry -> {
                     Key key = entry.getKey();
                     Seen one = entry.getValue();

@@ -10,17 +10,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How long each partition went without something that should happen all the time, an acknowledgement or a delivery, over the
- * whole run and in each phase of it.
+ * Measures the longest time that each partition went without an event, over the whole run and in each phase. One instance tracks one kind
+ * of event, such as acknowledgements or deliveries. A delivery check uses it with keys in place of partitions.
  *
- * <p>Over the whole run a gap reaches from one such event to the next, the first from the start and the last to the end.
- * In a phase only the part of the gap that lies within it counts: a mark is set just before a fault, when every partition has
- * a gap of some milliseconds open, and the phase before must not be blamed for what the fault then makes of it.
+ * <p>Over the whole run, a gap lasts from one event to the next. The first gap begins at the start, and the last one ends at the end. In a
+ * phase, only the part of a gap within that phase counts. A phase is marked just before a fault, when every partition has an open gap of a
+ * few milliseconds, and the previous phase must not be charged with the outage that extends this gap.
  *
- * <p>Thread-safe. Takes the time instead of reading it.
+ * <p>Thread-safe. Callers pass the current time in nanoseconds; this class reads no clock.
  */
 public final class Gaps {
-    private final long[] last;
+    private final long[] lastEventAt;
     private final long[] longest;
     private final List<Phase> phases = new ArrayList<>();
     private boolean running;
@@ -28,15 +28,15 @@ public final class Gaps {
     private long endedAt;
 
     public Gaps(int partitions) {
-        last = new long[partitions];
+        lastEventAt = new long[partitions];
         longest = new long[partitions];
     }
 
     public synchronized void start(String phase, long now) {
-        Arrays.fill(last, now);
+        Arrays.fill(lastEventAt, now);
         startedAt = now;
         running = true;
-        phases.add(new Phase(phase, now, last.length));
+        phases.add(new Phase(phase, now, lastEventAt.length));
     }
 
     public synchronized void mark(String phase, long now) {
@@ -50,7 +50,7 @@ public final class Gaps {
                                     phase, phases.stream().map(one -> one.name).toList()));
         }
         endPhase(now);
-        phases.add(new Phase(phase, now, last.length));
+        phases.add(new Phase(phase, now, lastEventAt.length));
     }
 
     /** Merges the current phase into the one before it. */
@@ -61,15 +61,15 @@ public final class Gaps {
         previous.count += removed.count;
     }
 
-    /** Notes that it happened, unless the run has not begun or has ended. */
+    /** Records an event, which ends the partition's current gap. Does nothing before the start or after the end of the run. */
     public synchronized void happened(int partition, long now) {
         if (!running) {
             return;
         }
-        longest[partition] = Math.max(longest[partition], now - last[partition]);
-        current().gap(partition, last[partition], now);
+        longest[partition] = Math.max(longest[partition], now - lastEventAt[partition]);
+        current().recordGap(partition, lastEventAt[partition], now);
         current().count++;
-        last[partition] = Math.max(last[partition], now);
+        lastEventAt[partition] = Math.max(lastEventAt[partition], now);
     }
 
     public synchronized void end(long now) {
@@ -77,16 +77,16 @@ public final class Gaps {
             return;
         }
         endPhase(now);
-        for (int partition = 0; partition < last.length; partition++) {
-            longest[partition] = Math.max(longest[partition], now - last[partition]);
+        for (int partition = 0; partition < lastEventAt.length; partition++) {
+            longest[partition] = Math.max(longest[partition], now - lastEventAt[partition]);
         }
         endedAt = now;
         running = false;
     }
 
     private void endPhase(long now) {
-        for (int partition = 0; partition < last.length; partition++) {
-            current().gap(partition, last[partition], now);
+        for (int partition = 0; partition < lastEventAt.length; partition++) {
+            current().recordGap(partition, lastEventAt[partition], now);
         }
         current().endedAt = now;
     }
@@ -96,7 +96,7 @@ public final class Gaps {
     }
 
     public synchronized Duration sinceLast(int partition, long now) {
-        return running ? Duration.ofNanos(Math.max(0, now - last[partition])) : Duration.ZERO;
+        return running ? Duration.ofNanos(Math.max(0, now - lastEventAt[partition])) : Duration.ZERO;
     }
 
     public synchronized Duration longest(int partition) {
@@ -108,7 +108,7 @@ public final class Gaps {
         return phases.isEmpty() ? Duration.ZERO : Duration.ofNanos((running ? now : endedAt) - startedAt);
     }
 
-    /** Returns how long a load was running that has ended. */
+    /** Returns the length of a run that has ended. */
     public synchronized Duration length() {
         return length(endedAt);
     }
@@ -171,7 +171,7 @@ public final class Gaps {
             this.longest = new long[partitions];
         }
 
-        private void gap(int partition, long from, long to) {
+        private void recordGap(int partition, long from, long to) {
             longest[partition] = Math.max(longest[partition], to - Math.max(from, beganAt));
         }
 
@@ -187,7 +187,7 @@ public final class Gaps {
             return Duration.ofNanos(endedAt - beganAt);
         }
 
-        /** Returns how often it happened, in all partitions. */
+        /** Returns the number of events in this phase, over all partitions. */
         public long count() {
             return count;
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Records latencies from many threads, in microseconds with three digits, and sums them up once. */
+/** A histogram of latencies that many threads can record into. It keeps microseconds with three significant digits. */
 public final class Latencies {
     private static final int DIGITS = 3;
 
@@ -17,7 +17,7 @@ public final class Latencies {
         recorder.recordValue(TimeUnit.NANOSECONDS.toMicros(Math.max(0, nanos)));
     }
 
-    /** Returns the figures so far and begins again. */
+    /** Returns the percentiles of the latencies since the last call, and resets the histogram. */
     public LatencyPercentiles drain() {
         Histogram histogram = recorder.getIntervalHistogram();
         return new LatencyPercentiles(

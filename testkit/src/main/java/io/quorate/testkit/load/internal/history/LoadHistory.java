@@ -15,18 +15,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that one workload has seen, by partition, with a bound on how much that may become. */
+/**
+ * Holds what a workload sent and read, as one {@link PartitionHistory} per partition. The clients write to it, and the judges read it
+ * afterwards. To bound its memory, it takes at most {@code maxRecords} sent records and about twice as many read offsets.
+ */
 public final class LoadHistory {
     private final List<String> producers;
     private final List<PartitionHistory> partitions = new ArrayList<>();
     private final Map<TopicPartition, Integer> indexes = new HashMap<>();
-    private final AtomicLong budget;
+    private final AtomicLong sendBudget;
     private final AtomicLong readBudget;
     private volatile List<TopicPartition> addedLater = List.of();
 
     public LoadHistory(List<String> producers, Map<TopicPartition, Long> baselines, long maxRecords) {
         this.producers = List.copyOf(producers);
-        this.budget = new AtomicLong(maxRecords);
+        this.sendBudget = new AtomicLong(maxRecords);
         // What others write to the topics is read too, and must not grow without bound either.
         this.readBudget = new AtomicLong(2 * maxRecords);
         baselines.keySet().stream()
@@ -40,7 +43,7 @@ public final class LoadHistory {
 
     private LoadHistory(List<String> producers, List<PartitionHistory> partitions, long budget, long readBudget) {
         this.producers = List.copyOf(producers);
-        this.budget = new AtomicLong(budget);
+        this.sendBudget = new AtomicLong(budget);
         this.readBudget = new AtomicLong(readBudget);
         for (PartitionHistory one : partitions) {
             indexes.put(one.partition(), this.partitions.size());
@@ -57,7 +60,7 @@ public final class LoadHistory {
         for (PartitionHistory one : partitions) {
             one.write(out);
         }
-        out.writeLong(budget.get());
+        out.writeLong(sendBudget.get());
         out.writeLong(readBudget.get());
         out.writeInt(addedLater.size());
         for (TopicPartition one : addedLater) {
@@ -84,16 +87,16 @@ public final class LoadHistory {
         return history;
     }
 
-    /** Takes room for one more record; false if there is none. */
+    /** Reserves room for one more sent record. Returns false if the limit has been reached. */
     public boolean takeRoom() {
-        return budget.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+        return sendBudget.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
     }
 
     public boolean isFull() {
-        return budget.get() <= 0;
+        return sendBudget.get() <= 0;
     }
 
-    /** Notes what an offset held; beyond the bound it is not noted, and {@link #hasUnreadRecords()} says so. */
+    /** Records what was read at an offset. Beyond the limit it drops the read, and {@link #hasUnreadRecords()} becomes true. */
     public void read(int partition, long offset, RecordCodec.Decoded decoded) {
         if (readBudget.get() <= 0) {
             readBudget.set(-1);
@@ -126,13 +129,13 @@ public final class LoadHistory {
         return Set.copyOf(indexes.keySet());
     }
 
-    /** Returns the index of a partition, or null if it came into being after the start. */
+    /** Returns the index of a partition, or null if the partition did not exist when the workload started. */
     @Nullable
     public Integer index(TopicPartition partition) {
         return indexes.get(partition);
     }
 
-    /** Notes which partitions the topics have at the end; those that came into being after the start are remembered. */
+    /** Takes all partitions that the topics have when the workload stops, and records those that were added after its start. */
     public void partitionsAtTheEnd(List<TopicPartition> found) {
         addedLater = found.stream().filter(one -> !indexes.containsKey(one)).toList();
     }

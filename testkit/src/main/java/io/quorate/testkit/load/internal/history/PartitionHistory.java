@@ -12,9 +12,10 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The facts about one partition: what was sent and what became of it, what was read, and how far the group came.
+ * The history of one partition of a workload: the outcome of each sent record, the content of each offset that was read, and the group's
+ * position and commits.
  *
- * <p>Thread-safe: producers, members and whoever asks for figures share it.
+ * <p>Thread-safe: producers, consumers and callers that ask for progress share it.
  */
 public final class PartitionHistory {
     /** How many anomalies of each kind are listed for one partition. All are counted. */
@@ -62,12 +63,12 @@ public final class PartitionHistory {
         outcomes.get(producer).settle(sequence, outcome);
     }
 
-    /** Notes an offset that a broker has answered with; below 0 if it did not say. */
+    /** Records the offset at which a broker stored a record. The offset is negative if the response had none. */
     public synchronized void stored(long offset) {
         acknowledgedEnd = Math.max(acknowledgedEnd, offset + 1);
     }
 
-    /** Notes what an offset held, and returns whether that offset is new. */
+    /** Records what was read at an offset, unless the offset is below the baseline. Returns whether a new offset was added. */
     public synchronized boolean read(long offset, RecordCodec.Decoded decoded) {
         int before = reads.size();
         if (offset >= baseline) {
@@ -76,28 +77,28 @@ public final class PartitionHistory {
         return reads.size() > before;
     }
 
-    /** Notes how far the group is: the offset that it reads next, and how many records the broker says are left. */
+    /** Records the group's position, which is the offset that it reads next, and its lag if that is known. */
     public synchronized void reached(long nextOffset, OptionalLong remaining) {
         position = nextOffset;
         remaining.ifPresent(records -> lag = records);
     }
 
-    /** Notes an offset that the group has committed, and that its coordinator has acknowledged. */
+    /** Records a commit of the group that the coordinator has acknowledged. */
     public synchronized void committed(long offset) {
         commits.acknowledged(offset);
     }
 
-    /** Returns what an offset that is asked for from now on must not be below. */
+    /** Returns the lowest committed offset that a request sent from now on may return without being a regression. */
     public synchronized long committedFloor() {
         return commits.floor();
     }
 
-    /** Notes a committed offset that was answered, -1 if there was none, and what it was not to be below. */
+    /** Records a fetched committed offset, or -1 if there was none, with the {@link #committedFloor()} from before the request. */
     public synchronized void committedSeen(long floor, long offset) {
         commits.seen(floor, offset);
     }
 
-    /** Notes where the log ends, asked after the last record was sent. */
+    /** Records the log's end offset, which must have been fetched after the last record was sent. */
     public synchronized void endsAt(long offset) {
         end = OptionalLong.of(offset);
     }
@@ -107,10 +108,10 @@ public final class PartitionHistory {
     }
 
     /**
-     * Returns why a record that is missing here cannot be called lost.
+     * Returns why the partition does not count as read to its end, or empty if it does. With such a reason, missing records are unverified,
+     * not lost.
      *
-     * <p>An end below what was acknowledged or read is not believed: a new leader's high watermark may still be behind. The
-     * records above it are then neither there nor lost.
+     * <p>An end offset below what was acknowledged or read is not trusted, because a new leader's high watermark may still be behind.
      */
     public synchronized Optional<String> whyNotReadToEnd() {
         long known = Math.max(acknowledgedEnd, reads.end());

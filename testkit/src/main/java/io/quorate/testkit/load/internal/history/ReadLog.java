@@ -7,13 +7,12 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * One partition as the group has read it: what each offset held, in offset order, whichever member read it and however often.
+ * Stores what a workload's group read at each offset of one partition, in offset order, whichever member read it.
  *
- * <p>A group that hands a partition from one member to another reads some offsets twice. The same content again is a
- * redelivery. Other content means that the log was cut back and written again after it had been read; what was read last
- * stands.
+ * <p>When a partition moves to another member, some offsets are read twice. The same content counts as a redelivery. Different content
+ * means that the log was truncated and rewritten after the first read; the newer content then replaces the older.
  *
- * <p>Sixteen bytes per offset. Not thread-safe; {@link PartitionHistory} guards it.
+ * <p>Needs sixteen bytes per offset. Not thread-safe; {@link PartitionHistory} guards it.
  */
 public final class ReadLog {
     private long[] offsets = new long[16];

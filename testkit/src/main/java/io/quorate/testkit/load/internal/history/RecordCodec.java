@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one record, as one workload writes and recognises them in one partition.
+ * Encodes and decodes the record values of one workload run for one partition.
  *
  * <p>Layout, big endian: magic (4), length of the whole value (4), run (8), producer (2), incarnation (2), sequence (4), send
  * time in nanoseconds (8), CRC-32C (4), padding. The checksum covers every byte but itself, padding included, and begins with
@@ -26,14 +26,14 @@ public final class RecordCodec {
     private static final int CHECKSUM_AT = HEADER_BYTES - Integer.BYTES;
 
     private final long run;
-    private final byte[] place;
+    private final byte[] partitionName;
     private final byte[] padding;
 
     public RecordCodec(long run, TopicPartition partition, int recordBytes) {
         this.run = run;
-        this.place = partition.toString().getBytes(StandardCharsets.UTF_8);
+        this.partitionName = partition.toString().getBytes(StandardCharsets.UTF_8);
         this.padding = new byte[recordBytes - HEADER_BYTES];
-        // Not zeros: a compressing producer would turn them into nothing, and the load with them.
+        // Pad with random bytes, because a compressing producer would shrink zeros, and with them the load.
         new SplittableRandom(recordBytes).nextBytes(padding);
     }
 
@@ -74,13 +74,16 @@ public final class RecordCodec {
 
     private int checksum(byte[] value) {
         CRC32C checksum = new CRC32C();
-        checksum.update(place);
+        checksum.update(partitionName);
         checksum.update(value, 0, CHECKSUM_AT);
         checksum.update(value, HEADER_BYTES, value.length - HEADER_BYTES);
         return (int) checksum.getValue();
     }
 
-    /** Who wrote a record, as the how manieth of its partition, and when (by the monotonic clock of this run). */
+    /**
+     * Identifies a record. The incarnation numbers the successive clients of the producer, and the sequence counts the producer's records
+     * in this partition. {@code sentNanos} is the time at which the record was due, by the monotonic clock of this run.
+     */
     public record Stamp(int producer, int incarnation, int sequence, long sentNanos) {}
 
     /** What the bytes of one record turned out to be; the stamp means something for {@code OWN} only. */

@@ -3,7 +3,7 @@ package io.quorate.testkit.load.internal.history;
 
 import io.quorate.testkit.load.LatencyPercentiles;
 
-/** How the cluster served its clients. */
+/** The timings that a workload measured: gaps in acknowledgements and deliveries, record counts over time, and latencies. */
 public record Service(
         Gaps acknowledgements,
         Gaps deliveries,

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Texts and series of numbers in a saved history. Each number is written as its difference to the one before, in as few bytes
- * as it takes: offsets and sequence numbers mostly grow by one.
+ * Writes and reads the strings and {@code long} arrays of a saved workload history. Each array element is written as a varint of its
+ * difference from the previous element, which is short because offsets and sequence numbers mostly grow by one.
  */
 public final class Wire {
     private static final int STEP = 1 << 16;
@@ -44,7 +44,7 @@ public final class Wire {
 
     public static long[] readLongs(DataInput in) throws IOException {
         int count = count(in);
-        // The array is copied as it grows, and most series come in pairs.
+        // Allow at most half of the heap: the array is copied as it grows, and most arrays come in pairs.
         if (count > Runtime.getRuntime().maxMemory() / (2 * Long.BYTES)) {
             throw new IOException("an array of %s numbers needs a larger heap".formatted(count));
         }

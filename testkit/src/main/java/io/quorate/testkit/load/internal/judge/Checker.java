@@ -37,7 +37,7 @@ public final class Checker {
     }
 
     /**
-     * Returns what is wrong with the next record that was read.
+     * Marks the next record as read, and returns its anomalies. Call it in the order in which the records are in the log.
      *
      * @param stream the order is compared only among records with equal streams, such as those of one partition
      */

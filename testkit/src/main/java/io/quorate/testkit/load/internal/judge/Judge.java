@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Judges the history of one partition by the rules of {@link Checker}: a pure function from facts to numbers.
+ * Judges the history of one partition by the rules of {@link Checker}, to build a workload's report. It does not change the history.
  *
  * <ul>
  *   <li>Records of another run are counted as foreign. Damaged bytes are corrupt.
@@ -30,34 +30,34 @@ import java.util.stream.IntStream;
  */
 public final class Judge {
     private final PartitionHistory history;
-    private final List<String> names;
+    private final List<String> producerNames;
     private final Isolation isolation;
 
     private final Checker checker;
     private final List<Anomaly> anomalies = new ArrayList<>();
-    private final Map<Anomaly.Kind, Long> found = new EnumMap<>(Anomaly.Kind.class);
+    private final Map<Anomaly.Kind, Long> anomalyCounts = new EnumMap<>(Anomaly.Kind.class);
     private long foreign;
     private long unverified;
 
-    private Judge(PartitionHistory history, List<String> names, Isolation isolation) {
+    private Judge(PartitionHistory history, List<String> producerNames, Isolation isolation) {
         this.history = history;
-        this.names = names;
+        this.producerNames = producerNames;
         this.isolation = isolation;
         this.checker = new Checker(history.outcomes());
     }
 
-    public static Verdict judge(PartitionHistory history, List<String> names, Isolation isolation) {
-        return new Judge(history, names, isolation).verdict();
+    public static Verdict judge(PartitionHistory history, List<String> producerNames, Isolation isolation) {
+        return new Judge(history, producerNames, isolation).verdict();
     }
 
     private Verdict verdict() {
         ReadLog reads = history.reads();
         for (int index = 0; index < reads.size(); index++) {
-            meet(reads.offset(index), Decoded.unpacked(reads.content(index)));
+            judgeRead(reads.offset(index), Decoded.unpacked(reads.content(index)));
         }
-        found.put(Anomaly.Kind.REWRITTEN, reads.rewritten());
-        commits();
-        missing();
+        anomalyCounts.put(Anomaly.Kind.REWRITTEN, reads.rewritten());
+        reportCommitRegressions();
+        reportMissingRecords();
         RecordCounts counts = new RecordCounts(
                 sent(),
                 history.count(Outcome.ACKNOWLEDGED),
@@ -70,44 +70,45 @@ public final class Judge {
         return new Verdict(counts, faults(), List.copyOf(anomalies));
     }
 
-    private void meet(long offset, Decoded decoded) {
+    private void judgeRead(long offset, Decoded decoded) {
         if (decoded.kind() == Decoded.Kind.FOREIGN) {
             foreign++;
             return;
         }
         Stamp stamp = decoded.stamp();
+        // Neither foreign nor our own: the bytes are damaged.
         if (!decoded.isOwn()) {
-            tell(Anomaly.Kind.CORRUPT, -1, stamp.producer(), offset);
+            reportAnomaly(Anomaly.Kind.CORRUPT, -1, stamp.producer(), offset);
             return;
         }
         for (Anomaly.Kind kind : checker.check(stamp.producer(), stamp.sequence(), stamp.incarnation())) {
             if (kind != Anomaly.Kind.ABORTED_READ || isolation == Isolation.READ_COMMITTED) {
-                tell(kind, stamp.sequence(), stamp.producer(), offset);
+                reportAnomaly(kind, stamp.sequence(), stamp.producer(), offset);
             }
         }
     }
 
-    private void commits() {
+    private void reportCommitRegressions() {
         CommitLog commits = history.commits();
-        commits.told().forEach(offset -> tell(Anomaly.Kind.COMMIT_REGRESSED, -1, 0, offset));
-        found.put(Anomaly.Kind.COMMIT_REGRESSED, commits.regressions());
+        commits.told().forEach(offset -> reportAnomaly(Anomaly.Kind.COMMIT_REGRESSED, -1, 0, offset));
+        anomalyCounts.put(Anomaly.Kind.COMMIT_REGRESSED, commits.regressions());
     }
 
-    private void missing() {
+    private void reportMissingRecords() {
         boolean readToEnd = history.isReadToEnd();
         for (int producer = 0; producer < history.producers(); producer++) {
-            int of = producer;
+            int producerIndex = producer;
             if (readToEnd) {
-                checker.missing(of).forEach(sequence -> tell(Anomaly.Kind.LOST, sequence, of, -1));
+                checker.missing(producerIndex).forEach(sequence -> reportAnomaly(Anomaly.Kind.LOST, sequence, producerIndex, -1));
             } else {
-                unverified += checker.missing(of).count();
+                unverified += checker.missing(producerIndex).count();
             }
         }
     }
 
-    private void tell(Anomaly.Kind kind, int sequence, int producer, long offset) {
-        if (found.merge(kind, 1L, Long::sum) <= PartitionHistory.LISTED) {
-            String name = sequence < 0 || producer >= names.size() ? "?" : names.get(producer);
+    private void reportAnomaly(Anomaly.Kind kind, int sequence, int producer, long offset) {
+        if (anomalyCounts.merge(kind, 1L, Long::sum) <= PartitionHistory.LISTED) {
+            String name = sequence < 0 || producer >= producerNames.size() ? "?" : producerNames.get(producer);
             anomalies.add(new Anomaly(kind, history.partition(), name, sequence, offset));
         }
     }
@@ -119,7 +120,7 @@ public final class Judge {
     }
 
     private long count(Anomaly.Kind kind) {
-        return found.getOrDefault(kind, 0L);
+        return anomalyCounts.getOrDefault(kind, 0L);
     }
 
     private RecordFaults faults() {
@@ -133,7 +134,7 @@ public final class Judge {
                 count(Anomaly.Kind.COMMIT_REGRESSED));
     }
 
-    /** Which records the group promises to be shown. */
+    /** The isolation level by which the group's reads are judged. Saved histories store the names of these constants. */
     public enum Isolation {
         READ_COMMITTED,
         READ_UNCOMMITTED

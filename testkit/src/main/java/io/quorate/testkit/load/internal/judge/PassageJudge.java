@@ -21,9 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the records of a workload in a topic to which an application has copied them, as {@link Judge} does in the topic
- * to which they were sent. The application may put a record into any partition; which one it came from is told by its
- * checksum. The order counts within one partition of either topic.
+ * Judges the records of a workload in an output topic to which an application has copied them, as {@link Judge} does in the input topic.
+ * The application may write a record to any partition; the record's checksum identifies its input partition. Order is compared only among
+ * records with the same input partition, output partition and producer incarnation.
  *
  * <p>Not thread-safe.
  */
@@ -31,7 +31,7 @@ public final class PassageJudge {
     private final LoadHistory history;
     private final List<RecordCodec> codecs;
     private final List<Checker> checkers;
-    private final Map<Anomaly.Kind, Long> found = new EnumMap<>(Anomaly.Kind.class);
+    private final Map<Anomaly.Kind, Long> anomalyCounts = new EnumMap<>(Anomaly.Kind.class);
     private final List<Anomaly> anomalies = new ArrayList<>();
     private long read;
     private long foreign;
@@ -46,30 +46,31 @@ public final class PassageJudge {
                 .toList();
     }
 
-    /** Takes the records of each partition in the order of their offsets. */
+    /** Judges one record of the output. Call it in offset order for each output partition. */
     public void read(TopicPartition to, long offset, byte @Nullable [] value) {
         read++;
         Decoded decoded = Decoded.CORRUPT;
-        // Most applications keep the partition.
+        // Only the codec of the record's input partition accepts its checksum, so try each in turn. Start at the output
+        // partition's number, because most applications keep the partition.
         for (int i = 0; i < codecs.size() && decoded.equals(Decoded.CORRUPT); i++) {
             int from = (i + to.partition()) % codecs.size();
             decoded = codecs.get(from).decode(value);
             if (decoded.isOwn()) {
-                meet(to, from, offset, decoded.stamp());
+                judgeOwnRecord(to, from, offset, decoded.stamp());
             }
         }
         if (decoded.equals(Decoded.CORRUPT)) {
-            tell(new Anomaly(Anomaly.Kind.CORRUPT, to, "?", -1, offset));
+            reportAnomaly(new Anomaly(Anomaly.Kind.CORRUPT, to, "?", -1, offset));
         } else if (!decoded.isOwn()) {
             foreign++;
         }
     }
 
-    private void meet(TopicPartition to, int from, long offset, Stamp stamp) {
+    private void judgeOwnRecord(TopicPartition to, int from, long offset, Stamp stamp) {
         Route route = new Route(to, stamp.incarnation());
         for (Anomaly.Kind kind : checkers.get(from).check(stamp.producer(), stamp.sequence(), route)) {
             String producer = kind == Anomaly.Kind.CORRUPT ? "?" : name(stamp.producer());
-            tell(new Anomaly(kind, to, producer, stamp.sequence(), offset));
+            reportAnomaly(new Anomaly(kind, to, producer, stamp.sequence(), offset));
         }
     }
 
@@ -78,7 +79,7 @@ public final class PassageJudge {
         return missing().count();
     }
 
-    /** The offset behind the last acknowledged record of a source partition, as the workload's own group read it. */
+    /** Returns the offset after the last acknowledged record that the workload's group read in an input partition, or 0 if none. */
     public static long end(PartitionHistory source) {
         ReadLog reads = source.reads();
         for (int index = reads.size() - 1; index >= 0; index--) {
@@ -94,6 +95,11 @@ public final class PassageJudge {
         return 0;
     }
 
+    /**
+     * Builds the report; call it once. Missing records count as lost only if verification was complete, and otherwise as unverified.
+     *
+     * @param unread the reasons why the output may not have been read completely; empty if it was
+     */
     public PassageReport report(List<String> unread) {
         List<String> incomplete = new ArrayList<>(unread);
         if (read > 0 && count(Anomaly.Kind.CORRUPT) == read) {
@@ -102,7 +108,7 @@ public final class PassageJudge {
                             + " changes them, for example by treating them as strings. Use DeliveryCheck for such an application");
         }
         if (incomplete.isEmpty()) {
-            missing().forEach(this::tell);
+            missing().forEach(this::reportAnomaly);
         }
         return new PassageReport(
                 history.acknowledged(),
@@ -135,8 +141,8 @@ public final class PassageJudge {
                 .mapToObj(sequence -> new Anomaly(Anomaly.Kind.LOST, source, name(producer), sequence, -1));
     }
 
-    private void tell(Anomaly anomaly) {
-        if (found.merge(anomaly.kind(), 1L, Long::sum) <= PartitionHistory.LISTED) {
+    private void reportAnomaly(Anomaly anomaly) {
+        if (anomalyCounts.merge(anomaly.kind(), 1L, Long::sum) <= PartitionHistory.LISTED) {
             anomalies.add(anomaly);
         }
     }
@@ -146,6 +152,6 @@ public final class PassageJudge {
     }
 
     private long count(Anomaly.Kind kind) {
-        return found.getOrDefault(kind, 0L);
+        return anomalyCounts.getOrDefault(kind, 0L);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a timeline shows.
+ * The data of a timeline, which {@link TimelineText} and {@link TimelineSvg} draw for a workload or a delivery check.
  *
  * @param slice the time that one count of a row covers
  * @param marks the starts of the phases, without the first
@@ -40,7 +40,7 @@ public record Chart(String title, String subtitle, Duration duration, Duration s
         return Math.max(0, all.size() - MAX_ROWS);
     }
 
-    /** The gaps of a row that matter: a slow producer leaves single slices empty all the time. */
+    /** Returns the gaps that are long enough to draw. Short ones are left out, because a slow producer often leaves slices empty. */
     public List<Gap> gaps(Row row) {
         long slices = (SHORTEST_GAP.toNanos() + slice.toNanos() - 1) / slice.toNanos();
         return row.gaps((int) Math.max(2, slices));
@@ -77,8 +77,8 @@ public record Chart(String title, String subtitle, Duration duration, Duration s
         }
 
         /**
-         * Returns the count that is drawn in full height: twice the usual one. Catching up after a gap takes many times that,
-         * and would press all the rest to the ground.
+         * Returns the count that is drawn at full height: twice the median of the non-zero counts. Catching up after a gap produces far
+         * higher counts, so scaling to the maximum would flatten all other bars.
          */
         static long fullHeight(List<Long> counts) {
             List<Long> some =

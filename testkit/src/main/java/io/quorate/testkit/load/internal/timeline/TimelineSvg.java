@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** A timeline as a picture that needs no other file. */
+/** Draws a {@link Chart} as a self-contained SVG document. */
 public final class TimelineSvg {
     private static final int LEFT = 190;
     private static final int PLOT = 760;
@@ -19,7 +19,7 @@ public final class TimelineSvg {
     private static final int READS = 8;
     private static final int BOTTOM = 56;
     private static final int MAX_LABEL = 26;
-    private static final List<Double> STEPS =
+    private static final List<Double> TICK_SECONDS =
             List.of(0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0, 300.0);
 
     private static final String STYLE = """
@@ -61,33 +61,33 @@ public final class TimelineSvg {
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\">%n",
                 width, height, width, height);
         add("<title>%s</title>%n%s", escape(timeline.title()), STYLE);
-        head();
-        axis();
+        drawHeader();
+        drawAxis();
         List<Row> rows = timeline.rows();
         for (int index = 0; index < rows.size(); index++) {
-            row(rows.get(index), top + index * ROW);
+            drawRow(rows.get(index), top + index * ROW);
         }
-        marks();
+        drawMarks();
         return add("</svg>%n").toString();
     }
 
-    private void head() {
+    private void drawHeader() {
         add("<text class=\"title\" x=\"16\" y=\"26\">%s</text>%n", escape(timeline.title()));
         add("<text class=\"soft\" x=\"16\" y=\"45\">%s</text>%n", escape(timeline.subtitle()));
         int at = LEFT + PLOT + 16;
-        legend("ack", "acknowledged", at, 18);
-        legend("read", "delivered", at, 34);
-        legend("gap", "none acknowledged", at, 50);
+        drawLegendEntry("ack", "acknowledged", at, 18);
+        drawLegendEntry("read", "delivered", at, 34);
+        drawLegendEntry("gap", "none acknowledged", at, 50);
     }
 
-    private void legend(String style, String text, int x, int y) {
+    private void drawLegendEntry(String style, String text, int x, int y) {
         add("<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"12\" height=\"10\"/>", style, x, y - 9);
         add("<text class=\"soft\" x=\"%d\" y=\"%d\">%s</text>%n", x + 18, y, text);
     }
 
-    private void axis() {
+    private void drawAxis() {
         double seconds = Math.max(0.001, timeline.duration().toNanos() / 1e9);
-        double step = STEPS.stream()
+        double step = TICK_SECONDS.stream()
                 .filter(one -> seconds / one <= 12)
                 .findFirst()
                 .orElse(Math.ceil(seconds / 12 / 600) * 600);
@@ -113,7 +113,7 @@ public final class TimelineSvg {
                         : " %s partitions with shorter gaps are not shown.".formatted(timeline.hiddenRows()));
     }
 
-    private void row(Row row, int y) {
+    private void drawRow(Row row, int y) {
         String name = row.name();
         String label = name.length() <= MAX_LABEL ? name : "…" + name.substring(name.length() - MAX_LABEL + 1);
         add("<g><title>%s</title>%n", escape(name));
@@ -133,8 +133,8 @@ public final class TimelineSvg {
                         timeline.slice().multipliedBy(gap.slices()).toNanos() / 1e9);
             }
         }
-        bars("ack", row.acknowledged(), y, ACKS);
-        bars("read", row.delivered(), y + ACKS + 2, READS);
+        drawBars("ack", row.acknowledged(), y, ACKS);
+        drawBars("read", row.delivered(), y + ACKS + 2, READS);
         String faults = row.faults();
         int beside = LEFT + PLOT + 12;
         add(
@@ -146,8 +146,8 @@ public final class TimelineSvg {
         add("</g>%n");
     }
 
-    /** One path for all bars of a row: a tenth of the size of a rectangle for each. */
-    private void bars(String style, List<Long> counts, int y, int room) {
+    /** Draws all bars of a row as one path, which is a tenth of the size of one rectangle per bar. */
+    private void drawBars(String style, List<Long> counts, int y, int room) {
         double full = Row.fullHeight(counts);
         StringBuilder path = new StringBuilder();
         for (int slice = 0; slice < counts.size(); slice++) {
@@ -162,7 +162,7 @@ public final class TimelineSvg {
         add("<path class=\"%s\" d=\"%s\"/>%n", style, path);
     }
 
-    private void marks() {
+    private void drawMarks() {
         for (int index = 0; index < marks.size(); index++) {
             Chart.Mark mark = marks.get(index);
             double x = x(mark.beganAfter());

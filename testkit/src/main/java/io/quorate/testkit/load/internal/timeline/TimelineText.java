@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** A timeline as text. */
+/** Draws a {@link Chart} as text, with one line of block characters per row. */
 public final class TimelineText {
     private static final int WIDTH = 80;
     private static final int MAX_LABEL = 30;
@@ -34,7 +34,7 @@ public final class TimelineText {
                 .mapToInt(row -> name(row).length())
                 .max()
                 .orElse(0);
-        marks(timeline, perColumn, label, lines);
+        addMarkLines(timeline, perColumn, label, lines);
         for (Row row : timeline.rows()) {
             String faults = row.faults();
             lines.add(String.format(
@@ -51,7 +51,7 @@ public final class TimelineText {
         return String.join("\n", lines);
     }
 
-    private static void marks(Chart timeline, int perColumn, int label, List<String> lines) {
+    private static void addMarkLines(Chart timeline, int perColumn, int label, List<String> lines) {
         List<Chart.Mark> marks = timeline.marks();
         if (marks.isEmpty()) {
             return;
