@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The Kafka clients in the processes of one application, as the {@link ClientAgent} reports them. */
+/**
+ * The test JVM's side of the {@link ClientAgent}, which runs in the processes of one application. Writes the files that tell the agent
+ * which addresses Kafka clients may use and when producers must hang, and reads the notes that the agent writes about the clients.
+ */
 final class ApplicationClients {
     private static final Pattern ADDRESS = Pattern.compile("(?:[\\w.-]+|\\[[\\w:%.]+]):\\d+");
     private static final Pattern SERVERS =
@@ -29,14 +32,17 @@ final class ApplicationClients {
 
     private final Path directory;
     private final Path agent;
-    private final Set<String> ofCluster;
+    private final Set<String> clusterAddresses;
     private final Set<String> allowed = ConcurrentHashMap.newKeySet();
 
-    /** Writes the agent's files. Clients may use the addresses in two texts: the cluster's, and what the test passes. */
-    ApplicationClients(Path directory, String cluster, String passed) {
+    /**
+     * Writes the agent's jar and its empty files. Clients may use every {@code host:port} that occurs in the two texts: the addresses of
+     * the test cluster, and the settings that the test passes to the application.
+     */
+    ApplicationClients(Path directory, String cluster, String passedSettings) {
         this.directory = directory;
-        this.ofCluster = addresses(cluster);
-        allowed.addAll(addresses(cluster + " " + passed));
+        this.clusterAddresses = addresses(cluster);
+        allowed.addAll(addresses(cluster + " " + passedSettings));
         byte[] jar = NodeJar.ofAgent("Premain-Class: " + ClientAgent.class.getName(), ClientAgent.class);
         try {
             // The JVM ends the path of an agent at the first equals sign.
@@ -63,7 +69,10 @@ final class ApplicationClients {
         return VARIABLE.matcher(variable).matches() && SERVERS.matcher(value).matches();
     }
 
-    /** Returns the JVM option for a new process, whose producers do not hang. It may also use the test clusters that are open now. */
+    /**
+     * Prepares the agent's files for a new process, and returns its {@code -javaagent} option. Also allows the addresses of all test
+     * clusters that are open now, and deletes the file that makes producers hang.
+     */
     String prepareProcess() throws IOException {
         allowed.addAll(addresses(OpenClusters.addresses()));
         // Appended, because another instance may be reading the file.
@@ -73,7 +82,7 @@ final class ApplicationClients {
     }
 
     void requireNoneRefused() {
-        List<String> refused = usedBesides(allowed);
+        List<String> refused = usedAddressesNotIn(allowed);
         if (!refused.isEmpty()) {
             throw new WorkloadException(
                     "A Kafka client of the application uses " + Texts.list(refused) + ", which is not the test cluster."
@@ -86,11 +95,12 @@ final class ApplicationClients {
         }
     }
 
+    /** The addresses outside the test cluster that a client has used. */
     List<String> otherClusters() {
-        return usedBesides(ofCluster);
+        return usedAddressesNotIn(clusterAddresses);
     }
 
-    private List<String> usedBesides(Set<String> known) {
+    private List<String> usedAddressesNotIn(Set<String> known) {
         return notes().filter(note -> note.startsWith(ClientAgent.ADDRESS))
                 .map(note -> note.substring(ClientAgent.ADDRESS.length()))
                 .filter(address -> !known.contains(ClientAgent.normalize(address)))

@@ -22,15 +22,19 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** The built-in faults that act on the application or its input. Each returns what it did, and leaves the application running. */
+/**
+ * Injects the built-in faults that act on the application or its input: {@code RESTART_APPLICATION}, {@code LOST_COMMIT} and
+ * {@code ABORTED_TRANSACTIONS}. {@link CheckRun} calls one method for each fault. The method returns a description for the report, and
+ * leaves the application running.
+ */
 final class ApplicationFaults {
     private static final int RESTARTS_WITH_BACKLOG = 2;
 
     /** Twice the default of {@code auto.commit.interval.ms}. */
-    private static final Duration FIRST_COMMIT = Duration.ofSeconds(10);
+    private static final Duration FIRST_COMMIT_WAIT = Duration.ofSeconds(10);
 
     /** Longer than the default of {@code session.timeout.ms}. */
-    private static final Duration SESSION = Duration.ofSeconds(50);
+    private static final Duration SESSION_EXPIRY_WAIT = Duration.ofSeconds(50);
 
     interface Restart<T> {
         void of(T application) throws InterruptedException;
@@ -42,7 +46,7 @@ final class ApplicationFaults {
     private final Admin admin;
     private final List<Subject> restartable;
     private final Set<String> outputTopics = new HashSet<>();
-    private final Set<String> withoutCommit = new TreeSet<>();
+    private final Set<String> groupsWithoutCommit = new TreeSet<>();
 
     ApplicationFaults(CheckRun run, TestCluster cluster) {
         this.run = run;
@@ -55,19 +59,24 @@ final class ApplicationFaults {
         run.subjects().forEach(subject -> outputTopics.addAll(subject.check().outputTopicNames()));
     }
 
+    /**
+     * Stops each application right after a commit and starts it again, then restarts it up to twice more while it works off the backlog.
+     */
     String restart() throws InterruptedException {
         requireHooks();
         run.awaitCommitOfSkipped();
         Set<String> members = run.footprint().members();
-        Set<String> before = groups.active();
-        thenStart(restartable, () -> {
-            stopAfterCommit(before);
-            groups.noteCommits(before, restartable);
-            // A process has a backlog by the time it has started.
+        Set<String> activeGroups = groups.active();
+        runThenStart(restartable, () -> {
+            stopAfterCommit(activeGroups);
+            groups.noteCommits(activeGroups, restartable);
+            // A process has a backlog by the time it has started. An application with hooks is kept stopped to build
+            // one up.
             if (hasHooks()) {
                 long since = Time.system().nanos();
                 run.sleep(run.faultDuration());
-                // If another instance has taken over, a member has left.
+                // The stop hook had no effect if every key still has output and every member is still in its group.
+                // Output alone proves nothing: another instance may have taken over, but then a member has left.
                 if (restartable.stream()
                                 .allMatch(subject ->
                                         subject.ledger().stalledKeys(since).isEmpty())
@@ -81,7 +90,7 @@ final class ApplicationFaults {
         });
         String again = restartWithBacklog(run, run.timeout(), restartable, run.supervisor()::progress, subject -> {
             run.supervisor().stop(subject);
-            thenStart(List.of(subject), () -> groups.noteCommits(before, List.of(subject)));
+            runThenStart(List.of(subject), () -> groups.noteCommits(activeGroups, List.of(subject)));
         });
         run.awaitOutput();
         return (hasHooks()
@@ -90,7 +99,10 @@ final class ApplicationFaults {
                 + again;
     }
 
-    /** Right after a commit, the offsets are furthest ahead of the output. An input that names no offsets has none to wait for. */
+    /**
+     * Stops each application right after it has committed a new item, when its offsets are furthest ahead of its output, or else when the
+     * wait times out. Does not wait if no group is active or the input does not reveal the offsets of the items.
+     */
     private void stopAfterCommit(Set<String> active) throws InterruptedException {
         long since = Time.system().nanos();
         List<Subject> waiting = new ArrayList<>(restartable);
@@ -135,6 +147,10 @@ final class ApplicationFaults {
         return Arrays.stream(restarts).allMatch(count -> count > 0) ? ", and once more while it caught up" : "";
     }
 
+    /**
+     * Notes the groups' offsets, lets the groups commit again, stops the applications, rewinds the groups to the noted offsets, and starts
+     * the applications again. {@code selected} is true if the test chose its faults by name.
+     */
     String loseCommits(boolean selected) throws InterruptedException {
         requireHooks();
         if (!selected && !cluster.isOwn()) {
@@ -142,33 +158,36 @@ final class ApplicationFaults {
                     "it could rewind the groups of other applications; select it by name if there are none");
         }
         run.awaitCommitOfSkipped();
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> before = commitsToRestore(selected);
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> last = new HashMap<>();
-        Set<String> candidates = new TreeSet<>(before.keySet());
-        thenStart(restartable, () -> {
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> rewindTargets = awaitRewindTargets(selected);
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> lastCommits = new HashMap<>();
+        Set<String> candidates = new TreeSet<>(rewindTargets.keySet());
+        runThenStart(restartable, () -> {
             restartable.forEach(run.supervisor()::stop);
             run.supervisor().removeDeadMembers();
-            before.keySet().removeAll(keepingMembers(candidates));
-            last.putAll(groups.commits(before.keySet()));
-            for (var group : before.entrySet()) {
+            // Kafka alters the offsets only of a group without members.
+            rewindTargets.keySet().removeAll(awaitEmptyAndReturnActive(candidates));
+            lastCommits.putAll(groups.commits(rewindTargets.keySet()));
+            for (var group : rewindTargets.entrySet()) {
                 Footprint.get(
                         "offset reset of group " + group.getKey(),
                         admin.alterConsumerGroupOffsets(group.getKey(), group.getValue())
                                 .all());
             }
         });
-        if (before.isEmpty()) {
+        if (rewindTargets.isEmpty()) {
             throw new NotApplicable("the stop left members in every group: " + Texts.list(candidates));
         }
         // The replay belongs to this fault, also if the application flushes it late.
         run.awaitOutput();
-        List<String> rewound = rewound(before, last);
+        List<String> rewound = rewound(rewindTargets, lastCommits);
         rewound.forEach(candidates::remove);
+        // A group that was not rewound is a gap, unless it reads only the output, or is known to read only topics that
+        // were not written before the first fault.
         candidates.removeIf(group -> readsOnlyOutput(group)
-                || !(hasItems(group) || groups.topics(group).isEmpty()));
-        notRewound(candidates, "it kept members, or did not commit again; shorten the commit interval");
+                || !(readsUsualTopic(group) || groups.topics(group).isEmpty()));
+        addLostCommitGaps(candidates, "it kept members, or did not commit again; shorten the commit interval");
         if (rewound.isEmpty()) {
-            return "restarted the application, but found no new commit of " + Texts.list(before.keySet())
+            return "restarted the application, but found no new commit of " + Texts.list(rewindTargets.keySet())
                     + " to take back";
         }
         run.record(evidence -> {
@@ -178,23 +197,27 @@ final class ApplicationFaults {
         return "took back the last commits of " + Texts.list(rewound);
     }
 
-    /** At the end of the run. A group that has never committed keeps its offsets elsewhere, so Kafka cannot lose them. */
+    /**
+     * At the end of the run, judges the groups that had no commit when {@code LOST_COMMIT} ran. A group that has committed since is a gap.
+     * A group that has never committed keeps its offsets elsewhere, so Kafka cannot lose them; that is only a limit.
+     */
     void judgeGroupsWithoutCommit() throws InterruptedException {
-        groups.commits(withoutCommit).forEach((group, offsets) -> {
+        groups.commits(groupsWithoutCommit).forEach((group, offsets) -> {
             if (offsets.isEmpty()) {
                 run.record(
                         evidence -> evidence.limits.add("the loss of an offset that is stored apart from the output ("
                                 + group + " never committed to Kafka)"));
             } else {
-                notRewound(Set.of(group), "it had not committed yet; shorten the commit interval");
+                addLostCommitGaps(Set.of(group), "it had not committed yet; shorten the commit interval");
             }
         });
     }
 
-    private void notRewound(Set<String> some, String why) {
+    /** Adds a gap for each group to every restartable application, unless the group reads the input topic of another application. */
+    private void addLostCommitGaps(Set<String> groupIds, String why) {
         for (Subject subject : restartable) {
             groups.besides(
-                            some,
+                            groupIds,
                             run.subjects().stream()
                                     .filter(other -> !other.equals(subject))
                                     .toList())
@@ -202,8 +225,12 @@ final class ApplicationFaults {
         }
     }
 
-    /** The offsets of the groups that read the items, which have had time to commit again since. */
-    private Map<String, Map<TopicPartition, OffsetAndMetadata>> commitsToRestore(boolean selected)
+    /**
+     * Chooses the groups to rewind, and returns their current offsets after giving them time to commit newer ones. Unless the fault was
+     * selected, leaves out the groups that read no topic that is being written, and those that commit in one transaction with their output.
+     * Throws {@link NotApplicable} if no group is left.
+     */
+    private Map<String, Map<TopicPartition, OffsetAndMetadata>> awaitRewindTargets(boolean selected)
             throws InterruptedException {
         Map<String, Integer> sizes = groups.sizes();
         // A consumer that assigns its partitions itself is no member of the group for which it commits.
@@ -214,21 +241,23 @@ final class ApplicationFaults {
                     .forEach(group -> all.add(group.groupId()));
         }
         if (!hasHooks()) {
+            // A group that had members before the process started is not rewound. If it has grown since, the
+            // application is taken to have joined it, which leaves a gap.
             run.supervisor().earlierGroups().forEach((group, size) -> {
                 if (all.remove(group) && sizes.getOrDefault(group, 0) > size) {
-                    notRewound(Set.of(group), "it had members before the process started; stop the other instance");
+                    addLostCommitGaps(Set.of(group), "it had members before the process started; stop the other instance");
                 }
             });
         }
         Map<String, Map<TopicPartition, OffsetAndMetadata>> before = new TreeMap<>();
         Set<String> uncommitted = new TreeSet<>(all);
-        run.await(FIRST_COMMIT, () -> {
+        run.await(FIRST_COMMIT_WAIT, () -> {
             before.putAll(groups.commits(all));
             before.values().removeIf(Map::isEmpty);
-            uncommitted.removeIf(group -> before.containsKey(group) || !hasItems(group) || readsOnlyOutput(group));
+            uncommitted.removeIf(group -> before.containsKey(group) || !readsUsualTopic(group) || readsOnlyOutput(group));
             return uncommitted.isEmpty();
         });
-        withoutCommit.addAll(uncommitted);
+        groupsWithoutCommit.addAll(uncommitted);
         Set<String> topics = Footprint.topics(run.beingWritten());
         if (!selected) {
             before.values()
@@ -259,12 +288,12 @@ final class ApplicationFaults {
         return before;
     }
 
-    /** A group that only waits for retries may never commit. */
-    private boolean hasItems(String group) {
+    /** Whether a group reads a topic that was written before the first fault. A group that only waits for retries may never commit. */
+    private boolean readsUsualTopic(String group) {
         return groups.topics(group).stream().anyMatch(run.usualTopics()::contains);
     }
 
-    /** Such a group is the test's own, and has nothing to commit while the application is stopped. */
+    /** A group that reads only output topics is the test's own, and has nothing to commit while the application is stopped. */
     private boolean readsOnlyOutput(String group) {
         Set<String> read = groups.topics(group);
         return !read.isEmpty()
@@ -273,31 +302,37 @@ final class ApplicationFaults {
     }
 
     /**
-     * Waits until each group is empty, or has shown that it belongs to something else by committing twice. A member that was stopped
-     * may stay until its session expires.
+     * Waits for the groups of the stopped applications to become empty, and returns the candidates that still have members. A stopped
+     * member may stay in its group until its session expires. The wait does not count as a stall of the application.
      */
-    private Set<String> keepingMembers(Set<String> candidates) throws InterruptedException {
-        Map<String, Set<Map<TopicPartition, OffsetAndMetadata>>> seen = new HashMap<>();
+    private Set<String> awaitEmptyAndReturnActive(Set<String> candidates) throws InterruptedException {
+        Map<String, Set<Map<TopicPartition, OffsetAndMetadata>>> observedCommits = new HashMap<>();
         Set<String> active = new TreeSet<>(candidates);
         long began = Time.system().nanos();
         run.await(run.timeout(), () -> {
             active.retainAll(groups.active());
-            groups.commits(active).forEach((group, offsets) -> seen.computeIfAbsent(group, id -> new HashSet<>())
+            groups.commits(active).forEach((group, offsets) -> observedCommits.computeIfAbsent(group, id -> new HashSet<>())
                     .add(offsets));
+            // Stop waiting once every group that has members belongs to someone else. Either it has committed twice
+            // more, or it reads only the output and another candidate has become empty.
             if (active.stream()
                     .allMatch(group -> (readsOnlyOutput(group) && active.size() < candidates.size())
-                            || seen.getOrDefault(group, Set.of()).size() > 2)) {
+                            || observedCommits.getOrDefault(group, Set.of()).size() > 2)) {
                 return true;
             }
             run.sleep(Duration.ofMillis(200));
-            return active.size() < candidates.size() && Time.system().nanos() - began > SESSION.toNanos();
+            // Also stop once some group is empty and the session of a stopped member would have expired.
+            return active.size() < candidates.size() && Time.system().nanos() - began > SESSION_EXPIRY_WAIT.toNanos();
         });
         Duration waited = Duration.ofNanos(Time.system().nanos() - began);
         restartable.forEach(subject -> subject.ledger().discount(DeliveryFault.LOST_COMMIT.name(), waited));
         return active;
     }
 
-    /** A group that commits rarely, or reads an idle topic, has the same offsets as before. */
+    /**
+     * The groups whose last commit is ahead of the earlier one in some partition, so that a rewind takes something back. A group that
+     * commits rarely, or reads an idle topic, has the same offsets as before.
+     */
     static List<String> rewound(
             Map<String, Map<TopicPartition, OffsetAndMetadata>> before,
             Map<String, Map<TopicPartition, OffsetAndMetadata>> last) {
@@ -327,7 +362,7 @@ final class ApplicationFaults {
         return "aborted the transactions of some items";
     }
 
-    private void thenStart(List<Subject> subjects, CheckRun.Step step) throws InterruptedException {
+    private void runThenStart(List<Subject> subjects, CheckRun.Step step) throws InterruptedException {
         try {
             step.run();
         } finally {

@@ -59,7 +59,7 @@ final class ApplicationLog {
     synchronized String keep() {
         try {
             if (kept == null) {
-                Path copy = Files.createTempFile(keptDirectory(), "application-", ".log");
+                Path copy = Files.createTempFile(reserveLastingDirectory(), "application-", ".log");
                 // Replacing the file would lose its owner-only permissions.
                 try (OutputStream out = Files.newOutputStream(copy)) {
                     Files.copy(file, out);
@@ -73,8 +73,11 @@ final class ApplicationLog {
         }
     }
 
-    /** A test may assert on its report after it has closed the cluster. */
-    private Path keptDirectory() {
+    /**
+     * Returns the cluster's directory, and tells the cluster to keep its files. Falls back to the temporary directory if the cluster is not
+     * the test's own or its directory is gone: a test may assert on its report after it has closed the cluster.
+     */
+    private Path reserveLastingDirectory() {
         if (cluster.isOwn() && Files.isDirectory(cluster.directory())) {
             cluster.keepFiles();
             return cluster.directory();

@@ -24,10 +24,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** The built-in faults that act on brokers. Each returns what it did, and leaves nothing to undo. */
+/**
+ * Injects the built-in faults that kill, freeze or restart brokers. {@link CheckRun} calls one method for each fault. The method undoes its
+ * fault, and returns a description for the report.
+ */
 final class BrokerFaults {
-    /** Shorter than the testkit's session timeout, so that the frozen followers stay in the ISR. */
-    private static final Duration UNREPLICATED = Duration.ofSeconds(1);
+    /**
+     * How long the followers are frozen before their leader is killed. Shorter than the testkit's session timeout, so that they stay in the
+     * ISR.
+     */
+    private static final Duration FOLLOWER_FREEZE = Duration.ofSeconds(1);
 
     private final CheckRun run;
     private final TestCluster cluster;
@@ -45,7 +51,8 @@ final class BrokerFaults {
         requireOwnNodes();
         List<String> done = new ArrayList<>();
         Set<String> covered = new TreeSet<>();
-        // Leaders move with each kill, so each round looks again.
+        // Each round kills one leader, until every topic that is being written has lost one. Leaders move with each
+        // kill, so each round reads them again.
         for (int round = 0; round < cluster.nodes().size(); round++) {
             List<Partition> written = new ArrayList<>(run.beingWritten());
             written.removeIf(partition -> covered.contains(partition.name().topic()));
@@ -67,7 +74,10 @@ final class BrokerFaults {
         return "killed " + String.join("; ", done);
     }
 
-    /** Returns the partitions that were not seen with another leader. */
+    /**
+     * Freezes the followers so that the leader gets ahead of them, kills the leader, resumes the followers, and later restarts the leader.
+     * Returns the partitions for which no other leader was observed.
+     */
     private List<TopicPartition> killAheadOfFollowers(int leader, List<Partition> led) throws InterruptedException {
         List<Fault> frozen = new ArrayList<>();
         try {
@@ -76,7 +86,7 @@ final class BrokerFaults {
                     .filter(replica -> replica != leader)
                     .distinct()
                     .forEach(follower -> frozen.add(run.faults().pause(Target.node(follower))));
-            run.sleep(UNREPLICATED);
+            run.sleep(FOLLOWER_FREEZE);
         } catch (UnsupportedOperationException e) {
             run.record(evidence -> evidence.limits.add(
                     "the loss of a leader that is ahead of its followers (this system cannot freeze them)"));
@@ -108,10 +118,13 @@ final class BrokerFaults {
                 "no transaction was started");
     }
 
-    /** A role that moves to a broker which is still to be killed is hit twice; none is missed. */
-    private String killEach(Set<Integer> brokers, String ifNone) throws InterruptedException {
+    /**
+     * Kills and restarts the brokers one at a time. A coordinator role that moves to a broker which is still to be killed is hit twice;
+     * none is missed.
+     */
+    private String killEach(Set<Integer> brokers, String reasonIfNone) throws InterruptedException {
         if (brokers.isEmpty()) {
-            throw new NotApplicable(NotApplicable.Kind.NO_TARGET, ifNone);
+            throw new NotApplicable(NotApplicable.Kind.NO_TARGET, reasonIfNone);
         }
         boolean fenced = true;
         for (int broker : brokers) {
@@ -139,24 +152,29 @@ final class BrokerFaults {
         return "froze broker " + leader + " for " + Texts.seconds(run.faultDuration());
     }
 
+    /**
+     * Kills a broker with replicas of partitions that are being written, and raises min ISR of their topics to the replication factor, so
+     * that writes with {@code acks=all} fail. A partition with one replica goes offline instead.
+     */
     String belowMinIsr() throws InterruptedException {
         requireOwnNodes();
         List<Partition> written = new ArrayList<>(run.beingWritten());
-        // While the input goes on, the batches of the application's own producer pile up and are retried.
+        // Spare the input topics if the application writes others. While the input goes on, the batches of the
+        // application's own producer pile up and are retried.
         if (!run.inputTopics().containsAll(Footprint.topics(written))) {
             written.removeIf(
                     partition -> run.inputTopics().contains(partition.name().topic()));
         }
         List<Partition> candidates = written.stream()
-                .filter(partition -> !removable(partition).isEmpty())
+                .filter(partition -> !replicasThatCanCauseOutage(partition).isEmpty())
                 .toList();
         if (candidates.isEmpty()) {
             throw new NotApplicable(
                     "killing a replica would stop the controller quorum, so no ISR could shrink; use three nodes");
         }
-        int broker = busiest(candidates, this::removable);
+        int broker = busiest(candidates, this::replicasThatCanCauseOutage);
         List<Partition> hosted = candidates.stream()
-                .filter(partition -> removable(partition).contains(broker))
+                .filter(partition -> replicasThatCanCauseOutage(partition).contains(broker))
                 .toList();
         // A change of min ISR clears the eligible leader replicas, so a partition that is offline would never get a
         // leader again.
@@ -165,13 +183,13 @@ final class BrokerFaults {
         List<Partition> replicated = hosted.stream()
                 .filter(one -> !offline.contains(one.name().topic()))
                 .toList();
-        Map<String, Map<String, String>> raise = new HashMap<>();
+        Map<String, Map<String, String>> raisedMinIsrByTopic = new HashMap<>();
         replicated.stream()
                 .collect(Collectors.toMap(
                         partition -> partition.name().topic(),
                         partition -> partition.replicas().size(),
                         Math::max))
-                .forEach((topic, replicas) -> raise.put(topic, Map.of(Footprint.MIN_ISR, "" + replicas)));
+                .forEach((topic, replicas) -> raisedMinIsrByTopic.put(topic, Map.of(Footprint.MIN_ISR, "" + replicas)));
         if (!cluster.node(broker).release().isAtLeast(2, 3)) {
             throw new NotApplicable("changing a single topic config needs Kafka 2.3");
         }
@@ -182,14 +200,14 @@ final class BrokerFaults {
             if (canBeFenced(broker)) {
                 outage.awaitFenced(broker);
             }
-            if (!raise.isEmpty()) {
-                // A request that is waiting for the killed replica would not fail, but go on waiting and block its
-                // connection.
+            if (!raisedMinIsrByTopic.isEmpty()) {
+                // Raise min ISR only once items flow again. A request that is waiting for the killed replica would not
+                // fail, but go on waiting and block its connection.
                 long since = Time.system().nanos();
                 run.await(run.faultDuration(), () -> run.stalled(since).isEmpty());
-                Rejection.withConfigs(cluster.admin(), raise, () -> {
+                Rejection.withConfigs(cluster.admin(), raisedMinIsrByTopic, () -> {
                     outage.awaitBelowMinIsr(broker, replicated);
-                    Rejection rejection = new Rejection(run, cluster, raise.keySet(), Set.of());
+                    Rejection rejection = new Rejection(run, cluster, raisedMinIsrByTopic.keySet(), Set.of());
                     undoAfter(killed, run.faultDuration(), run.inputFromNow());
                     rejection.counted().forEach(topic -> run.noteRejection(topic, DeliveryFault.BELOW_MIN_ISR));
                 });
@@ -206,7 +224,7 @@ final class BrokerFaults {
     }
 
     /** The replicas whose loss takes a partition below min ISR or offline. Only the controller can shrink an ISR. */
-    private List<Integer> removable(Partition partition) {
+    private List<Integer> replicasThatCanCauseOutage(Partition partition) {
         return partition.replicas().stream()
                 .filter(replica -> !partition.isReplicated() || canBeFenced(replica))
                 .toList();
@@ -240,6 +258,7 @@ final class BrokerFaults {
         fault.undo();
     }
 
+    /** Whether the cluster can fail over from a node: another broker remains and, if the node is a controller, two other controllers. */
     private boolean canBeFenced(int nodeId) {
         List<TestNode> others =
                 cluster.nodes().stream().filter(node -> node.nodeId() != nodeId).toList();

@@ -10,7 +10,10 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Says what was seen of a problem and what may explain it. It names one cause only if the evidence excludes the others. */
+/**
+ * Explains each problem of a {@link DeliveryReport}: what was observed, and what may have caused it. Names a single cause only if the
+ * evidence excludes the others, and gives no explanation if the evidence supports none.
+ */
 final class Causes {
     private static final String WEAK_ACKS =
             "Likely cause: a producer has acks=1 or acks=0, so the leader acknowledged records that no"
@@ -40,16 +43,16 @@ final class Causes {
 
     Optional<String> of(Problem problem) {
         return switch (problem.kind()) {
-            case LOST -> ofLoss(problem.item(), problem.fault());
-            case DUPLICATED -> ofDuplicate(problem.fault());
-            case REORDERED -> ofReordering(problem.item(), problem.fault());
+            case LOST -> explainLoss(problem.item(), problem.fault());
+            case DUPLICATED -> explainDuplicate(problem.fault());
+            case REORDERED -> explainReordering(problem.item(), problem.fault());
             default ->
                 Optional.of("Likely cause: a consumer reads uncommitted records. Set isolation.level=read_committed, or"
                         + " processing.guarantee=exactly_once_v2 in Kafka Streams");
         };
     }
 
-    private Optional<String> ofLoss(Item item, String fault) {
+    private Optional<String> explainLoss(Item item, String fault) {
         if (ledger.wasOverwritten(item)) {
             return Optional.of(WEAK_ACKS);
         }
@@ -60,11 +63,11 @@ final class Causes {
                             : "Seen: items are missing without any fault. Possible causes: the application drops or filters them, the output does not list all");
         }
         if (isOutage(fault) && evidence.exits > 0 && losesDuring(DeliveryFault.RESTART_APPLICATION.name()::equals)) {
-            // It loses items at any restart, and may have exited during this outage.
+            // The application loses items at any restart, and may have exited during this outage.
             return Optional.empty();
         }
         if (isOutage(fault) && !evidence.detours.isEmpty()) {
-            return Optional.of(detours()
+            return Optional.of(describeDetours()
                     + ". If dead letters count as delivered, add their topic with outputTopic, or their ids to output");
         }
         if (evidence.dependencies.contains(fault)) {
@@ -79,17 +82,20 @@ final class Causes {
         if (is(fault, DeliveryFault.REDEPLOY_APPLICATION)) {
             return Optional.of(REDEPLOYED);
         }
-        // An application that skips what fails also commits past it, although it commits last.
-        boolean skips = losesDuring(this::isOutage);
+        // Blame an early commit only if one was observed for this item. CRASH_DURING_OUTAGE is an exception if the
+        // application loses items in outages: one that skips a failed item also commits past it, even if it commits
+        // after processing.
+        boolean skipsFailedItems = losesDuring(this::isOutage);
         return isRestart(fault)
                         && ledger.wasCommittedEarly(item)
-                        && !(skips && is(fault, DeliveryFault.CRASH_DURING_OUTAGE))
+                        && !(skipsFailedItems && is(fault, DeliveryFault.CRASH_DURING_OUTAGE))
                 ? Optional.of(EARLY_COMMIT)
                 : Optional.empty();
     }
 
-    private Optional<String> ofDuplicate(String fault) {
-        // Only here did the check itself cause a redelivery.
+    private Optional<String> explainDuplicate(String fault) {
+        // Only LOST_COMMIT makes the check itself cause a redelivery. That explains nothing if there were duplicates
+        // before any fault.
         if (is(fault, DeliveryFault.LOST_COMMIT)
                 && problems.stream()
                         .noneMatch(one -> one.kind() == Anomaly.Kind.DUPLICATED
@@ -101,11 +107,11 @@ final class Causes {
                 : Optional.empty();
     }
 
-    private String detours() {
+    private String describeDetours() {
         return "Seen: the first writes to " + Texts.list(evidence.detours) + " came during an outage";
     }
 
-    private Optional<String> ofReordering(Item item, String fault) {
+    private Optional<String> explainReordering(Item item, String fault) {
         OptionalLong overtaken = ledger.overtakenInTopic(item);
         if (overtaken.isPresent() && !evidence.appendTimeTopics.isEmpty()) {
             return Optional.of("Seen: their records were written after later ones. Possible causes: retries without"
@@ -119,7 +125,7 @@ final class Causes {
                             : "Seen: their records were created in order, but written after later ones. Possible causes: retries without enable.idempotence=true, several producers");
         }
         if (isOutage(fault) && !evidence.detours.isEmpty()) {
-            return Optional.of(detours() + ". Records in a retry topic are overtaken by later ones");
+            return Optional.of(describeDetours() + ". Records in a retry topic are overtaken by later ones");
         }
         return fault.equals(Ledger.BEFORE_FAULTS)
                 ? Optional.of(

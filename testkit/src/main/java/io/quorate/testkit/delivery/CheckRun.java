@@ -29,17 +29,22 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run: start the traffic, inject each fault and wait for the output to resume, let the output settle, and report. */
+/**
+ * One run of a {@link DeliveryCheck}. Starts the applications and their traffic, injects the faults in an order that the seed decides,
+ * waits for the output to resume after each, lets the output settle, and builds the reports.
+ *
+ * <p>The classes that inject the faults use this object to wait, to observe the cluster and to record {@link Evidence}.
+ */
 final class CheckRun implements Waiter {
     private static final Logger LOGGER = LoggerFactory.getLogger(CheckRun.class);
     private static final Duration POLL = Duration.ofMillis(50);
-    private static final Duration BACKLOG = Duration.ofMillis(500);
+    private static final Duration CATCH_UP_WINDOW = Duration.ofMillis(500);
 
     /** Longer than the default of {@code auto.commit.interval.ms}. */
     static final Duration COMMIT = Duration.ofSeconds(6);
 
     /** How long an ACL that the test has just created may take to reach the brokers. */
-    private static final Duration NEW_ACL = Duration.ofSeconds(5);
+    private static final Duration NEW_ACL_WAIT = Duration.ofSeconds(5);
 
     interface Step {
         void run() throws InterruptedException;
@@ -71,9 +76,9 @@ final class CheckRun implements Waiter {
     private final Supervisor supervisor;
     private final Coverage coverage;
     private final Set<String> usualTopics = new HashSet<>();
-    private List<Partition> atStart = List.of();
+    private List<Partition> endOffsetsAtStart = List.of();
     private Duration startUpTime = Duration.ZERO;
-    private String current = "before the first fault";
+    private String phaseDescription = "before the first fault";
 
     private CheckRun(TestCluster cluster, DeliveryCheck.Settings settings, Faults faults) {
         this.settings = settings;
@@ -90,7 +95,7 @@ final class CheckRun implements Waiter {
         try (Faults faults = Faults.on(cluster)) {
             CheckRun run = new CheckRun(cluster, checks.get(0).settings(), faults);
             try {
-                return run.reports(checks);
+                return run.runAndReport(checks);
             } catch (RuntimeException e) {
                 throw withLogs(e, run.supervisor.keepLogs());
             } finally {
@@ -119,7 +124,7 @@ final class CheckRun implements Waiter {
         return named;
     }
 
-    /** The next test may use the same groups. */
+    /** Removes the members of the killed processes from their groups, because the next test may use the same groups. */
     private void releaseGroups() throws InterruptedException {
         try {
             if (faults.open().isEmpty()) {
@@ -130,10 +135,10 @@ final class CheckRun implements Waiter {
         }
     }
 
-    private List<DeliveryReport> reports(List<DeliveryCheck> checks) throws InterruptedException {
+    private List<DeliveryReport> runAndReport(List<DeliveryCheck> checks) throws InterruptedException {
         requireAccess(this, cluster::nodes);
         awaitCluster();
-        atStart = footprint.sample();
+        endOffsetsAtStart = footprint.sample();
         try {
             long began = time.nanos();
             new StartUp(this, settings.startTimeout()).start(checks);
@@ -143,7 +148,7 @@ final class CheckRun implements Waiter {
         }
         usualTopics.addAll(Footprint.topics(written()));
         if (checks.stream().anyMatch(DeliveryCheck::canRestart)) {
-            // Shows which groups read what.
+            // Called for its side effect: it remembers which topics each group reads.
             groups.active();
         }
         Optional<String> incomplete = Optional.empty();
@@ -152,7 +157,7 @@ final class CheckRun implements Waiter {
             for (Planned fault : plan(application)) {
                 inject(fault);
             }
-            coverage.judgeReplication(Footprint.topics(atStart));
+            coverage.judgeReplication(Footprint.topics(endOffsetsAtStart));
             settle();
             application.judgeGroupsWithoutCommit();
         } catch (Incomplete e) {
@@ -173,9 +178,12 @@ final class CheckRun implements Waiter {
         return reports;
     }
 
-    /** Otherwise a missing permission looks like a cluster that does not recover. Other errors may pass, and are left to that wait. */
+    /**
+     * Throws if the principal may not describe the cluster. Without this check, a missing permission would look like a cluster that does
+     * not recover. Other errors may be temporary, and are left to the wait for recovery.
+     */
     static void requireAccess(Waiter waiter, Runnable describeCluster) throws InterruptedException {
-        boolean allowed = waiter.await(NEW_ACL, () -> {
+        boolean allowed = waiter.await(NEW_ACL_WAIT, () -> {
             try {
                 describeCluster.run();
             } catch (TestClusterException e) {
@@ -234,7 +242,7 @@ final class CheckRun implements Waiter {
 
     private void inject(Planned fault) throws InterruptedException {
         LOGGER.info("Delivery check: next is {} (seed: {})", fault.name(), settings.seed());
-        current = "after " + fault.name();
+        phaseDescription = "after " + fault.name();
         long began = time.nanos();
         subjects.forEach(subject -> subject.ledger().mark(fault.name(), began));
         String done;
@@ -261,6 +269,7 @@ final class CheckRun implements Waiter {
         awaitOutput();
     }
 
+    /** Stops the input, waits for missing items, and then waits until the output of each application has stopped changing. */
     private void settle() throws InterruptedException {
         if (phases.stream().noneMatch(DeliveryReport.Phase::injected)) {
             throw new Incomplete("No fault could be injected, so the check proves nothing.");
@@ -286,7 +295,10 @@ final class CheckRun implements Waiter {
         }
     }
 
-    /** Only time in which the output could be read counts as quiet. */
+    /**
+     * Whether the output has been unchanged since the input stopped for at least the settle time and the latency. Only time in which the
+     * output could be read counts as quiet.
+     */
     private boolean isSettled(Subject subject, long stopped, Duration latency) {
         long readAt = subject.traffic().lastReadBegan();
         Duration quiet =
@@ -294,7 +306,9 @@ final class CheckRun implements Waiter {
         return quiet.compareTo(latency) >= 0 && quiet.compareTo(settings.settleTime()) >= 0;
     }
 
-    /** Waits until a new item of every key has gone all the way through, and returns how long that took. */
+    /**
+     * Waits until a new item of every key has reached the output, and returns how long that took. Throws {@link Incomplete} on a timeout.
+     */
     Duration awaitOutput() throws InterruptedException {
         return awaitOutput(time.nanos());
     }
@@ -306,7 +320,7 @@ final class CheckRun implements Waiter {
             Ledger ledger = stuck.get().ledger();
             boolean behind = ledger.isBehind(timeout().dividedBy(3), time.nanos());
             throw new Incomplete((behind ? "The application did not catch up " : "The application did not recover ")
-                    + current + ": in " + Texts.seconds(timeout())
+                    + phaseDescription + ": in " + Texts.seconds(timeout())
                     + ", the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED, began), "item")
                     + ", and no new item of " + Texts.list(ledger.stalledKeys(began)) + " reached the output."
                     + stuck.get().traffic().diagnosis()
@@ -318,7 +332,10 @@ final class CheckRun implements Waiter {
         return Duration.ofNanos(time.nanos() - began);
     }
 
-    /** Waits until an item of every key that was sent since a time has come out, and returns whether that happened. */
+    /**
+     * Waits until, for every key, an item that was sent since a time has reached the output, and returns whether that happened in time.
+     * Meanwhile, slows the input of each application that is working off a backlog.
+     */
     boolean catchUp(List<Subject> some, long since, Duration atMost) throws InterruptedException {
         boolean done = await(atMost, () -> {
             subjects.forEach(subject -> subject.traffic().sender().slow = isCatchingUp(subject.ledger(), since));
@@ -329,14 +346,20 @@ final class CheckRun implements Waiter {
         return done;
     }
 
-    /** At the full rate, a slow application would have a new backlog by the time it has worked off this one. */
+    /**
+     * Whether an application is working off a backlog: the wait has lasted a while and the output is changing, but some key has no new item
+     * yet. At the full input rate, a slow application would have a new backlog by the time it has worked off this one.
+     */
     private boolean isCatchingUp(Ledger ledger, long since) {
-        return time.nanos() - since > BACKLOG.toNanos()
-                && ledger.sinceLastChange(time.nanos()).compareTo(BACKLOG) < 0
+        return time.nanos() - since > CATCH_UP_WINDOW.toNanos()
+                && ledger.sinceLastChange(time.nanos()).compareTo(CATCH_UP_WINDOW) < 0
                 && !ledger.stalledKeys(since).isEmpty();
     }
 
-    /** Lets the groups commit past items that an earlier fault made them skip. Otherwise a restart would deliver those after all. */
+    /**
+     * Gives the groups time to commit past items that an earlier fault made them skip. Otherwise a restart would deliver those items after
+     * all, and hide the loss.
+     */
     void awaitCommitOfSkipped() throws InterruptedException {
         if (subjects.stream().noneMatch(subject -> subject.ledger().hasSkipped())) {
             return;
@@ -361,10 +384,13 @@ final class CheckRun implements Waiter {
 
     /** The partitions that have been written since the start, the internal ones too. */
     List<Partition> written() throws InterruptedException {
-        return footprint.writtenSince(atStart);
+        return footprint.writtenSince(endOffsetsAtStart);
     }
 
-    /** The partitions that are written while an item of every key goes through; at least one. */
+    /**
+     * Waits until a new item of every key has reached the output, and returns the partitions that were written meanwhile, without the
+     * internal ones. Throws {@link Incomplete} if there are none.
+     */
     List<Partition> beingWritten() throws InterruptedException {
         List<Partition> before = footprint.sample();
         awaitOutput();
@@ -388,6 +414,10 @@ final class CheckRun implements Waiter {
         return () -> subjects.stream().allMatch(subject -> subject.ledger().attempts(since, time.nanos()) > 0);
     }
 
+    /**
+     * Polls a condition. Each poll also throws if a traffic thread has failed or the agent has refused a client. While no cluster fault is
+     * open, it restarts the processes that have exited.
+     */
     @Override
     public boolean await(Duration atMost, Condition condition) throws InterruptedException {
         long began = time.nanos();
@@ -444,6 +474,7 @@ final class CheckRun implements Waiter {
         return usualTopics;
     }
 
+    /** Whether the run kills the applications anyway: all are processes, and {@code RESTART_APPLICATION} is planned. */
     boolean hasCrashes() {
         return settings.faults().contains(DeliveryFault.RESTART_APPLICATION)
                 && subjects.stream().allMatch(Subject::isProcess);

@@ -16,11 +16,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds to the evidence what no single fault knows: which faults did not run, and what the check could not see. */
+/**
+ * Adds to the {@link Evidence} what no single fault knows: which faults did not run, which topics have one replica, and what the check
+ * could not observe. {@link CheckRun} reports each skipped fault to this class, and calls the rest after the last fault.
+ */
 final class Coverage {
     private static final Logger LOGGER = LoggerFactory.getLogger(Coverage.class);
     private static final String DEFAULT_FACTOR = "default.replication.factor";
-    private static final Set<DeliveryFault> OF_PROCESS = Set.of(
+    private static final Set<DeliveryFault> FAULTS_NEEDING_PROCESS = Set.of(
             DeliveryFault.CRASH_DURING_OUTAGE,
             DeliveryFault.CRASH_WHILE_SENDS_HANG,
             DeliveryFault.REDEPLOY_APPLICATION);
@@ -42,7 +45,11 @@ final class Coverage {
         }
     }
 
-    /** A topic with one replica loses its records with one disk. Only with {@code application} does it stand for the real one. */
+    /**
+     * Records the written topics that have one replica, and so lose their records with one disk. Such a topic is blamed on the application
+     * only if the check runs its process and the topic did not get the cluster's default of one replica during the run. Otherwise it may
+     * differ from the real topic, and is recorded as a gap.
+     */
     void judgeReplication(Set<String> earlierTopics) throws InterruptedException {
         List<TestNode> brokers = cluster.nodes().stream()
                 .filter(node -> node.roles().contains(Role.BROKER))
@@ -80,7 +87,7 @@ final class Coverage {
     }
 
     void complete(Subject subject, List<DeliveryReport.Phase> phases) {
-        noteFaults(subject, phases);
+        noteFaultsNotRun(subject, phases);
         noteTraffic(subject);
         Set<String> limits = subject.evidence().limits;
         limits.add(
@@ -104,12 +111,12 @@ final class Coverage {
         }
     }
 
-    private void noteFaults(Subject subject, List<DeliveryReport.Phase> phases) {
+    private void noteFaultsNotRun(Subject subject, List<DeliveryReport.Phase> phases) {
         Map<String, List<String>> byReason = new LinkedHashMap<>();
         for (DeliveryFault fault : DeliveryFault.values()) {
             String reason = skipped.get(fault.name());
             if (!planned.contains(fault)) {
-                reason = OF_PROCESS.contains(fault) && !subject.isProcess() ? "use application" : "not selected";
+                reason = FAULTS_NEEDING_PROCESS.contains(fault) && !subject.isProcess() ? "use application" : "not selected";
             } else if (phases.stream().noneMatch(phase -> phase.name().equals(fault.name()))) {
                 reason = "the run ended before";
             }
@@ -147,7 +154,7 @@ final class Coverage {
         if (!untried.isEmpty() && !evidence.gaps.contains(Evidence.FAILED_SEND)) {
             evidence.limits.add("a failed send to " + Texts.list(untried) + " (written only during outages)");
         }
-        // These explain no loss, because the check has read them.
+        // A detour to an output topic explains no loss, because the check has read that topic.
         evidence.detours.removeAll(outputs);
     }
 }

@@ -97,7 +97,7 @@ public final class DeliveryCheck {
 
     record Dependency(String name, Hook stop, Hook start) {}
 
-    /** What all applications of one run have in common. */
+    /** What all applications of one run have in common. {@code selected} is true if the test chose the built-in faults by name. */
     record Settings(
             Set<DeliveryFault> faults,
             boolean selected,
@@ -132,7 +132,7 @@ public final class DeliveryCheck {
      */
     public DeliveryCheck input(Input input) {
         Objects.requireNonNull(input, "input");
-        return source(() -> item -> {
+        return setSource(() -> item -> {
             input.put(item);
             return CompletableFuture.completedFuture(null);
         });
@@ -160,7 +160,7 @@ public final class DeliveryCheck {
      */
     public DeliveryCheck inputAsync(Function<Item, ? extends Future<?>> input) {
         Objects.requireNonNull(input, "input");
-        source(() -> input::apply);
+        setSource(() -> input::apply);
         async = true;
         return this;
     }
@@ -186,7 +186,7 @@ public final class DeliveryCheck {
      * @return this
      */
     public <V> DeliveryCheck inputTopic(String topic, Serializer<? super V> serializer, Function<Item, V> value) {
-        source(() -> new TopicSource(cluster.clientConfig(), item -> {
+        setSource(() -> new TopicSource(cluster.clientConfig(), item -> {
             Headers headers = new RecordHeaders();
             byte[] bytes = serializer.serialize(topic, headers, value.apply(item));
             return new ProducerRecord<>(topic, null, item.key(), bytes, headers);
@@ -195,7 +195,7 @@ public final class DeliveryCheck {
         return this;
     }
 
-    private DeliveryCheck source(Supplier<Source> supplier) {
+    private DeliveryCheck setSource(Supplier<Source> supplier) {
         if (source != null) {
             throw new IllegalStateException("A delivery check has one input, and it is already set.");
         }
@@ -213,7 +213,7 @@ public final class DeliveryCheck {
      */
     public DeliveryCheck output(Callable<? extends Collection<?>> ids) {
         Objects.requireNonNull(ids, "ids");
-        return sink(() -> Output.of(ids));
+        return setOutput(() -> Output.of(ids));
     }
 
     /**
@@ -246,7 +246,7 @@ public final class DeliveryCheck {
             Function<ConsumerRecord<String, V>, ? extends @Nullable Object> id) {
         require(!outputTopics.containsKey(topic), "The output topic " + topic + " is already set.");
         if (outputTopics.isEmpty()) {
-            sink(() -> Output.union(
+            setOutput(() -> Output.union(
                     outputTopics.values().stream().map(Supplier::get).toList()));
         }
         outputTopics.put(
@@ -269,7 +269,7 @@ public final class DeliveryCheck {
         return this;
     }
 
-    private DeliveryCheck sink(Supplier<Output> supplier) {
+    private DeliveryCheck setOutput(Supplier<Output> supplier) {
         if (output != null) {
             throw new IllegalStateException("A delivery check has one output, and it is already set.");
         }
@@ -502,7 +502,10 @@ public final class DeliveryCheck {
         return CheckRun.run(cluster, List.of(this)).get(0).requireComplete();
     }
 
-    /** For tests that expect a loss: a short {@link #timeout} would also limit the start and each recovery. */
+    /**
+     * Sets how long to wait for missing items after the last input. For tests that expect a loss: a short {@link #timeout} would also limit
+     * the start and each recovery.
+     */
     DeliveryCheck missingTimeout(Duration duration) {
         missingTimeout = duration;
         return this;
@@ -517,7 +520,8 @@ public final class DeliveryCheck {
                 && faults.removeAll(Set.of(DeliveryFault.CRASH_WHILE_SENDS_HANG, DeliveryFault.REDEPLOY_APPLICATION))) {
             require(!faults.isEmpty(), "The selected faults need application(process).");
         }
-        // Such a set is the default or comes from values(), so the test need not survive a failed send.
+        // Without a process, a set with CRASH_DURING_OUTAGE is taken to be the default or values(). The test did not
+        // ask for FAILED_SENDS specifically then, so that fault is dropped too.
         if (application == null && faults.remove(DeliveryFault.CRASH_DURING_OUTAGE)) {
             faults.remove(DeliveryFault.FAILED_SENDS);
             require(!faults.isEmpty(), "CRASH_DURING_OUTAGE needs application(process).");

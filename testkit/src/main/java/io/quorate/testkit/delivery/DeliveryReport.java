@@ -57,7 +57,7 @@ public final class DeliveryReport {
     private final long seed;
     private final long accepted;
     private final long unknown;
-    private final boolean isSet;
+    private final boolean outputIsSet;
     private final List<String> splitKeys;
     private final List<Problem> problems;
     private final List<Stall> stalls;
@@ -75,7 +75,7 @@ public final class DeliveryReport {
         this.seed = seed;
         this.accepted = ledger.count(Outcome.ACKNOWLEDGED);
         this.unknown = ledger.count(Outcome.UNKNOWN);
-        this.isSet = ledger.isSet();
+        this.outputIsSet = ledger.isSet();
         this.splitKeys = ledger.splitKeys();
         this.problems = List.copyOf(ledger.problems());
         this.stalls = ledger.stalls();
@@ -133,17 +133,17 @@ public final class DeliveryReport {
 
     /** {@return the accepted items that are not in the output} */
     public List<Problem> lost() {
-        return of(Anomaly.Kind.LOST);
+        return problemsOfKind(Anomaly.Kind.LOST);
     }
 
     /** {@return one entry for each extra copy of an item in the output} */
     public List<Problem> duplicated() {
-        return of(Anomaly.Kind.DUPLICATED);
+        return problemsOfKind(Anomaly.Kind.DUPLICATED);
     }
 
     /** {@return the accepted items that first appeared in the output after a later item with the same key} */
     public List<Problem> reordered() {
-        return of(Anomaly.Kind.REORDERED);
+        return problemsOfKind(Anomaly.Kind.REORDERED);
     }
 
     /**
@@ -202,7 +202,7 @@ public final class DeliveryReport {
                 Anomaly.Kind.DUPLICATED,
                 Anomaly.Kind.ABORTED_READ);
         assertReplicated();
-        return failIf(isSet, "Cannot check for duplicates: the output is a Set. Return a List.");
+        return failIf(outputIsSet, "Cannot check for duplicates: the output is a Set. Return a List.");
     }
 
     /**
@@ -211,7 +211,7 @@ public final class DeliveryReport {
      * @return this
      */
     public DeliveryReport assertOrderedByKey() {
-        failIf(isSet, "Cannot check the order: the output is a Set. Return a List.");
+        failIf(outputIsSet, "Cannot check the order: the output is a Set. Return a List.");
         failIf(
                 !splitKeys.isEmpty(),
                 "Expected the items of each key in order, but those of " + Texts.list(splitKeys)
@@ -265,7 +265,7 @@ public final class DeliveryReport {
 
     private DeliveryReport assertNone(String expected, Anomaly.Kind... kinds) {
         List<Problem> found =
-                Stream.of(kinds).flatMap(kind -> of(kind).stream()).toList();
+                Stream.of(kinds).flatMap(kind -> problemsOfKind(kind).stream()).toList();
         Map<String, List<Problem>> byCause = new LinkedHashMap<>();
         for (Problem problem : found) {
             String cause = causes.getOrDefault(problem, Optional.empty())
@@ -344,7 +344,7 @@ public final class DeliveryReport {
 
     @Override
     public String toString() {
-        if (isSet) {
+        if (outputIsSet) {
             return "%s accepted, %s unknown, %s %s; duplicates and order not checked, because the output is a Set"
                     .formatted(accepted, unknown, lost().size(), word(Anomaly.Kind.LOST));
         }
@@ -358,7 +358,7 @@ public final class DeliveryReport {
                         reordered().size());
     }
 
-    private List<Problem> of(Anomaly.Kind kind) {
+    private List<Problem> problemsOfKind(Anomaly.Kind kind) {
         return problems.stream().filter(problem -> problem.kind() == kind).toList();
     }
 
@@ -379,7 +379,9 @@ public final class DeliveryReport {
         return String.join(", ", parts);
     }
 
-    /** Until the output has settled, a missing item may still arrive. */
+    /**
+     * The word for a kind of problem. An incomplete run calls no item lost: until the output has settled, a missing item may still arrive.
+     */
     private String word(Anomaly.Kind kind) {
         return switch (kind) {
             case LOST -> incomplete.isPresent() ? "not delivered" : "lost";

@@ -11,20 +11,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a run was seen to do to one application. A fault that was injected is no evidence until it has had its effect. */
+/**
+ * What a run has tested on one application, and what it has not. The faults fill it in, and {@link DeliveryReport} and {@link Causes} read
+ * it. An injected fault counts as tested only once its effect has been observed.
+ */
 final class Evidence {
     static final String CRASH = "a crash of the process (use application, with RESTART_APPLICATION)";
     static final String FAILED_SEND = "a failed send (use application, or select FAILED_SENDS)";
     static final String LOST_COMMIT = "a lost commit (use application or restartWith, with LOST_COMMIT)";
     static final String BROKER_LOSS = "the loss of a broker (use three nodes, with KILL_LEADER)";
 
-    /** What was not tested, and makes the run inconclusive. A fault removes its entry also if there is nothing to test. */
+    /**
+     * The untested scenarios that make the run inconclusive. Starts with the four that every run needs. A fault removes its entry once it
+     * has tested the scenario, or has found that there is nothing to test.
+     */
     final Set<String> gaps = new LinkedHashSet<>(List.of(CRASH, FAILED_SEND, LOST_COMMIT, BROKER_LOSS));
 
-    /** What was not tested, and may not exist. */
+    /** The untested scenarios that may not apply to the application. The report lists them, but the run stays conclusive. */
     final Set<String> limits = new LinkedHashSet<>();
 
+    /** The observed effects of faults, which the report lists as exercised. */
     final Set<String> seen = new LinkedHashSet<>();
+    /** The names of the dependencies that were stopped, which are also the names of their faults. */
     final Set<String> dependencies = new HashSet<>();
 
     /** The faults during which a broker counted a rejected write. */

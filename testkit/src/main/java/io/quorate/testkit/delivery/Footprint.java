@@ -39,7 +39,10 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Finds the partitions, groups and transactions that an application uses, from what changes in the cluster. */
+/**
+ * The delivery check's reads of the cluster through the admin client. Finds the partitions, groups and transactions that an application
+ * uses from what changes in the cluster, so that the faults can aim at them.
+ */
 final class Footprint implements Outage.View {
     static final String OFFSETS = "__consumer_offsets";
     static final String TRANSACTIONS = "__transaction_state";
@@ -51,7 +54,10 @@ final class Footprint implements Outage.View {
     /** For requests that are repeated while a broker is down. */
     private static final int ATTEMPT_MS = 5_000;
 
-    /** A partition, with its end offset or with the number of offsets that it has gained. */
+    /**
+     * A partition. {@code offsets} is its end offset in a {@link Footprint#sample}, and the growth of that in
+     * {@link Footprint#writtenSince}.
+     */
     record Partition(TopicPartition name, int leader, List<Integer> replicas, long offsets) {
         boolean isInternal() {
             return name.topic().startsWith("__");
@@ -146,6 +152,7 @@ final class Footprint implements Outage.View {
         return !leaders(written, TRANSACTIONS).isEmpty() && hasTransaction(state -> true);
     }
 
+    /** Whether a transaction other than the check's own is in a matching state. True if the brokers are too old to tell. */
     boolean hasTransaction(Predicate<TransactionState> state) throws InterruptedException {
         return holdsOrTooOld(() -> get("transactions", admin.listTransactions().all()).stream()
                 .anyMatch(one -> !one.transactionalId().startsWith(TopicSource.TRANSACTIONAL_ID_PREFIX)
@@ -258,7 +265,10 @@ final class Footprint implements Outage.View {
         return ANSWERS.get(what, answer);
     }
 
-    /** A topic that has just been created is not yet known to every broker, and a listed group may be closed to the principal. */
+    /**
+     * Waits for an answer, and returns empty for an unknown topic or a denied group. A topic that has just been created is not yet known to
+     * every broker, and the principal may be able to list a group but not to describe it.
+     */
     static <T> Optional<T> ifKnown(String what, KafkaFuture<T> answer) throws InterruptedException {
         try {
             return Optional.of(get(what, answer));

@@ -22,33 +22,36 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The consumer groups of a run: whose they are, and what they have committed. */
+/**
+ * Reads the members and commits of consumer groups for a delivery check, and removes members. Remembers which topics each group reads,
+ * which shows the application that the group belongs to.
+ */
 final class Groups {
     private static final Logger LOGGER = LoggerFactory.getLogger(Groups.class);
 
     private final TestCluster cluster;
     private final Footprint footprint;
 
-    /** Remembered, because a group shows no assignment during a rebalance. */
-    private final Map<String, Set<String>> topics = new HashMap<>();
+    /** The topics that each group has been observed to read. Remembered, because a group shows no assignment during a rebalance. */
+    private final Map<String, Set<String>> topicsByGroup = new HashMap<>();
 
     Groups(TestCluster cluster, Footprint footprint) {
         this.cluster = cluster;
         this.footprint = footprint;
     }
 
-    /** The groups that have members. */
+    /** The groups that have members. Also remembers the topics that they read. */
     Set<String> active() throws InterruptedException {
         return sizes().keySet();
     }
 
-    /** How many members each of those has. */
+    /** The number of members of each group that has any. Also remembers the topics that the members are assigned. */
     Map<String, Integer> sizes() throws InterruptedException {
         Map<String, Integer> sizes = new TreeMap<>();
         for (Group group : footprint.describeGroups()) {
             group.members().forEach(member -> {
                 sizes.merge(group.groupId(), 1, Integer::sum);
-                Set<String> read = topics.computeIfAbsent(group.groupId(), id -> new HashSet<>());
+                Set<String> read = topicsByGroup.computeIfAbsent(group.groupId(), id -> new HashSet<>());
                 member.partitions().forEach(partition -> read.add(partition.topic()));
             });
         }
@@ -63,10 +66,10 @@ final class Groups {
 
     /** The topics that a group has been seen to read. */
     Set<String> topics(String group) {
-        return topics.getOrDefault(group, Set.of());
+        return topicsByGroup.getOrDefault(group, Set.of());
     }
 
-    /** Those of some groups that do not read the input topic of other applications. */
+    /** Returns the given groups without those that read the input topic of one of the other applications. */
     Set<String> besides(Set<String> groups, List<Subject> others) {
         List<String> inputs = others.stream()
                 .flatMap(other -> other.check().inputTopicName().stream())
@@ -76,7 +79,7 @@ final class Groups {
         return rest;
     }
 
-    /** If this fails, the members leave when their sessions expire. */
+    /** Removes all members of a group. A failure is only logged, because dead members also leave when their sessions expire. */
     void removeMembers(String group) throws InterruptedException {
         try {
             var all = new RemoveMembersFromConsumerGroupOptions();
@@ -122,7 +125,7 @@ final class Groups {
         Set<String> groups = new TreeSet<>();
         for (var group : footprint.activeGroups().entrySet()) {
             Set<String> onward = new HashSet<>(outputs);
-            topics.forEach((other, read) -> onward.addAll(other.equals(group.getKey()) ? Set.of() : read));
+            topicsByGroup.forEach((other, read) -> onward.addAll(other.equals(group.getKey()) ? Set.of() : read));
             List<Partition> output = written.stream()
                     .filter(one -> onward.contains(one.name().topic())
                             || one.name().topic().endsWith("-changelog"))

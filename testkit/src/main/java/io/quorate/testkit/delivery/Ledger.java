@@ -26,9 +26,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records when each item went in and came out. A key is a producer to the workload's history and checker, and a row to its timeline.
+ * Records for one application when each item was sent, accepted, committed and delivered, and finds the lost, duplicated and reordered
+ * items. The sending threads and the thread that reads the output fill it, and the faults query it to see their effect.
  *
- * <p>Thread-safe. Takes the time instead of reading it.
+ * <p>It reuses the workload's {@link OutcomeLog}, {@link Checker} and {@link Chart}, in which each key takes the place of a producer.
+ *
+ * <p>Thread-safe. It reads no clock: callers pass {@code Time.nanos()} values, which it stores relative to its creation.
  */
 final class Ledger {
     /** The size of the range of ids that one check has. */
@@ -48,14 +51,16 @@ final class Ledger {
     private final Gaps inputGaps;
     private final Gaps outputGaps;
     private final Activity activity;
+    /** For each key, the time at which its newest delivered item was sent; -1 before the first delivery. */
     private final long[] newestDelivered;
     private Output.Content content = new Output.Content(List.of(), false);
-    private final Map<String, Long> waits = new HashMap<>();
+    private final Map<String, Long> excludedNanosByFault = new HashMap<>();
+    /** The time at which the newest committed item was sent; -1 before the first commit. */
     private long newestCommitted = -1;
     private long delivered;
     private long lastChange;
 
-    /** Times are relative to the start. */
+    /** The history of one item. Times are nanoseconds since the creation of the ledger. */
     private static final class Sent {
         final Item item;
         final int key;
@@ -64,7 +69,8 @@ final class Ledger {
         final List<Long> deliveredAt = new ArrayList<>(1);
         long finishedAt = NEVER;
         long committedAt = NEVER;
-        boolean skippedFirst;
+        /** A later item of its key had already overtaken this missing item when its commit was observed. */
+        boolean skippedBeforeCommit;
         boolean committedEarly;
         boolean handedOverInOrder;
 
@@ -97,7 +103,7 @@ final class Ledger {
         return "key-" + key;
     }
 
-    /** The next item of a key, whose outcome is unknown until it is finished; empty if the ids are used up. */
+    /** Adds and returns the next item of a key; empty if the ids are used up. Its outcome is unknown until one is recorded. */
     synchronized Optional<Item> next(int key, long now) {
         if (items.size() == IDS - 1) {
             return Optional.empty();
@@ -124,12 +130,12 @@ final class Ledger {
         sent(item).written = metadata.hasOffset() ? metadata : null;
     }
 
-    /** The item must come out before the next of its key, even if that was put in before this one was accepted. */
+    /** Requires the item to reach the output before the next item of its key, even if that one was sent before this one was accepted. */
     synchronized void handedOverInOrder(Item item) {
         sent(item).handedOverInOrder = true;
     }
 
-    /** Takes the offsets below which no record is read again. */
+    /** Marks as committed the items whose input records lie below the committed offsets, so that no restart reads them again. */
     synchronized void committed(Map<TopicPartition, Long> offsets, long now) {
         for (Sent sent : items) {
             RecordMetadata at = sent.written;
@@ -138,16 +144,19 @@ final class Ledger {
                     && at.offset() < offsets.getOrDefault(new TopicPartition(at.topic(), at.partition()), 0L)) {
                 sent.committedAt = now - start;
                 newestCommitted = Math.max(newestCommitted, sent.sentAt);
-                sent.skippedFirst = isSkipped(sent);
+                sent.skippedBeforeCommit = isSkipped(sent);
             }
         }
     }
 
-    /** Marks the items that a read of the output did not have, although it began after they were committed. */
+    /**
+     * Marks the items that were committed ahead of the output: a read that began more than {@code READ_LAG} after their commit still did
+     * not have them. Items that the application had skipped before the commit do not count.
+     */
     synchronized void compareWithCommits(long readBegan) {
         items.stream()
                 .filter(sent -> sent.deliveredAt.isEmpty()
-                        && !sent.skippedFirst
+                        && !sent.skippedBeforeCommit
                         && sent.committedAt < readBegan - start - READ_LAG)
                 .forEach(sent -> sent.committedEarly = true);
     }
@@ -185,8 +194,9 @@ final class Ledger {
     }
 
     /**
-     * How many milliseconds after the record of a later item of its key the item's own was created, if that record has a lower offset in the
-     * partition that the input wrote.
+     * Empty unless a later item of the same key has a lower offset in the partition that the input wrote. Otherwise, the timestamp of this
+     * item's record minus that of the overtaking record, in milliseconds; the largest if there are several. A positive value means that the
+     * records were already created in the wrong order.
      */
     synchronized OptionalLong overtakenInTopic(Item item) {
         Sent sent = sent(item);
@@ -203,7 +213,10 @@ final class Ledger {
                         .max();
     }
 
-    /** Expects the order of the calls from the items so far that were overtaken by more than a margin. */
+    /**
+     * Requires order of each item so far whose record was created more than a margin after that of an item that overtook it. Such a swap is
+     * then reported as reordering, although the input calls overlapped.
+     */
     synchronized void expectOrderBeyond(Duration margin) {
         items.stream()
                 .filter(sent -> overtakenInTopic(sent.item).orElse(0) > margin.toMillis())
@@ -258,7 +271,7 @@ final class Ledger {
                         > Math.max(now - start - period.toNanos(), sent.sentAt + period.toNanos()));
     }
 
-    /** Takes the whole output. The last one is judged, so a row that disappears again is lost. */
+    /** Records a read of the whole output. Only the last read is judged, so an item that disappears again counts as lost. */
     synchronized void read(Output.Content latest, long now) {
         int[] counts = new int[items.size()];
         long own = 0;
@@ -267,7 +280,7 @@ final class Ledger {
                 own++;
                 Sent sent = sent(entry);
                 if (++counts[sent.item.id() - firstId] > sent.deliveredAt.size()) {
-                    deliver(sent, now - start);
+                    recordDelivery(sent, now - start);
                 }
             }
         }
@@ -278,7 +291,7 @@ final class Ledger {
         content = latest;
     }
 
-    private void deliver(Sent sent, long at) {
+    private void recordDelivery(Sent sent, long at) {
         sent.deliveredAt.add(at);
         lastChange = at;
         activity.note(Activity.Kind.DELIVERED, sent.key, at);
@@ -390,7 +403,7 @@ final class Ledger {
                 .collect(Collectors.toCollection(TreeSet::new)));
     }
 
-    /** Judges the last output. */
+    /** Finds the lost, duplicated, reordered and aborted items in the last read of the output, each with the fault that it belongs to. */
     synchronized List<DeliveryReport.Problem> problems() {
         Checker checker = new Checker(outcomes);
         List<DeliveryReport.Problem> problems = new ArrayList<>();
@@ -401,19 +414,21 @@ final class Ledger {
                 continue;
             }
             Sent sent = sent(entry);
-            long[] newest = newestByTopic.computeIfAbsent(entry.topic(), topic -> new long[byKey.size()]);
+            long[] newestSentAtByKey = newestByTopic.computeIfAbsent(entry.topic(), topic -> new long[byKey.size()]);
             int occurrence = Math.min(counts[sent.item.id() - firstId]++, sent.deliveredAt.size() - 1);
             // An input call that failed may take effect at any later time, so its item has no place in the order.
             Object stream = outcome(sent) == Outcome.ACKNOWLEDGED
                     ? new TopicPartition(entry.topic(), entry.partition())
                     : sent.item;
             for (Anomaly.Kind kind : checker.check(sent.key, sent.sequence, stream)) {
-                if (kind != Anomaly.Kind.REORDERED || sent.handedOverInOrder || newest[sent.key] >= sent.finishedAt) {
+                // Overlapping input calls have no order of their own. A swap counts only if the item was handed over in
+                // order, or if an item ahead of it in the output was sent after its call had finished.
+                if (kind != Anomaly.Kind.REORDERED || sent.handedOverInOrder || newestSentAtByKey[sent.key] >= sent.finishedAt) {
                     long at = sent.deliveredAt.get(occurrence);
                     problems.add(problem(kind, sent, kind == Anomaly.Kind.REORDERED ? overtakenAt(sent, at) : at));
                 }
             }
-            newest[sent.key] = Math.max(newest[sent.key], sent.sentAt);
+            newestSentAtByKey[sent.key] = Math.max(newestSentAtByKey[sent.key], sent.sentAt);
         }
         for (int key = 0; key < byKey.size(); key++) {
             List<Sent> ofKey = byKey.get(key);
@@ -425,7 +440,10 @@ final class Ledger {
         return problems;
     }
 
-    /** An item can be in flight when a fault starts, and arrive after its end, so its fate dates from when it was overtaken. */
+    /**
+     * When a later item of the same key was delivered ahead of this one, or {@code arrival} if none was. This time decides which fault a
+     * loss or a reordering belongs to, because an item can be in flight when a fault starts, and arrive after its end.
+     */
     private long overtakenAt(Sent sent, long arrival) {
         List<Sent> ofKey = byKey.get(sent.key);
         return ofKey.subList(sent.sequence + 1, ofKey.size()).stream()
@@ -444,9 +462,9 @@ final class Ledger {
         return new DeliveryReport.Problem(kind, sent.item, fault);
     }
 
-    /** Takes a time in which the check itself kept the application stopped off the stalls of a fault. */
+    /** Subtracts from the stalls of a fault the time for which the check itself held up the application. */
     synchronized void discount(String fault, Duration wait) {
-        waits.put(fault, wait.toNanos());
+        excludedNanosByFault.put(fault, wait.toNanos());
     }
 
     /** The longest time without a new item of a key, in each phase. The first phase includes the application's start. */
@@ -455,7 +473,7 @@ final class Ledger {
                 .map(phase -> IntStream.range(0, byKey.size())
                         .mapToObj(key -> new DeliveryReport.Stall(
                                 Duration.ofNanos(Math.max(
-                                        0, phase.longest(key).toNanos() - waits.getOrDefault(phase.name(), 0L))),
+                                        0, phase.longest(key).toNanos() - excludedNanosByFault.getOrDefault(phase.name(), 0L))),
                                 keyName(key),
                                 phase.name()))
                         .max(Comparator.comparing(DeliveryReport.Stall::duration))

@@ -21,12 +21,12 @@ import java.util.TreeSet;
  * coordinator's files. Their layout is that of the protocol's message format 2.
  */
 final class OffsetLog {
-    private static final int LENGTH = 8;
-    private static final int AFTER_LENGTH = 12;
-    private static final int ATTRIBUTES = 21;
-    private static final int PRODUCER_ID = 43;
-    private static final int RECORDS = 61;
-    private static final int TRANSACTIONAL = 0x10;
+    private static final int LENGTH_OFFSET = 8;
+    private static final int LOG_OVERHEAD = 12;
+    private static final int ATTRIBUTES_OFFSET = 21;
+    private static final int PRODUCER_ID_OFFSET = 43;
+    private static final int RECORDS_OFFSET = 61;
+    private static final int TRANSACTIONAL_FLAG = 0x10;
 
     private OffsetLog() {}
 
@@ -57,14 +57,14 @@ final class OffsetLog {
         ByteBuffer log = ByteBuffer.wrap(segment);
         OptionalLong last = earlier;
         int at = 0;
-        while (at + RECORDS <= segment.length) {
-            int size = AFTER_LENGTH + log.getInt(at + LENGTH);
-            if (size < RECORDS || size > segment.length - at) {
+        while (at + RECORDS_OFFSET <= segment.length) {
+            int size = LOG_OVERHEAD + log.getInt(at + LENGTH_OFFSET);
+            if (size < RECORDS_OFFSET || size > segment.length - at) {
                 break;
             }
-            if (new String(segment, at + RECORDS, size - RECORDS, ISO_8859_1).contains(key)) {
-                boolean transactional = (log.getShort(at + ATTRIBUTES) & TRANSACTIONAL) != 0;
-                last = transactional ? OptionalLong.of(log.getLong(at + PRODUCER_ID)) : OptionalLong.empty();
+            if (new String(segment, at + RECORDS_OFFSET, size - RECORDS_OFFSET, ISO_8859_1).contains(key)) {
+                boolean transactional = (log.getShort(at + ATTRIBUTES_OFFSET) & TRANSACTIONAL_FLAG) != 0;
+                last = transactional ? OptionalLong.of(log.getLong(at + PRODUCER_ID_OFFSET)) : OptionalLong.empty();
             }
             at += size;
         }

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
-/** Confirms that a fault has had its effect, so that the report names only what happened. */
+/**
+ * Waits until a fault shows its effect in the cluster (a fenced broker, a new leader, an ISR below min ISR), so that the report names only
+ * what happened. Also lets a fault last until input has met it. Used by {@link BrokerFaults} and {@link OutageFaults}.
+ */
 final class Outage {
     private static final Duration FENCING = Duration.ofSeconds(30);
 
@@ -22,7 +25,7 @@ final class Outage {
     /** A partition as a broker describes it; {@code leader} is negative if it has none. */
     record Replication(int leader, List<Integer> isr, int minIsr) {}
 
-    /** A cluster that has lost a broker may not answer, which is no error here. */
+    /** The reads of the cluster that confirm a fault. A cluster that has lost a broker may not answer, which is no error here. */
     interface View {
         /** False without an answer. */
         boolean isFenced(int broker) throws InterruptedException;
@@ -48,25 +51,28 @@ final class Outage {
         }
     }
 
-    /** The partitions of a fenced broker that were not seen with another leader. That is no error: it may have been alone in the ISR. */
+    /**
+     * Waits briefly for the partitions of a fenced broker to get another leader, and returns those for which none was observed. That is no
+     * error: the broker may have been alone in the ISR.
+     */
     List<TopicPartition> withoutFailover(int killed, List<Partition> led) throws InterruptedException {
-        Map<TopicPartition, String> others =
+        Map<TopicPartition, String> pending =
                 awaitEach(FAILOVER, led, now -> now.leader() >= 0 && now.leader() != killed);
         return led.stream()
-                .filter(partition -> !partition.isReplicated() || others.containsKey(partition.name()))
+                .filter(partition -> !partition.isReplicated() || pending.containsKey(partition.name()))
                 .map(Partition::name)
                 .toList();
     }
 
     /** Waits until each partition of a fenced broker is below min ISR. One without other replicas is offline, which needs no proof. */
     void awaitBelowMinIsr(int killed, List<Partition> hosted) throws InterruptedException {
-        Map<TopicPartition, String> others =
+        Map<TopicPartition, String> pending =
                 awaitEach(FENCING, hosted, now -> now.isr().size() < now.minIsr());
-        if (!others.isEmpty()) {
+        if (!pending.isEmpty()) {
             throw new WorkloadException(
-                    "Broker " + killed + " was killed, but " + Texts.count(others.size(), "partition")
+                    "Broker " + killed + " was killed, but " + Texts.count(pending.size(), "partition")
                             + " did not fall below min ISR within " + Texts.seconds(FENCING) + ": "
-                            + Texts.list(others.values())
+                            + Texts.list(pending.values())
                             + ". Check that nothing else changes min.insync.replicas or the replicas during the check.",
                     null);
         }

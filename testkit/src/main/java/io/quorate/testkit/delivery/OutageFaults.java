@@ -15,16 +15,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The faults that take away what the application writes to: its topics, or a dependency. Each leaves nothing to undo. */
+/**
+ * Injects the faults that take away what the application writes to: topics that reject records, producers that hang, or a stopped
+ * dependency. {@link CheckRun} calls one method for each fault. The method undoes its fault, and returns a description for the report.
+ */
 final class OutageFaults {
-    /** With more topics, several are rejected together. */
+    /** Topics are made to reject records one after the other. With more topics than this, several share a round. */
     private static final int ROUNDS = 3;
 
     /** How long an application may take to send. */
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
     /** Outlasts the ten attempts of Spring's default error handler, if each waits a second for a connection and then polls again. */
-    private static final Duration GIVING_UP = Duration.ofSeconds(20);
+    private static final Duration GIVE_UP_WAIT = Duration.ofSeconds(20);
 
     private final Time time = Time.system();
     private final CheckRun run;
@@ -35,6 +38,7 @@ final class OutageFaults {
         this.cluster = cluster;
     }
 
+    /** Makes the topics that the applications write reject records, in rounds, and records for each topic whether a send failed. */
     String failSends() throws InterruptedException {
         if (!canReject()) {
             throw new NotApplicable(
@@ -43,6 +47,7 @@ final class OutageFaults {
         Set<String> busy = Footprint.topics(run.beingWritten());
         Set<String> topics = Footprint.topics(run.written());
         run.inputTopics().forEach(topics::remove);
+        // Leave out retry and dead-letter topics that were written only during an earlier outage.
         run.record(evidence -> topics.removeIf(topic -> evidence.detours.contains(topic) && !busy.contains(topic)));
         if (topics.isEmpty()) {
             run.record(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
@@ -55,13 +60,14 @@ final class OutageFaults {
             List<String> round = List.copyOf(pending.subList(0, Math.min(size, pending.size())));
             pending.removeAll(round);
             if (failed.addAll(failSends(round))) {
-                // A topic behind another one of the round has had no traffic.
+                // A topic that is written after a failed one of the round has had no traffic, so it gets another round.
                 round.stream().filter(topic -> !failed.contains(topic)).forEach(pending::add);
             }
         }
         run.record(evidence -> evidence.sendsTried.addAll(topics));
         for (String topic : topics) {
-            // One that is written rarely, or only at the start, cannot always be hit.
+            // A topic that is written rarely, or only at the start, cannot always be hit. Missing it is only a limit,
+            // provided that a send to another topic failed.
             boolean needed = busy.contains(topic) || failed.isEmpty();
             if (failed.contains(topic)) {
                 run.noteRejection(topic, DeliveryFault.FAILED_SENDS);
@@ -77,9 +83,9 @@ final class OutageFaults {
         return failed.isEmpty() ? "no send was seen to fail" : "the brokers rejected sends to " + Texts.list(failed);
     }
 
-    /** Returns the topics to which a send has failed. */
+    /** Makes some topics reject records for a while, lets the applications recover, and returns the topics to which a send failed. */
     private List<String> failSends(List<String> topics) throws InterruptedException {
-        Set<String> usual = Footprint.topics(run.written());
+        Set<String> writtenBefore = Footprint.topics(run.written());
         Rejection rejection = Rejection.of(run, cluster, topics);
         List<String> failed = new ArrayList<>();
         Liveness liveness = new Liveness(run, run.subjects());
@@ -93,15 +99,19 @@ final class OutageFaults {
                                     || subject.ledger().count(Outcome.UNKNOWN, began) > 0)));
         });
         liveness.restartStalled("a failed send");
-        noteDetours(usual, run.subjects());
+        noteDetours(writtenBefore, run.subjects());
         return failed;
     }
 
+    /**
+     * Stops a dependency, gives the applications time to run out of retries, and keeps it down for a while longer. Records whether items
+     * went to another output topic, passed as if nothing had happened (a gap), or were held up.
+     */
     String stopDependency(String name) throws InterruptedException {
         List<Subject> subjects = run.subjects().stream()
                 .filter(subject -> subject.check().dependencies().containsKey(name))
                 .toList();
-        Set<String> usual = Footprint.topics(run.written());
+        Set<String> writtenBefore = Footprint.topics(run.written());
         // An application that writes rarely must meet the outage too.
         Duration duration = run.faultDuration().plus(run.awaitOutput());
         List<Dependency> dependencies = subjects.stream()
@@ -115,9 +125,9 @@ final class OutageFaults {
         Liveness liveness = new Liveness(run, subjects);
         List<Footprint.Partition> before = run.footprint().sample();
         long began = time.nanos();
-        without(dependencies, () -> {
+        runWhileStopped(dependencies, () -> {
             long since = time.nanos();
-            stillRetrying(subjects, groups, since).forEach(subject -> subject.evidence()
+            awaitGivingUpAndReturnRetrying(subjects, groups, since).forEach(subject -> subject.evidence()
                     .limits
                     .add("retries or timeouts that outlast the outage of " + name + " (raise faultDuration)"));
             subjects.forEach(subject -> subject.traffic().sender().firstKeyOnly = false);
@@ -146,21 +156,22 @@ final class OutageFaults {
             }
         });
         Duration down = Duration.ofNanos(time.nanos() - began);
-        // A test without crashes need not expect the duplicates of one.
+        // An early restart kills the process, which can cause duplicates. Only a test that crashes the application
+        // anyway has to expect those.
         if (run.hasCrashes()) {
             liveness.restartStalled("the outage of " + name);
         } else {
             liveness.restartStopped("the outage of " + name);
         }
-        noteDetours(usual, subjects);
+        noteDetours(writtenBefore, subjects);
         return "stopped it for " + Texts.seconds(down);
     }
 
     /** Waits until each application has exited, or committed, failed or delivered a new item, and returns those that have not. */
-    private List<Subject> stillRetrying(List<Subject> subjects, Set<String> groups, long since)
+    private List<Subject> awaitGivingUpAndReturnRetrying(List<Subject> subjects, Set<String> groups, long since)
             throws InterruptedException {
         List<Subject> waiting = new ArrayList<>(subjects);
-        run.await(Collections.max(List.of(GIVING_UP, run.faultDuration())), () -> {
+        run.await(Collections.max(List.of(GIVE_UP_WAIT, run.faultDuration())), () -> {
             run.groups().noteCommits(groups, waiting);
             waiting.removeIf(subject -> subject.ledger().hasCommitted(since)
                     || subject.ledger().count(Outcome.UNKNOWN, since) > 0
@@ -175,7 +186,10 @@ final class OutageFaults {
         return !subject.ledger().stalledKeys(since).contains(Ledger.keyName(0));
     }
 
-    /** Whatever the application confirms or commits while it cannot write must survive its crash. */
+    /**
+     * Kills each process while its output topics reject records or, failing that, while its dependencies are down. Whatever the application
+     * confirms or commits while it cannot write must survive its crash.
+     */
     String crashDuringOutage() throws InterruptedException {
         List<Subject> subjects = new ArrayList<>();
         Set<String> topics = new TreeSet<>();
@@ -201,28 +215,31 @@ final class OutageFaults {
         }
         run.awaitCommitOfSkipped();
         Set<String> groups = run.groups().active();
-        Set<String> usual = Footprint.topics(run.written());
-        CheckRun.Step crash = () -> without(dependencies, () -> crashAfterCommit(subjects, groups));
+        Set<String> writtenBefore = Footprint.topics(run.written());
+        CheckRun.Step crash = () -> runWhileStopped(dependencies, () -> crashAfterCommit(subjects, groups));
         if (topics.isEmpty()) {
             crash.run();
         } else {
             Rejection rejection = Rejection.of(run, cluster, topics);
             rejection.during(() -> {
-                run.await(PATIENCE, () -> unaffected(subjects, rejection).isEmpty());
+                run.await(PATIENCE, () -> subjectsWithoutRejection(subjects, rejection).isEmpty());
                 crash.run();
             });
-            unaffected(subjects, rejection).forEach(subject -> subject.evidence()
+            subjectsWithoutRejection(subjects, rejection).forEach(subject -> subject.evidence()
                     .gaps
                     .add("a crash while " + String.join(" or ", subject.check().outputTopicNames())
                             + " rejects records (no send was rejected)"));
         }
-        noteDetours(usual, subjects);
+        noteDetours(writtenBefore, subjects);
         run.supervisor().start(subjects);
         return "killed the application while it could not write its output";
     }
 
-    /** One rejection is enough, because it may keep the application from writing its other topics. */
-    private static List<Subject> unaffected(List<Subject> subjects, Rejection rejection) {
+    /**
+     * The applications that have output topics, none of which has rejected a send yet. One rejection is enough, because it may keep the
+     * application from writing its other topics.
+     */
+    private static List<Subject> subjectsWithoutRejection(List<Subject> subjects, Rejection rejection) {
         List<String> counted = rejection.counted();
         return subjects.stream()
                 .filter(subject -> !subject.check().outputTopicNames().isEmpty()
@@ -230,7 +247,10 @@ final class OutageFaults {
                 .toList();
     }
 
-    /** An application that stops at the first failed send still loses what it has committed while no answer came. */
+    /**
+     * Blocks the producers of each process, gives it time to commit, and kills it. This catches an application that stops at the first
+     * failed send, but commits items whose sends have had no answer yet.
+     */
     String crashWhileSendsHang() throws InterruptedException {
         List<Subject> subjects = run.subjects().stream()
                 .filter(subject ->
@@ -265,9 +285,10 @@ final class OutageFaults {
         subjects.forEach(run.supervisor()::stop);
     }
 
-    private void noteDetours(Set<String> usual, List<Subject> subjects) throws InterruptedException {
+    /** Records as detours the topics that have been written for the first time since {@code writtenBefore} was read. */
+    private void noteDetours(Set<String> writtenBefore, List<Subject> subjects) throws InterruptedException {
         Set<String> detours = Footprint.topics(run.written());
-        detours.removeAll(usual);
+        detours.removeAll(writtenBefore);
         subjects.forEach(subject -> subject.evidence().detours.addAll(detours));
     }
 
@@ -276,7 +297,7 @@ final class OutageFaults {
                 && cluster.nodes().stream().map(TestNode::release).allMatch(release -> release.isAtLeast(2, 3));
     }
 
-    private static void without(List<Dependency> dependencies, CheckRun.Step step) throws InterruptedException {
+    private static void runWhileStopped(List<Dependency> dependencies, CheckRun.Step step) throws InterruptedException {
         if (dependencies.isEmpty()) {
             step.run();
             return;
@@ -284,7 +305,7 @@ final class OutageFaults {
         Dependency first = dependencies.get(0);
         try {
             DeliveryCheck.call("stop " + first.name(), first.stop());
-            without(dependencies.subList(1, dependencies.size()), step);
+            runWhileStopped(dependencies.subList(1, dependencies.size()), step);
         } finally {
             DeliveryCheck.call("start " + first.name(), first.start());
         }

@@ -18,12 +18,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Replaces the process of an application as a deployment does: with SIGTERM, and if that is allowed, after the new one has started. */
+/**
+ * Injects {@code REDEPLOY_APPLICATION}: replaces the process of an application as a deployment does, with SIGTERM during a backlog. If the
+ * check allows a second instance, the new process starts before the old one is stopped.
+ */
 final class Redeployment {
     /** A cooperative rebalance has two rounds, and a member learns of each by a heartbeat, up to 5 s apart. */
     private static final Duration REBALANCE = Duration.ofSeconds(12);
 
-    /** A fast application has worked a backlog off by the time the output shows it, so the signal is timed by the input. */
+    /**
+     * The time from the input of a backlog to SIGTERM. The signal is timed by the input, because a fast application has worked a backlog
+     * off by the time the output shows it.
+     */
     private static final Duration FETCH = Duration.ofMillis(30);
 
     private final Time time = Time.system();
@@ -50,7 +56,7 @@ final class Redeployment {
             run.supervisor().release(subject);
             done.add(
                     subject.check().allowsSecondInstance()
-                            ? one.overlap()
+                            ? one.redeployWithSecondInstance()
                             : one.stopAndStart("use allowSecondInstance if two may run at once"));
         }
         run.await(run.timeout(), run.inputFromNow());
@@ -59,19 +65,23 @@ final class Redeployment {
 
     private String stopAndStart(String why) throws InterruptedException {
         subject.evidence().limits.add("a second instance (" + why + ")");
-        terminate();
+        terminateDuringBacklog();
         run.supervisor().start(List.of(subject));
         return "stopped the application during a backlog, and started it again";
     }
 
-    private String overlap() throws InterruptedException {
+    /**
+     * Starts a second instance, waits for it to join a group and get partitions, and then terminates the first. Falls back to a stop and a
+     * start if either instance exits or the second joins no group.
+     */
+    private String redeployWithSecondInstance() throws InterruptedException {
         TestApplication application = subject.process();
-        Set<String> old = run.footprint().members();
+        Set<String> oldMemberIds = run.footprint().members();
         long started = time.nanos();
         Liveness liveness = new Liveness(run, List.of(subject));
         NodeProcess second = application.startSecond(cluster);
         Waiter.Condition exited = () -> !second.isAlive() || !application.isAlive();
-        Predicate<Member> isNew = member -> !old.contains(member.id());
+        Predicate<Member> isNew = member -> !oldMemberIds.contains(member.id());
         Duration limit = run.startUpTime().multipliedBy(2).plus(Liveness.PATIENCE);
         boolean joined =
                 run.await(limit, () -> exited.holds() || !groupsWith(isNew).isEmpty());
@@ -79,6 +89,7 @@ final class Redeployment {
                 && awaitWithBacklog(() -> exited.holds()
                         || !groupsWith(isNew.and(member -> !member.partitions().isEmpty()))
                                 .isEmpty());
+        // The second instance has partitions, but shares no group with the first, so nothing was handed over.
         boolean replaced = moved && Collections.disjoint(groupsWith(isNew), groupsWith(isNew.negate()));
         if (joined && !exited.holds()) {
             requireProgress(isNew, exited);
@@ -93,9 +104,9 @@ final class Redeployment {
             return stopAndStart(why);
         }
         if (!application.isAlive()) {
-            // It was fenced, for example. The new instance gets the SIGTERM in its place.
+            // The first instance was fenced, for example. The new instance gets the SIGTERM in its place.
             subject.evidence().exits++;
-            takeOver(old, started, liveness);
+            promoteSecondInstance(oldMemberIds, started, liveness);
             run.supervisor().release(subject);
             return stopAndStart(
                     "the first exited when it started; check that they share no transactional.id or group.instance.id");
@@ -110,12 +121,15 @@ final class Redeployment {
         } else {
             subject.evidence().limits.add("partitions that move between running instances (the second got none)");
         }
-        terminate();
-        takeOver(old, started, liveness);
+        terminateDuringBacklog();
+        promoteSecondInstance(oldMemberIds, started, liveness);
         return "started a second instance, and stopped the first during a backlog";
     }
 
-    /** Stopping the first instance would hide that it is stuck. The second may be a standby, and is judged once it runs alone. */
+    /**
+     * Ends the run if the output stalls while both instances run, because stopping the first would hide that it is stuck. A stall is
+     * accepted if the first has caught up on its own partitions: the second may be a standby, and is judged once it runs alone.
+     */
     private void requireProgress(Predicate<Member> isNew, Waiter.Condition exited) throws InterruptedException {
         List<Partition> before = run.footprint().sample();
         long since = time.nanos();
@@ -128,7 +142,7 @@ final class Redeployment {
         Ledger ledger = subject.ledger();
         if (!run.await(
                 run.timeout(),
-                () -> exited.holds() || ledger.stalledKeys(since).isEmpty() || firstHasRead(ends, isNew))) {
+                () -> exited.holds() || ledger.stalledKeys(since).isEmpty() || firstInstanceCaughtUp(ends, isNew))) {
             throw new CheckRun.Incomplete(
                     "The application stalled in the rebalance with a second instance: no new item of "
                             + Texts.list(ledger.stalledKeys(since)) + " reached the output in "
@@ -139,8 +153,8 @@ final class Redeployment {
         }
     }
 
-    /** Whether the rebalance is over, and the first instance has committed those of some end offsets whose partitions it has. */
-    private boolean firstHasRead(List<Partition> ends, Predicate<Member> isNew) throws InterruptedException {
+    /** Whether the rebalance is over, and the first instance has committed up to the given end offsets in the partitions that it kept. */
+    private boolean firstInstanceCaughtUp(List<Partition> ends, Predicate<Member> isNew) throws InterruptedException {
         for (var group : run.supervisor().members(subject).entrySet()) {
             Collection<Member> members = group.getValue();
             if (members.stream().noneMatch(isNew)) {
@@ -163,12 +177,12 @@ final class Redeployment {
         return true;
     }
 
-    private void takeOver(Set<String> old, long started, Liveness liveness) throws InterruptedException {
+    private void promoteSecondInstance(Set<String> oldMemberIds, long started, Liveness liveness) throws InterruptedException {
         subject.process().promoteSecond();
         run.supervisor().adopt(subject, started);
-        // A member that did not leave holds its partitions for a session. Kafka can only remove all, and the living
-        // ones rejoin.
-        for (String group : groupsWith(member -> old.contains(member.id()))) {
+        // An old member that did not leave holds its partitions until its session expires. Kafka can only remove all
+        // members of the group, and the live ones rejoin.
+        for (String group : groupsWith(member -> oldMemberIds.contains(member.id()))) {
             if (cluster.isOwn() && !run.supervisor().earlierGroups().containsKey(group)) {
                 run.groups().removeMembers(group);
             }
@@ -183,7 +197,10 @@ final class Redeployment {
                 .toList();
     }
 
-    /** The moment of a revocation is unknown, so a new backlog follows whenever the last one is worked off. */
+    /**
+     * Waits for a condition, and adds a new backlog whenever the last one is worked off, because the moment at which partitions are revoked
+     * is unknown.
+     */
     private boolean awaitWithBacklog(Waiter.Condition condition) throws InterruptedException {
         long[] added = {addBacklog()};
         return run.await(REBALANCE, () -> {
@@ -197,7 +214,7 @@ final class Redeployment {
         });
     }
 
-    /** Returns the time at which half of it was in. */
+    /** Sends a burst of items, waits until half of them are accepted or the fault duration has passed, and returns the time. */
     private long addBacklog() {
         long began = time.nanos();
         int size = subject.traffic().sender().addBacklog();
@@ -209,7 +226,7 @@ final class Redeployment {
         return time.nanos();
     }
 
-    private void terminate() throws InterruptedException {
+    private void terminateDuringBacklog() throws InterruptedException {
         long began = addBacklog();
         run.sleep(FETCH);
         if (!subject.process().isAlive()) {

@@ -24,7 +24,10 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Makes the brokers reject the records of some topics by changing their configs, and counts the rejections. */
+/**
+ * Makes the brokers reject the records of some topics by changing the topics' configs, and detects the rejections in the brokers' metrics.
+ * {@link OutageFaults} uses it to fail sends. {@link BrokerFaults} uses its counts and its config change for min ISR.
+ */
 final class Rejection {
     /** A record that is older than a millisecond gets INVALID_TIMESTAMP. Before Kafka 3.6, there is only the last config. */
     private static final Map<String, String> BY_AGE = Map.of(
@@ -34,8 +37,9 @@ final class Rejection {
             "message.timestamp.difference.max.ms", "0");
 
     /**
-     * The size of a transaction marker. The limits of age apply to markers too, and a coordinator never repeats one that was rejected,
-     * so its transaction would hang. Size is the second choice, because a producer first splits a batch and sends it again.
+     * For topics with a transactional producer: 78 bytes is the size of a transaction marker. The timestamp limits apply to markers too,
+     * and a coordinator never repeats a rejected marker, so its transaction would hang. Other topics are not limited by size, because a
+     * producer first splits a batch and sends it again.
      */
     private static final Map<String, String> BY_SIZE = Map.of("max.message.bytes", "78");
 
@@ -44,16 +48,16 @@ final class Rejection {
 
     private final CheckRun run;
     private final TestCluster cluster;
-    private final Set<String> bySize;
-    private final Map<String, Double> before = new TreeMap<>();
+    private final Set<String> sizeLimitedTopics;
+    private final Map<String, Double> initialCountByTopic = new TreeMap<>();
     private List<Partition> ends = List.of();
 
     /** Starts to count what the brokers reject, for whatever reason. */
-    Rejection(CheckRun run, TestCluster cluster, Collection<String> topics, Set<String> bySize) {
+    Rejection(CheckRun run, TestCluster cluster, Collection<String> topics, Set<String> sizeLimitedTopics) {
         this.run = run;
         this.cluster = cluster;
-        this.bySize = bySize;
-        topics.forEach(topic -> before.put(topic, count(topic)));
+        this.sizeLimitedTopics = sizeLimitedTopics;
+        topics.forEach(topic -> initialCountByTopic.put(topic, readRejectionMeter(topic)));
     }
 
     static Rejection of(CheckRun run, TestCluster cluster, Collection<String> topics) throws InterruptedException {
@@ -78,13 +82,14 @@ final class Rejection {
     /** Runs a step while records get an error that producers do not retry. */
     void during(CheckRun.Step step) throws InterruptedException {
         Map<String, Map<String, String>> configs = new HashMap<>();
-        before.keySet().forEach(topic -> configs.put(topic, bySize.contains(topic) ? BY_SIZE : BY_AGE));
+        initialCountByTopic.keySet().forEach(topic -> configs.put(topic, sizeLimitedTopics.contains(topic) ? BY_SIZE : BY_AGE));
         withConfigs(cluster.admin(), configs, () -> {
             run.sleep(APPLIED);
             ends = run.footprint().sample();
             step.run();
-            for (String topic : appended()) {
-                if (configs.containsKey(topic) && !bySize.contains(topic)) {
+            // The timestamp limits admit very young records, so note each topic that has grown despite them.
+            for (String topic : topicsAppendedTo()) {
+                if (configs.containsKey(topic) && !sizeLimitedTopics.contains(topic)) {
                     run.users(topic).forEach(subject -> subject.evidence()
                             .limits
                             .add("a complete outage of " + topic
@@ -96,29 +101,33 @@ final class Rejection {
 
     /** The topics for which a broker has counted a rejection. */
     List<String> counted() {
-        return before.keySet().stream()
-                .filter(topic -> count(topic) > before.getOrDefault(topic, 0.0))
+        return initialCountByTopic.keySet().stream()
+                .filter(topic -> readRejectionMeter(topic) > initialCountByTopic.getOrDefault(topic, 0.0))
                 .toList();
     }
 
-    /** Of those, the ones whose send has failed. Older producers split a batch without end, so size needs a marker or a reaction. */
+    /**
+     * The topics with a rejection that made a send fail. A rejection by size is not enough, because older producers split a batch without
+     * end. It also takes a transaction marker, or an application that has {@code reacted} to the failure.
+     */
     List<String> failed(Predicate<Subject> reacted) throws InterruptedException {
-        // A producer that has given up has written its marker at once, and still shows the abort.
-        boolean aborted = bySize.isEmpty() || run.footprint().hasTransaction(TransactionState.COMPLETE_ABORT::equals);
-        Set<String> marked = aborted ? bySize : appended();
+        // A producer that has given up has written its marker at once, and its transaction is still listed as aborted.
+        // Without such a transaction, look for topics that have grown: only markers fit the size limit.
+        boolean aborted = sizeLimitedTopics.isEmpty() || run.footprint().hasTransaction(TransactionState.COMPLETE_ABORT::equals);
+        Set<String> marked = aborted ? sizeLimitedTopics : topicsAppendedTo();
         return counted().stream()
-                .filter(topic -> !bySize.contains(topic)
+                .filter(topic -> !sizeLimitedTopics.contains(topic)
                         || marked.contains(topic)
                         || run.users(topic).stream().anyMatch(reacted))
                 .toList();
     }
 
-    private Set<String> appended() throws InterruptedException {
+    private Set<String> topicsAppendedTo() throws InterruptedException {
         return Footprint.topics(run.footprint().writtenSince(ends));
     }
 
-    private double count(String topic) {
-        String meter = bySize.contains(topic) ? "BytesRejectedPerSec" : "FailedProduceRequestsPerSec";
+    private double readRejectionMeter(String topic) {
+        String meter = sizeLimitedTopics.contains(topic) ? "BytesRejectedPerSec" : "FailedProduceRequestsPerSec";
         String name = "kafka.server:type=BrokerTopicMetrics,name=" + meter + ",topic=" + topic;
         return cluster.nodes().stream()
                 .filter(node -> node.state() == NodeState.RUNNING)

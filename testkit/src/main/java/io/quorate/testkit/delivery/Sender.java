@@ -20,20 +20,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the items of each key in, and records their outcomes. Each key has a thread that runs {@link #send}. */
+/**
+ * Submits items to one application, and records their outcomes in the {@link Ledger}. Each key has a thread that runs {@link #send}. The
+ * faults steer these threads through the volatile fields.
+ */
 final class Sender {
-    /** How the items of a key may overlap. */
+    /** Whether several items of a key may be in flight at once. {@link StartUp} chooses the mode for an asynchronous input. */
     enum Overlap {
-        /** Each waits for the one before. */
+        /** Each item waits for the answer to the one before, except in a backlog for an input topic. */
         NONE,
         /**
-         * Once a future has yielded a record's metadata. An item keeps its place in the order if its record was created during the
-         * call, which is not so if a thread pool has queued it.
+         * Items overlap, because the futures yield record metadata. An item must keep its place in the order if its record was created
+         * during the input call, which is not so if a thread pool has queued it.
          */
         OF_RECORDS,
         /** A burst, to see whether the input keeps overlapping items in order. */
         TRIAL,
-        /** The trial has shown that it does. */
+        /** The trial has shown that the input keeps the order, so items overlap and must keep their places. */
         ORDERED
     }
 
@@ -42,7 +45,7 @@ final class Sender {
     private static final int SLOWDOWN = 4;
     private static final int BACKLOG_SECONDS = 4;
     private static final int MAX_BACKLOG = 500;
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
     private record Call(Item item, Future<?> answer, long deadline, long returnedMillis, Overlap overlap) {}
 
@@ -51,7 +54,7 @@ final class Sender {
     private final Ledger ledger;
     private final int keys;
     private final int backlogOfKey;
-    private final AtomicInteger backlogs = new AtomicInteger();
+    private final AtomicInteger backlogsRequested = new AtomicInteger();
     volatile Overlap overlap = Overlap.NONE;
     volatile boolean sending = true;
     volatile boolean aborting;
@@ -76,9 +79,9 @@ final class Sender {
         this.backlogOfKey = Math.max(1, Math.min(MAX_BACKLOG, BACKLOG_SECONDS * itemsPerSecond) / keys);
     }
 
-    /** Lets the items of some seconds go in without a pause, and returns their number. */
+    /** Makes each key's thread send a few seconds' worth of items without a pause, and returns the total number of these items. */
     int addBacklog() {
-        backlogs.incrementAndGet();
+        backlogsRequested.incrementAndGet();
         return backlogOfKey * keys;
     }
 
@@ -89,7 +92,7 @@ final class Sender {
         int backlogsBegun = 0;
         for (int count = 0; sending; count++) {
             if ((firstKeyOnly && key > 0) || (slow && count % SLOWDOWN != 0)) {
-                collect(calls, 0, time.nanos());
+                collectAnswers(calls, 0, time.nanos());
                 time.sleep(interval);
                 continue;
             }
@@ -97,7 +100,7 @@ final class Sender {
             Item item = ledger.next(key, began)
                     .orElseThrow(() -> new WorkloadException(
                             "A delivery check sends fewer than " + Ledger.IDS + " items. Lower itemsPerSecond.", null));
-            Overlap now = overlap;
+            Overlap mode = overlap;
             try {
                 if (aborting && count % 2 == 0 && source instanceof TopicSource topic) {
                     topic.putAndAbort(item);
@@ -107,55 +110,59 @@ final class Sender {
                     calls.add(new Call(
                             item,
                             answer,
-                            time.nanos() + ANSWER.toNanos(),
+                            time.nanos() + ANSWER_TIMEOUT.toNanos(),
                             time.now().toEpochMilli(),
-                            now));
+                            mode));
                 }
             } catch (InterruptedException e) {
                 throw e;
             } catch (Exception | AssertionError e) {
-                failed(item, e);
+                recordFailed(item, e);
             }
-            if (backlogsBegun < backlogs.get()) {
-                backlogsBegun = backlogs.get();
+            if (backlogsBegun < backlogsRequested.get()) {
+                backlogsBegun = backlogsRequested.get();
                 backlog = backlogOfKey;
             }
-            boolean atOnce = backlog-- > 0 || (now == Overlap.TRIAL && --burst > 0);
+            // The items of a backlog and of the trial's burst follow each other without a pause.
+            boolean atOnce = backlog-- > 0 || (mode == Overlap.TRIAL && --burst > 0);
             long next = atOnce ? began : began + interval.toNanos();
             boolean overlaps = (atOnce && source instanceof TopicSource)
-                    || (now == Overlap.OF_RECORDS ? yieldsRecords : now != Overlap.NONE);
-            collect(calls, overlaps ? IN_FLIGHT - 1 : 0, next);
+                    || (mode == Overlap.OF_RECORDS ? yieldsRecords : mode != Overlap.NONE);
+            collectAnswers(calls, overlaps ? IN_FLIGHT - 1 : 0, next);
             time.sleep(Duration.ofNanos(next - time.nanos()));
         }
-        collect(calls, 0, time.nanos());
+        collectAnswers(calls, 0, time.nanos());
     }
 
-    /** Records the answers that arrive until a time, and goes on while more than {@code open} calls are left. */
-    private void collect(Deque<Call> calls, int open, long until) throws InterruptedException {
+    /**
+     * Records the answers to the calls, oldest first. Waits for answers until the time {@code until}, and beyond it while more than
+     * {@code maxInFlight} calls are left. A call that is unanswered at its own deadline counts as failed.
+     */
+    private void collectAnswers(Deque<Call> calls, int maxInFlight, long until) throws InterruptedException {
         while (!calls.isEmpty()) {
             Call call = calls.getFirst();
-            boolean mayLeave = calls.size() <= open && until - call.deadline() < 0;
+            boolean mayStayInFlight = calls.size() <= maxInFlight && until - call.deadline() < 0;
             try {
-                long left = (mayLeave ? until : call.deadline()) - time.nanos();
-                accepted(call, call.answer().get(Math.max(0, left), TimeUnit.NANOSECONDS));
+                long left = (mayStayInFlight ? until : call.deadline()) - time.nanos();
+                recordAccepted(call, call.answer().get(Math.max(0, left), TimeUnit.NANOSECONDS));
             } catch (TimeoutException e) {
-                if (mayLeave) {
+                if (mayStayInFlight) {
                     return;
                 }
-                failed(call.item(), e);
+                recordFailed(call.item(), e);
             } catch (ExecutionException | RuntimeException | AssertionError e) {
-                failed(call.item(), e);
+                recordFailed(call.item(), e);
             }
             calls.removeFirst();
         }
     }
 
-    private void accepted(Call call, @Nullable Object result) {
+    private void recordAccepted(Call call, @Nullable Object result) {
         Optional<RecordMetadata> written = metadata(result);
         boolean inOrder = call.overlap() == Overlap.ORDERED;
         if (written.isPresent()) {
             yieldsRecords = true;
-            inOrder |= keepsItsPlace(call, written.get());
+            inOrder |= judgeHandedOverInOrder(call, written.get());
             ledger.written(call.item(), written.get());
         }
         if (inOrder) {
@@ -164,8 +171,12 @@ final class Sender {
         ledger.finished(call.item(), Outcome.ACKNOWLEDGED, time.nanos());
     }
 
-    /** Only evidence of a thread pool excuses a swap: the record's creation time, or else the type of the future. */
-    private boolean keepsItsPlace(Call call, RecordMetadata written) {
+    /**
+     * Whether an item must keep its place in the order. Only evidence of a thread pool excuses a swap: a record that was created after its
+     * call had returned or, with {@code LogAppendTime}, a future that is an executor's task. Also notes this evidence for
+     * {@link #isPooled}.
+     */
+    private boolean judgeHandedOverInOrder(Call call, RecordMetadata written) {
         if (call.answer().getClass().getName().startsWith(RecordMetadata.class.getPackageName())) {
             return true; // the producer's own future, so it had the record when the call returned
         }
@@ -185,12 +196,12 @@ final class Sender {
         return lateTopics.stream().anyMatch(topic -> yieldsTasks || !appendTimeTopics.contains(topic));
     }
 
-    private void failed(Item item, Throwable e) {
+    private void recordFailed(Item item, Throwable e) {
         error = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
         ledger.finished(item, Outcome.UNKNOWN, time.nanos());
     }
 
-    /** Of a plain producer, or of Spring's {@code SendResult}. */
+    /** Returns the metadata in the result of a plain producer's future, or in Spring's {@code SendResult}. */
     private static Optional<RecordMetadata> metadata(@Nullable Object result) {
         try {
             Object found = result == null || result instanceof RecordMetadata

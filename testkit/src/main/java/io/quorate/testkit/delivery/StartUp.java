@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Starts the processes and the traffic, and waits until items go through every application. */
+/**
+ * The first phase of a {@link CheckRun}: starts the processes and the traffic, waits until items go through every application, and decides
+ * whether the items of an asynchronous input may overlap.
+ */
 final class StartUp {
     private static final Duration FAILING_INPUT = Duration.ofSeconds(10);
     private static final Duration POOL_TRIAL = Duration.ofSeconds(3);
@@ -31,7 +34,8 @@ final class StartUp {
     void start(List<DeliveryCheck> checks) throws InterruptedException {
         for (DeliveryCheck check : checks) {
             if (check.process().isPresent() && !isReady(check)) {
-                // The application may create its topic or its table.
+                // The input topic is missing or the output is unreadable, so start the application before the traffic:
+                // it may create its topic or its table.
                 run.supervisor().launch(check);
                 run.await(timeout, () -> isReady(check));
             }
@@ -44,10 +48,10 @@ final class StartUp {
             }
             run.supervisor().launch(subject.check());
         }
-        warmUp();
+        awaitFirstOutput();
         for (Subject subject : run.subjects()) {
             if (subject.check().isAsync()) {
-                overlap(subject);
+                chooseOverlap(subject);
             }
         }
         run.supervisor().restartFromNow();
@@ -58,13 +62,13 @@ final class StartUp {
         return check.inputTopicName().map(topics::contains).orElse(true) && check.canReadOutput();
     }
 
-    private void warmUp() throws InterruptedException {
+    private void awaitFirstOutput() throws InterruptedException {
         long began = time.nanos();
         run.await(timeout, () -> {
-            boolean failing = time.nanos() - began > FAILING_INPUT.toNanos();
+            boolean inputIsOverdue = time.nanos() - began > FAILING_INPUT.toNanos();
             for (Subject subject : run.subjects()) {
                 Throwable error = subject.traffic().sender().error;
-                if (failing
+                if (inputIsOverdue
                         && !subject.isProcess()
                         && error != null
                         && subject.ledger().count(Outcome.ACKNOWLEDGED) == 0) {
@@ -76,21 +80,26 @@ final class StartUp {
         });
         Optional<Subject> silent = run.stalled(began);
         if (silent.isPresent()) {
-            throw new WorkloadException(noOutput(silent.get(), began), null);
+            throw new WorkloadException(describeMissingOutput(silent.get(), began), null);
         }
         run.subjects().stream().filter(subject -> !subject.isProcess()).forEach(subject -> subject.ledger()
                 .excuseStartUp());
+        // Called as a check: it throws if the items pass through no topic of the test cluster.
         run.beingWritten();
     }
 
-    /** Calls that overlap have an order only if they share a queue or a connection, so that has to be shown first. */
-    private void overlap(Subject subject) throws InterruptedException {
+    /**
+     * Decides whether several items of a key may be in flight at once. Overlapping calls have an order only if they share a queue or a
+     * connection, so the record metadata or a trial burst has to show that first.
+     */
+    private void chooseOverlap(Subject subject) throws InterruptedException {
         Sender sender = subject.traffic().sender();
         if (sender.yieldsRecords) {
             readTimestampTypes(subject);
             sender.overlap = Overlap.OF_RECORDS;
             if (sender.isPooled()) {
-                // During a fault, even a pool that only adapts a blocking call releases its sends in any order.
+                // Judge the order of a pool's sends only now, before the faults. During a fault, even a pool that only
+                // adapts a blocking call releases its sends in any order.
                 run.sleep(POOL_TRIAL);
                 run.awaitOutput();
                 subject.ledger().expectOrderBeyond(OVERTAKING);
@@ -127,7 +136,7 @@ final class StartUp {
         subject.traffic().sender().appendTimeTopics = Set.copyOf(evidence.appendTimeTopics);
     }
 
-    private String noOutput(Subject subject, long since) throws InterruptedException {
+    private String describeMissingOutput(Subject subject, long since) throws InterruptedException {
         Ledger ledger = subject.ledger();
         Set<String> topics = Footprint.topics(run.written());
         List<Long> foreign = subject.traffic().unexpectedIds();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.delivery;
 
-/** One application of a run. */
+/** One application under test in a {@link CheckRun}: its settings, its running traffic, and the evidence about it. */
 record Subject(DeliveryCheck check, Traffic traffic, Evidence evidence) {
     Ledger ledger() {
         return traffic.ledger();
@@ -19,7 +19,9 @@ record Subject(DeliveryCheck check, Traffic traffic, Evidence evidence) {
         return ledger().entersBy(topic) || check.outputTopicNames().contains(topic);
     }
 
-    /** The end of a message, with a leading line break; empty if the check does not run the process. */
+    /**
+     * The tail of the application's log, to append to a message, with a leading line break; empty if the check does not run the process.
+     */
     String log() {
         return check.process()
                 .map(process -> "\nThe end of its log:\n" + process.logTail())

@@ -17,20 +17,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Stops and starts the applications, and restarts a process that exits by itself. */
+/**
+ * Stops and starts the applications of a {@link CheckRun}, restarts a process that exits by itself, and removes the group members that a
+ * dead process leaves behind.
+ */
 final class Supervisor {
-    /** No new JVM delivers sooner, so earlier output is that of the process before. Also the least time between two starts. */
+    /**
+     * No new JVM delivers sooner, so earlier output comes from the previous process. Also the least time from a start to an automatic
+     * restart.
+     */
     private static final Duration START_UP = Duration.ofMillis(700);
 
     private final Time time = Time.system();
     private final TestCluster cluster;
     private final Groups groups;
     private final List<Subject> subjects;
-    private final Map<DeliveryCheck, Long> running = new HashMap<>();
+    private final Map<DeliveryCheck, Long> startTimeOfRunning = new HashMap<>();
+    /** The sizes of the groups that had members before the first process started. These groups are not taken to be an application's. */
     private final Map<String, Integer> earlierGroups = new HashMap<>();
     private final Set<Subject> stopped = new HashSet<>();
     private final List<TestApplication> launched = new ArrayList<>();
-    private boolean restarts;
+    private boolean restartsOnExit;
 
     Supervisor(TestCluster cluster, Groups groups, List<Subject> subjects) {
         this.cluster = cluster;
@@ -38,10 +45,10 @@ final class Supervisor {
         this.subjects = subjects;
     }
 
-    /** Starts a process for the first time, unless that is done. Groups that have members before the first one are not theirs. */
+    /** Starts the check's process for the first time. Does nothing if the check has no process, or has already started it. */
     void launch(DeliveryCheck check) throws InterruptedException {
-        if (check.process().isPresent() && !running.containsKey(check)) {
-            if (running.isEmpty()) {
+        if (check.process().isPresent() && !startTimeOfRunning.containsKey(check)) {
+            if (startTimeOfRunning.isEmpty()) {
                 earlierGroups.putAll(groups.sizes());
             }
             check.process()
@@ -58,9 +65,9 @@ final class Supervisor {
         }
     }
 
-    /** Until now, an exit meant that the application cannot start. */
+    /** From now on, a process that exits is restarted. Before this call, an exit means that the application cannot start. */
     void restartFromNow() {
-        restarts = true;
+        restartsOnExit = true;
     }
 
     void requireTestCluster() {
@@ -72,14 +79,15 @@ final class Supervisor {
         return launched.stream().map(process -> process.log().keep()).collect(Collectors.joining());
     }
 
+    /** Restarts each supervised process that has exited, or throws if restarts are not enabled yet. */
     void watch() throws InterruptedException {
-        for (DeliveryCheck check : List.copyOf(running.keySet())) {
+        for (DeliveryCheck check : List.copyOf(startTimeOfRunning.keySet())) {
             TestApplication process = check.process().orElse(null);
             if (process == null || process.isAlive() || startedSince(check, time.nanos() - START_UP.toNanos())) {
                 continue;
             }
             requireTestCluster();
-            if (!restarts) {
+            if (!restartsOnExit) {
                 throw new WorkloadException(
                         "The application exited before the first fault. The end of its log:\n" + process.logTail(),
                         null);
@@ -97,7 +105,7 @@ final class Supervisor {
     }
 
     void stop(Subject subject) {
-        running.remove(subject.check());
+        startTimeOfRunning.remove(subject.check());
         subject.check().process().ifPresent(process -> {
             if (process.isAlive()) {
                 subject.evidence().kills++;
@@ -112,13 +120,13 @@ final class Supervisor {
 
     /** Leaves a process to the caller: it is not restarted until {@link #start} or {@link #adopt}. */
     void release(Subject subject) {
-        running.remove(subject.check());
+        startTimeOfRunning.remove(subject.check());
         stopped.add(subject);
     }
 
     void adopt(Subject subject, long startedAt) {
         stopped.remove(subject);
-        running.put(subject.check(), startedAt);
+        startTimeOfRunning.put(subject.check(), startedAt);
     }
 
     /** The members of the groups of a process, by group. */
@@ -143,10 +151,14 @@ final class Supervisor {
 
     private void start(DeliveryCheck check) {
         check.startApplication();
-        running.put(check, time.nanos());
+        startTimeOfRunning.put(check, time.nanos());
     }
 
-    /** Otherwise they hold their partitions until their sessions expire. On a shared cluster, a new group may be anyone's. */
+    /**
+     * Removes the members of the groups of dead processes, which would otherwise hold their partitions until their sessions expire. Spares
+     * the groups that had members before the first process started, and those that read the input topic of a live application. Does nothing
+     * on a shared cluster, where a new group may be anyone's.
+     */
     void removeDeadMembers() throws InterruptedException {
         if (!cluster.isOwn() || subjects.stream().noneMatch(Subject::isProcess)) {
             return;
@@ -167,10 +179,10 @@ final class Supervisor {
     }
 
     boolean startedSince(DeliveryCheck check, long since) {
-        return running.getOrDefault(check, since) - since > 0;
+        return startTimeOfRunning.getOrDefault(check, since) - since > 0;
     }
 
-    /** A number that grows when the application delivers after its last start. */
+    /** The number of items in the output. For a process, 0 until the output has changed late enough to come from its latest start. */
     long progress(Subject subject) {
         if (!subject.isProcess()) {
             return subject.ledger().delivered();

@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * database calls fail quickly while the database is down.
  */
 public final class TestApplication {
-    /** Of plain clients, Quarkus and Micronaut. */
+    /** The prefixes of Kafka's settings in the system properties of plain clients, Quarkus and Micronaut. */
     private static final List<String> PREFIXES =
             List.of("", "kafka.", "kafka-streams.", "mp.messaging.connector.smallrye-kafka.");
 
@@ -177,7 +177,10 @@ public final class TestApplication {
         return this;
     }
 
-    /** Forgets an earlier run. Clients may use the cluster's bootstrap servers and these addresses of its nodes. */
+    /**
+     * Prepares a new run, with a new log and new files for the agent. Clients may use the cluster's bootstrap servers and the given
+     * addresses of its nodes.
+     */
     synchronized void prepare(TestCluster cluster, List<String> nodes) {
         requireStopped();
         instance = 1;
@@ -245,7 +248,7 @@ public final class TestApplication {
         // A file keeps passwords out of the process list, and takes a class path of any length.
         Path options = directory().resolve("options");
         try {
-            Files.write(options, options(connection, placeholders).getBytes(System.getProperty("native.encoding")));
+            Files.write(options, prepareArgumentFileText(connection, placeholders).getBytes(System.getProperty("native.encoding")));
         } catch (IOException e) {
             throw new WorkloadException("The application was not started: cannot write " + options + ": " + e, e);
         }
@@ -318,7 +321,7 @@ public final class TestApplication {
     }
 
     /** The content of the launcher's argument file. Of two options for the same setting, the later one counts. */
-    private String options(Map<String, Object> connection, Map<String, Object> placeholders) throws IOException {
+    private String prepareArgumentFileText(Map<String, Object> connection, Map<String, Object> placeholders) throws IOException {
         Map<String, Object> all = new HashMap<>(ApplicationProperties.of(connection));
         PREFIXES.forEach(prefix -> connection.forEach((key, value) -> all.put(prefix + key, value)));
         all.put("quarkus.kafka-streams.bootstrap-servers", connection.get("bootstrap.servers"));
@@ -344,15 +347,18 @@ public final class TestApplication {
                 .collect(Collectors.joining("\"\n\"", "\"", "\"\n"));
     }
 
-    /** Other placeholders stay, since they may be the application's. */
-    private static String resolve(String text, Map<String, Object> connection) {
+    /** Replaces the known placeholders. Unknown ones stay, since they may be the application's. */
+    private static String resolve(String text, Map<String, Object> placeholders) {
         return PLACEHOLDER
                 .matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(
-                        String.valueOf(connection.getOrDefault(found.group(1), found.group()))));
+                        String.valueOf(placeholders.getOrDefault(found.group(1), found.group()))));
     }
 
-    /** A manifest-only jar needs no care: the child follows its {@code Class-Path} as this JVM does. */
+    /**
+     * The class path for the child process, from this JVM's class loaders, modules and class path. A manifest-only jar needs no special
+     * handling: the child follows its {@code Class-Path} as this JVM does.
+     */
     private static String classPath(Class<?> mainClass) {
         List<URI> locations = new ArrayList<>();
         for (ClassLoader loader = mainClass.getClassLoader(); loader != null; loader = loader.getParent()) {

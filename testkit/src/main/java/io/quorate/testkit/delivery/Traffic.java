@@ -56,7 +56,7 @@ final class Traffic implements AutoCloseable {
         this.reader = start("output", this::read);
     }
 
-    /** Rows of earlier tests must not stand in for lost items. */
+    /** Returns the start of a range of ids of which the output has none, so that rows of earlier tests cannot stand in for lost items. */
     private static int unusedRange(Set<Long> ids) {
         Set<Long> used = ids.stream().map(id -> id / Ledger.IDS).collect(Collectors.toSet());
         int ranges = Integer.MAX_VALUE / Ledger.IDS - 1;

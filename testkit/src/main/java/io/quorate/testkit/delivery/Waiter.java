@@ -3,7 +3,7 @@ package io.quorate.testkit.delivery;
 
 import java.time.Duration;
 
-/** How a fault lets time pass. */
+/** The waits of a fault. {@link CheckRun} implements them in real time, and unit tests with simulated time. */
 interface Waiter {
     interface Condition {
         boolean holds() throws InterruptedException;

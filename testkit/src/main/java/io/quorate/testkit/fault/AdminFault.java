@@ -4,7 +4,7 @@ package io.quorate.testkit.fault;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** A fault that an admin client makes: it is in the metadata of the cluster, and stays there until it is undone. */
+/** A fault that is injected through the admin client. It changes the cluster's metadata, and so lasts until it is undone. */
 abstract class AdminFault implements Fault {
     private final Consumer<Fault> whenClosed;
     private final AtomicBoolean closed = new AtomicBoolean();

@@ -11,8 +11,8 @@ import java.security.ProtectionDomain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loaded into the process of a node: makes Kafka's {@code SystemTime}, through which a broker reads the time of day, ask
- * {@link NodeClock}. Besides that, it uses only the JDK and {@link StaticCalls}.
+ * A Java agent that {@link ShiftedClock} loads into the process of a node. It redirects Kafka's {@code SystemTime}, through which a broker
+ * reads the time of day, to {@link NodeClock}. Apart from that class, it uses only the JDK and {@link StaticCalls}.
  */
 final class ClockAgent implements ClassFileTransformer {
     private static final String CLOCK_OF_KAFKA = "org/apache/kafka/common/utils/SystemTime";

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A fault that repeatedly kills and restarts a node. */
 public final class CrashLoop implements Fault {
-    /** No test wants more, and one that forgets to close has an end. */
-    private static final int AT_MOST = 1_000;
+    /** More crashes than any test needs. The limit ends the loop of a test that forgets to close the fault. */
+    private static final int MAX_CRASHES = 1_000;
 
     private final TestCluster cluster;
     private final int nodeId;
@@ -48,13 +48,13 @@ public final class CrashLoop implements Fault {
 
     private void loop() {
         try {
-            for (int i = 0; i < AT_MOST && !end.await(alive.toMillis(), TimeUnit.MILLISECONDS); i++) {
+            for (int i = 0; i < MAX_CRASHES && !end.await(alive.toMillis(), TimeUnit.MILLISECONDS); i++) {
                 cluster.kill(nodeId);
                 crashes.incrementAndGet();
                 cluster.start(nodeId);
             }
         } catch (TestClusterException | IllegalStateException e) {
-            failure = e; // told by close, unless it is the end of the cluster itself
+            failure = e; // reported by undo
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A log dir that was taken away, with a file in its place, so that nobody makes it again. */
+/**
+ * Simulates a failed disk for {@link Faults#failLogDir}: moves a node's last log dir aside, and puts a plain file in its place, so that the
+ * directory cannot be created again.
+ */
 final class FailedLogDir {
     private final TestCluster cluster;
     private final int nodeId;

@@ -130,7 +130,7 @@ public final class FaultSchedule {
                     null);
         }
         if (needsLinks(steps.stream().map(FaultStep::kind).toList())) {
-            cluster.links(); // says what to do if there are none
+            cluster.links(); // throws, with advice, if the cluster was built without links
         }
         return ScheduleRunner.run(this, cluster);
     }

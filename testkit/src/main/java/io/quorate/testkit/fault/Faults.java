@@ -41,7 +41,7 @@ public final class Faults implements AutoCloseable {
      */
     public static Faults on(TestCluster cluster) {
         Faults faults = new Faults(cluster);
-        cluster.closeFirst(faults::abandon);
+        cluster.closeFirst(faults::onClusterClose);
         return faults;
     }
 
@@ -52,7 +52,7 @@ public final class Faults implements AutoCloseable {
      * @return the fault; closing it restarts the node
      */
     public Fault kill(Target target) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         cluster.kill(nodeId);
         return opened(nodeId, "killed node " + nodeId, () -> cluster.start(nodeId));
     }
@@ -97,7 +97,7 @@ public final class Faults implements AutoCloseable {
      * @return the fault; closing it restarts the node
      */
     public Fault stop(Target target) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         cluster.stop(nodeId);
         return opened(nodeId, "stopped node " + nodeId, () -> cluster.start(nodeId));
     }
@@ -111,7 +111,7 @@ public final class Faults implements AutoCloseable {
      * @throws UnsupportedOperationException if this system cannot freeze a process: on Windows, or without {@code sh}
      */
     public Fault pause(Target target) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         cluster.pause(nodeId);
         return opened(nodeId, "paused node " + nodeId, () -> cluster.resume(nodeId));
     }
@@ -123,7 +123,7 @@ public final class Faults implements AutoCloseable {
      * @return the node that was restarted
      */
     public int restart(Target target) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         cluster.stop(nodeId);
         cluster.start(nodeId);
         return nodeId;
@@ -137,7 +137,7 @@ public final class Faults implements AutoCloseable {
      * @return the fault; closing it ends the loop and leaves the node running
      */
     public CrashLoop crashLoop(Target target, Duration alive) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         CrashLoop loop = CrashLoop.start(cluster, nodeId, alive, open::remove);
         open.addLast(loop);
         return loop;
@@ -162,7 +162,7 @@ public final class Faults implements AutoCloseable {
      * @return the fault; closing it lifts the file size limit. Closing also restarts the node, because an offline log dir needs a restart
      */
     public Fault fillDisk(Target target) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         return opened(nodeId, "filled the disks of node " + nodeId, FullDisk.fill(cluster, nodeId)::undo);
     }
 
@@ -174,7 +174,7 @@ public final class Faults implements AutoCloseable {
      * @return the fault; closing it restores the log dir. Closing also restarts the node, because an offline log dir needs a restart
      */
     public Fault failLogDir(Target target) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         FailedLogDir failed = FailedLogDir.take(cluster, nodeId);
         return opened(nodeId, "took log dir " + failed + " of node " + nodeId, failed::undo);
     }
@@ -190,7 +190,7 @@ public final class Faults implements AutoCloseable {
      *     node: if the clock jumped back, a running node might open no connections until the clock had caught up
      */
     public Fault shiftClock(Target target, Duration offset) {
-        int nodeId = running(target);
+        int nodeId = requireRunningNode(target);
         ShiftedClock clock = new ShiftedClock(cluster, nodeId);
         clock.set(offset);
         return opened(nodeId, "clock of node " + nodeId + " shifted by " + offset, () -> clock.undo(offset));
@@ -207,7 +207,7 @@ public final class Faults implements AutoCloseable {
      * @throws FaultException if the node leads no partition that has another in-sync replica
      */
     public Fault moveLeaders(Target target) {
-        return added(MovedLeaders.awayFrom(running(target), cluster.admin(), open::remove));
+        return register(MovedLeaders.awayFrom(requireRunningNode(target), cluster.admin(), open::remove));
     }
 
     /**
@@ -219,10 +219,10 @@ public final class Faults implements AutoCloseable {
      * @return the fault, which is not specific to a node; closing it restores the previous quotas
      */
     public Fault throttleClients(long bytesPerSecond) {
-        return added(ThrottledClients.to(bytesPerSecond, cluster.admin(), open::remove));
+        return register(ThrottledClients.to(bytesPerSecond, cluster.admin(), open::remove));
     }
 
-    private Fault added(Fault fault) {
+    private Fault register(Fault fault) {
         open.addLast(fault);
         return fault;
     }
@@ -267,9 +267,10 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * The cluster ends: no node is to be started again, but no thread may continue. One that continues without us is left as it was.
+     * Called when the cluster closes. On the test's own cluster, ends the crash loops and drops the open faults without undoing them, so
+     * that no node is started again. Any other cluster keeps running, so its faults are undone.
      */
-    private void abandon() {
+    private void onClusterClose() {
         if (!cluster.isOwn()) {
             close();
             return;
@@ -292,7 +293,7 @@ public final class Faults implements AutoCloseable {
         return fault;
     }
 
-    private int running(Target target) {
+    private int requireRunningNode(Target target) {
         TestNode node = cluster.node(target.nodeId(cluster));
         if (node.state() != NodeState.RUNNING) {
             throw new FaultException(

@@ -5,7 +5,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.Signal;
 import java.util.List;
 
-/** Disks that are full, for one node: a limit on the size of the files that its process writes. */
+/** Simulates full disks for {@link Faults#fillDisk}, by limiting the size of the files that a node's process may write. */
 final class FullDisk {
     private final TestCluster cluster;
     private final int nodeId;
@@ -20,7 +20,7 @@ final class FullDisk {
                 .pid()
                 .orElseThrow(
                         () -> new FaultException("No fault was injected: node " + nodeId + " has just ended", null));
-        // The soft limit alone. The JVM does not die of SIGXFSZ: its writes fail.
+        // Lowers only the soft limit, to one byte. The JVM does not die of SIGXFSZ: its writes fail.
         try {
             Signal.run(List.of("prlimit", "--pid", Long.toString(pid), "--fsize=1:"));
         } catch (IllegalStateException e) {
@@ -32,7 +32,7 @@ final class FullDisk {
         return new FullDisk(cluster, nodeId);
     }
 
-    /** A new process has no limit, and all the log dirs that a broker gave up. */
+    /** Restarts the node. The new process has no size limit, and uses the log dirs again that the broker had taken offline. */
     void undo() {
         cluster.kill(nodeId);
         cluster.start(nodeId);

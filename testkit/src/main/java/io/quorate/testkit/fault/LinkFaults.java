@@ -125,7 +125,7 @@ public final class LinkFaults {
                 && (others == null || others.contains(otherEnd(link, nodeId)));
     }
 
-    /** Clients have no id, and none is negative. */
+    /** The id of the node at the other end of a link, or -1, which no node has, for a client. */
     private static int otherEnd(Link link, int nodeId) {
         return link.leaves(nodeId) ? link.to() : link.from().orElse(-1);
     }

@@ -20,52 +20,55 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 
-/** Partitions whose leader went to another replica, as the preferred one of a changed order. */
+/**
+ * The fault of {@link Faults#moveLeaders}. Moves leadership away from a node by putting another in-sync replica first in each replica list,
+ * and then electing the preferred leaders.
+ */
 final class MovedLeaders extends AdminFault {
     private static final Duration ANSWER = Duration.ofSeconds(30);
 
     private final Admin admin;
     private final int nodeId;
-    private final Map<TopicPartition, List<Integer>> before;
-    private final Map<TopicPartition, List<Integer>> ours;
+    private final Map<TopicPartition, List<Integer>> originalOrders;
+    private final Map<TopicPartition, List<Integer>> movedOrders;
 
     private MovedLeaders(
             Admin admin,
             int nodeId,
-            Map<TopicPartition, List<Integer>> before,
-            Map<TopicPartition, List<Integer>> ours,
+            Map<TopicPartition, List<Integer>> originalOrders,
+            Map<TopicPartition, List<Integer>> movedOrders,
             Consumer<Fault> whenClosed) {
         super(whenClosed);
         this.admin = admin;
         this.nodeId = nodeId;
-        this.before = Map.copyOf(before);
-        this.ours = Map.copyOf(ours);
+        this.originalOrders = Map.copyOf(originalOrders);
+        this.movedOrders = Map.copyOf(movedOrders);
     }
 
     static MovedLeaders awayFrom(int nodeId, Admin admin, Consumer<Fault> whenClosed) {
-        Map<TopicPartition, List<Integer>> before = new HashMap<>();
-        Map<TopicPartition, List<Integer>> ours = new HashMap<>();
+        Map<TopicPartition, List<Integer>> originalOrders = new HashMap<>();
+        Map<TopicPartition, List<Integer>> movedOrders = new HashMap<>();
         partitions(admin).forEach((partition, info) -> {
             Optional<Integer> successor = ids(info.isr()).stream()
                     .filter(replica -> replica != nodeId)
                     .findFirst();
             if (info.leader() != null && info.leader().id() == nodeId && successor.isPresent()) {
-                before.put(partition, ids(info.replicas()));
-                ours.put(partition, led(successor.get(), ids(info.replicas())));
+                originalOrders.put(partition, ids(info.replicas()));
+                movedOrders.put(partition, withFirstReplica(successor.get(), ids(info.replicas())));
             }
         });
-        if (ours.isEmpty()) {
+        if (movedOrders.isEmpty()) {
             throw new FaultException(
                     "No leader was moved: node " + nodeId + " leads no partition that another replica in the ISR could"
                             + " lead. Choose another node, or a topic with more replicas.",
                     null);
         }
-        MovedLeaders moved = new MovedLeaders(admin, nodeId, before, ours, whenClosed);
-        moved.lead(ours);
+        MovedLeaders moved = new MovedLeaders(admin, nodeId, originalOrders, movedOrders, whenClosed);
+        moved.reorderAndElect(movedOrders);
         return moved;
     }
 
-    private static List<Integer> led(int first, List<Integer> replicas) {
+    private static List<Integer> withFirstReplica(int first, List<Integer> replicas) {
         return Stream.concat(Stream.of(first), replicas.stream().filter(replica -> replica != first))
                 .toList();
     }
@@ -82,7 +85,7 @@ final class MovedLeaders extends AdminFault {
         return nodes.stream().map(Node::id).toList();
     }
 
-    private void lead(Map<TopicPartition, List<Integer>> orders) {
+    private void reorderAndElect(Map<TopicPartition, List<Integer>> orders) {
         if (orders.isEmpty()) {
             return;
         }
@@ -105,14 +108,14 @@ final class MovedLeaders extends AdminFault {
                         }));
     }
 
-    /** A partition that somebody else has changed since is left as it is. */
+    /** Restores the replica orders and the preferred leaders. Skips a partition whose replicas somebody else has changed since. */
     @Override
     void putBack() {
         Map<TopicPartition, TopicPartitionInfo> now = partitions(admin);
-        lead(before.entrySet().stream()
+        reorderAndElect(originalOrders.entrySet().stream()
                 .filter(order -> {
                     TopicPartitionInfo info = now.get(order.getKey());
-                    return info != null && ids(info.replicas()).equals(ours.get(order.getKey()));
+                    return info != null && ids(info.replicas()).equals(movedOrders.get(order.getKey()));
                 })
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
@@ -124,6 +127,6 @@ final class MovedLeaders extends AdminFault {
 
     @Override
     public String describe() {
-        return "moved the leaders of " + Texts.count(ours.size(), "partition") + " away from node " + nodeId;
+        return "moved the leaders of " + Texts.count(movedOrders.size(), "partition") + " away from node " + nodeId;
     }
 }

@@ -4,7 +4,7 @@ package io.quorate.testkit.fault;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** A fault and how to undo it. */
+/** An injected fault that runs a given action, at most once, to undo itself. {@link Faults} returns it for most kinds of fault. */
 final class OpenFault implements Fault {
     private final int nodeId;
     private final String description;

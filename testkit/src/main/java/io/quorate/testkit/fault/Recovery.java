@@ -33,7 +33,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public final class Recovery {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration ANSWER = Duration.ofSeconds(5);
-    private static final Duration CAUGHT_UP = Duration.ofSeconds(3);
+    private static final Duration MAX_QUORUM_LAG = Duration.ofSeconds(3);
 
     private final TestCluster cluster;
     private final Time time;
@@ -92,7 +92,7 @@ public final class Recovery {
         return missingBesides(Set.of());
     }
 
-    /** What does not follow from some nodes being disturbed. */
+    /** The unmet conditions of recovery, ignoring that the disturbed nodes are down, fenced, out of an ISR or lagging. */
     List<String> missingBesides(Set<Integer> disturbed) {
         List<String> missing = new ArrayList<>();
         try {
@@ -103,9 +103,9 @@ public final class Recovery {
             }
             if (missing.isEmpty()) {
                 Admin admin = cluster.admin();
-                brokers(admin, disturbed, missing);
-                partitions(admin, disturbed, missing);
-                quorum(admin, disturbed, missing);
+                addBrokerProblems(admin, disturbed, missing);
+                addPartitionProblems(admin, disturbed, missing);
+                addQuorumProblems(admin, disturbed, missing);
             }
         } catch (FaultException | TestClusterException e) {
             missing.add("no answer: " + e.getMessage());
@@ -113,7 +113,7 @@ public final class Recovery {
         return missing;
     }
 
-    private void brokers(Admin admin, Set<Integer> disturbed, List<String> missing) {
+    private void addBrokerProblems(Admin admin, Set<Integer> disturbed, List<String> missing) {
         Set<Integer> seen = Roles.get("nodes", ANSWER, admin.describeCluster().nodes()).stream()
                 .map(Node::id)
                 .collect(Collectors.toSet());
@@ -124,7 +124,7 @@ public final class Recovery {
                 .forEach(node -> missing.add("broker " + node.nodeId() + " is not registered, or fenced"));
     }
 
-    private static void partitions(Admin admin, Set<Integer> disturbed, List<String> missing) {
+    private static void addPartitionProblems(Admin admin, Set<Integer> disturbed, List<String> missing) {
         Roles.topics(admin, ANSWER).forEach((topic, description) -> description.partitions().stream()
                 .filter(partition -> partition.leader() == null
                         || partition.leader().isEmpty()
@@ -140,7 +140,7 @@ public final class Recovery {
         return nodes.stream().map(Node::id).toList();
     }
 
-    private void quorum(Admin admin, Set<Integer> disturbed, List<String> missing) {
+    private void addQuorumProblems(Admin admin, Set<Integer> disturbed, List<String> missing) {
         QuorumInfo quorum;
         try {
             quorum = Roles.get("quorum", ANSWER, admin.describeMetadataQuorum().quorumInfo());
@@ -150,20 +150,23 @@ public final class Recovery {
             }
             throw e;
         }
-        // By the clock of the leader, which may not be ours.
+        // Take the current time from the quorum leader's clock, which may differ from this JVM's.
         long now = quorum.voters().stream()
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
                 .mapToLong(voter -> voter.lastCaughtUpTimestamp().orElse(0))
                 .max()
                 .orElse(0);
-        lags(quorum.voters().stream().filter(voter -> voter.replicaId() != quorum.leaderId()), disturbed, now)
+        describeLagging(quorum.voters().stream().filter(voter -> voter.replicaId() != quorum.leaderId()), disturbed, now)
                 .forEach(lag -> missing.add("voter " + lag));
         Set<Integer> nodeIds = cluster.nodes().stream().map(TestNode::nodeId).collect(Collectors.toSet());
-        lags(latest(quorum.observers()).filter(observer -> nodeIds.contains(observer.replicaId())), disturbed, now)
+        describeLagging(latest(quorum.observers()).filter(observer -> nodeIds.contains(observer.replicaId())), disturbed, now)
                 .forEach(lag -> missing.add("observer " + lag));
     }
 
-    /** A node whose disks were wiped is listed with its former directory id, too, for some minutes. */
+    /**
+     * Keeps the entry of each observer that fetched last. A node whose disks were wiped is also listed with its former directory id for
+     * some minutes.
+     */
     private static Stream<ReplicaState> latest(List<ReplicaState> observers) {
         return observers.stream()
                 .collect(Collectors.toMap(
@@ -175,10 +178,10 @@ public final class Recovery {
                 .stream();
     }
 
-    private static Stream<String> lags(Stream<ReplicaState> replicas, Set<Integer> disturbed, long now) {
+    private static Stream<String> describeLagging(Stream<ReplicaState> replicas, Set<Integer> disturbed, long now) {
         return replicas.filter(replica -> !disturbed.contains(replica.replicaId()))
                 .filter(replica -> replica.logEndOffset() < 0
-                        || now - replica.lastCaughtUpTimestamp().orElse(now) > CAUGHT_UP.toMillis())
+                        || now - replica.lastCaughtUpTimestamp().orElse(now) > MAX_QUORUM_LAG.toMillis())
                 .map(replica -> replica.replicaId() + " lags: end offset " + replica.logEndOffset() + ", caught up "
                         + (now - replica.lastCaughtUpTimestamp().orElse(now)) + " ms ago");
     }

@@ -19,10 +19,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a cluster who does what. */
+/**
+ * Finds the node that is the active controller, a partition's leader or a group's coordinator, for {@link Target}. Its static methods wait
+ * for the admin client's answers for the rest of this package, and throw {@link FaultException} on failure.
+ */
 final class Roles {
     private static final Duration ANSWER = Duration.ofSeconds(30);
-    private static final Duration SETTLED = Duration.ofSeconds(5);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
     private final Admin admin;
 
@@ -45,7 +48,7 @@ final class Roles {
     }
 
     int leaderOf(TopicPartition partition) {
-        return settled(() -> leaderNow(partition));
+        return retryUntilFound(() -> leaderNow(partition));
     }
 
     private int leaderNow(TopicPartition partition) {
@@ -65,19 +68,22 @@ final class Roles {
     }
 
     int coordinatorOf(String groupId) {
-        return settled(() -> coordinatorNow(groupId));
+        return retryUntilFound(() -> coordinatorNow(groupId));
     }
 
-    /** Right after a topic was made or a leader lost, not every broker knows of it: that is no reason to fail. */
-    private static int settled(IntSupplier role) {
+    /**
+     * Repeats a lookup for a few seconds while no node has the role or the error is retriable. Right after a topic was created or a leader
+     * was lost, not every broker knows of the change.
+     */
+    private static int retryUntilFound(IntSupplier role) {
         Time time = Time.system();
         long start = time.nanos();
         while (true) {
             try {
                 return role.getAsInt();
             } catch (FaultException e) {
-                boolean passes = e.getCause() == null || e.getCause() instanceof RetriableException;
-                if (!passes || time.nanos() - start > SETTLED.toNanos()) {
+                boolean isTemporary = e.getCause() == null || e.getCause() instanceof RetriableException;
+                if (!isTemporary || time.nanos() - start > RETRY_TIMEOUT.toNanos()) {
                     throw e;
                 }
             }

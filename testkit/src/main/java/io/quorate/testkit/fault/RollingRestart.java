@@ -133,7 +133,7 @@ public final class RollingRestart {
         return List.copyOf(done);
     }
 
-    /** Those that were named, or all; the active controller last, as each time that it stops another one has to take over. */
+    /** The named nodes, or all if none is named. The active controller comes last, because each stop of it forces a failover. */
     static List<Integer> order(List<Integer> all, List<Integer> named, int active) {
         return all.stream()
                 .filter(nodeId -> named.isEmpty() || named.contains(nodeId))

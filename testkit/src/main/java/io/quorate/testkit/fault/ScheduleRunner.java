@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a schedule on something that can be disturbed. One thread does one thing after the other, and what takes longer than
- * planned puts off all that comes after, so no limit is broken.
+ * Runs a {@link FaultSchedule} in the calling thread, on a cluster or on a test's model of one. A step begins only when the limit on
+ * disturbed nodes allows it, and the other nodes have recovered. Any delay postpones all later steps.
  */
 final class ScheduleRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduleRunner.class);
@@ -29,7 +29,7 @@ final class ScheduleRunner {
     interface Disturbed {
         Fault begin(FaultStep step);
 
-        /** What is wrong and does not follow from the nodes whose faults are open. */
+        /** The unmet conditions of recovery, apart from those that the open faults on the given nodes explain. */
         List<String> missing(Set<Integer> openNodes);
     }
 
@@ -107,7 +107,7 @@ final class ScheduleRunner {
         Open ending = next.get();
         ending.fault().close();
         open.remove(ending);
-        putOff(ending.step().end());
+        postponeIfLate(ending.step().end());
         done.add(new FaultRun.Done(ending.step(), ending.begun(), elapsed()));
         LOGGER.info(
                 "Undid a scheduled fault (seed: {}, nodeId: {}, fault: {})",
@@ -134,7 +134,7 @@ final class ScheduleRunner {
         pending.removeFirst();
         Fault fault = disturbed.begin(step);
         open.add(new Open(step, elapsed(), fault));
-        putOff(step.begin());
+        postponeIfLate(step.begin());
         LOGGER.info(
                 "Injected a scheduled fault (seed: {}, nodeId: {}, fault: {})",
                 schedule.seed(),
@@ -143,7 +143,8 @@ final class ScheduleRunner {
         return true;
     }
 
-    private void putOff(Duration planned) {
+    /** Postpones the remaining steps if an action that was planned for the given time is later than any before it. */
+    private void postponeIfLate(Duration planned) {
         Duration late = elapsed().minus(planned);
         if (late.compareTo(lag) > 0) {
             lag = late;
@@ -182,7 +183,7 @@ final class ScheduleRunner {
         try {
             fault.close();
         } catch (RuntimeException e) {
-            // What broke the run is thrown already.
+            // Only log this, so that it does not hide the exception that ended the run.
             LOGGER.warn("A fault was not undone", e);
         }
     }

@@ -46,7 +46,10 @@ final class ShiftedClock {
         }
     }
 
-    /** Kafka waits with its next connection until some milliseconds after the last one, by the clock that has gone back. */
+    /**
+     * Resets a clock that was shifted back. A clock that was shifted forward needs a restart: Kafka delays each connection until some
+     * milliseconds after the last one, so after a jump back the node might not connect until its clock had caught up.
+     */
     void undo(Duration offset) {
         if (offset.isNegative()) {
             set(Duration.ZERO);

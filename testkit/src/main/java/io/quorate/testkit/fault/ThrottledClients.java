@@ -15,7 +15,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.jspecify.annotations.Nullable;
 
-/** Quotas of all client ids that have none of their own. */
+/** The fault of {@link Faults#throttleClients}: sets the default byte-rate quotas, for all client ids that have none of their own. */
 final class ThrottledClients extends AdminFault {
     static final int NO_NODE = -1;
 
