@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class TestClusterBuilder {
-    private final List<NodeSpec> explicit = new ArrayList<>();
+    private final List<NodeSpec> explicitNodes = new ArrayList<>();
     private final Map<String, String> properties = new LinkedHashMap<>();
     private final List<String> jvmArguments = new ArrayList<>();
     private @Nullable KafkaDistribution distribution;
@@ -54,7 +54,7 @@ public final class TestClusterBuilder {
     private @Nullable Security security;
     private BackEnd backEnd = BackEnd.PROCESSES;
     private @Nullable String image;
-    private boolean released;
+    private boolean distributionSetByVersion;
     private boolean shared;
 
     TestClusterBuilder() {}
@@ -67,7 +67,7 @@ public final class TestClusterBuilder {
      */
     public TestClusterBuilder version(String version) {
         distribution(KafkaDistribution.of(version));
-        released = true;
+        distributionSetByVersion = true;
         return this;
     }
 
@@ -138,7 +138,7 @@ public final class TestClusterBuilder {
      * @return this builder
      */
     public TestClusterBuilder node(NodeSpec node) {
-        explicit.add(node);
+        explicitNodes.add(node);
         return this;
     }
 
@@ -361,7 +361,7 @@ public final class TestClusterBuilder {
         if (javaHome != null) {
             problems.add("Containers run the Java of their image: remove javaHome(" + javaHome + ")");
         }
-        if (distribution != null && !released) {
+        if (distribution != null && !distributionSetByVersion) {
             problems.add(
                     "Containers run the Kafka of their image: use version(...) and image(...), not " + distribution);
         }
@@ -378,7 +378,7 @@ public final class TestClusterBuilder {
 
     ClusterSpec spec() {
         KafkaDistribution kafka = distribution == null ? KafkaDistribution.of(KafkaDistribution.CURRENT) : distribution;
-        KafkaRelease oldest = explicit.stream()
+        KafkaRelease oldest = explicitNodes.stream()
                 .map(node -> node.distribution().orElse(kafka).release())
                 .min(Comparator.naturalOrder())
                 .orElse(kafka.release());
@@ -388,14 +388,14 @@ public final class TestClusterBuilder {
             throw new IllegalArgumentException("quorum(...) and clusterId(...) require KRaft: a ZooKeeper cluster has"
                     + " no voters, and its first broker generates the cluster id");
         }
-        // The image formats storage for no other quorum.
+        // The container image can format storage only for a static quorum.
         boolean dynamic = oldest.isAtLeast(3, 9) && backEnd != BackEnd.CONTAINERS && store != MetadataStore.ZOOKEEPER;
         Quorum chosen = quorum != null ? quorum : dynamic ? Quorum.DYNAMIC : Quorum.STATIC;
         return new ClusterSpec(
                 kafka,
                 store,
                 clusterId == null ? Uuid.randomUuid().toString() : clusterId,
-                new ClusterShape(explicit, nodes, brokers, controllers, racks).nodes(shape),
+                new ClusterShape(explicitNodes, nodes, brokers, controllers, racks).nodes(shape),
                 chosen,
                 timeouts,
                 properties,

@@ -66,7 +66,7 @@ record MavenBuild(List<String> launcher, List<String> options, Path directory) {
 
     /** Adds the options of the project's {@code .mvn/maven.config}. */
     static MavenBuild of(List<String> launcher, List<String> arguments, Path directory) {
-        Stream<String> configured = property(launcher, ROOT).stream().flatMap(MavenBuild::configured);
+        Stream<String> configured = property(launcher, ROOT).stream().flatMap(MavenBuild::readMavenConfig);
         return new MavenBuild(
                 launcher, Stream.concat(configured, arguments.stream()).toList(), directory);
     }
@@ -137,7 +137,7 @@ record MavenBuild(List<String> launcher, List<String> options, Path directory) {
     }
 
     /** Maven 3.8 splits the file at white space. Later releases take each line as one argument, and expand the project's root. */
-    private static Stream<String> configured(String root) {
+    private static Stream<String> readMavenConfig(String root) {
         try {
             return read(Path.of(root, ".mvn", "maven.config"))
                     .lines()

@@ -28,7 +28,7 @@ import org.eclipse.aether.util.filter.DependencyFilterUtils;
 final class MavenJars {
     private static final String SLF4J = "org.slf4j";
 
-    /** What a pom may bring in to bind slf4j to something: two bindings would fight, and none of these is needed. */
+    /** The slf4j bindings that are excluded from the dependencies, because they would conflict with slf4j-simple. */
     private static final Set<String> OTHER_BINDINGS = Set.of(
             "slf4j-log4j12", "slf4j-reload4j", "slf4j-nop", "slf4j-jdk14", "logback-classic", "log4j-slf4j-impl");
 
@@ -109,7 +109,7 @@ final class MavenJars {
                                     .getBasedir()
                             + (maven.repositorySystemSession().isOffline() ? " (offline)" : "") + ": " + withCauses(e)
                             + "."
-                            + unlessWritable(maven.repositorySystemSession()
+                            + hintIfNotWritable(maven.repositorySystemSession()
                                     .getLocalRepository()
                                     .getBasedir()
                                     .toPath())
@@ -125,7 +125,7 @@ final class MavenJars {
     }
 
     /** The resolver blames the remote repositories if it cannot write what it gets from them. */
-    private static String unlessWritable(Path localRepository) {
+    private static String hintIfNotWritable(Path localRepository) {
         Path there = localRepository.toAbsolutePath();
         while (there.getParent() != null && !Files.exists(there)) {
             there = there.getParent();

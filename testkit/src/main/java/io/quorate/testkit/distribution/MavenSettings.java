@@ -12,7 +12,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where Maven's own files are: what a program that is not Maven has to find by itself to honour mirrors and proxies. */
+/**
+ * Finds Maven's installation, settings, local repository and offline mode, so that {@link MavenJars} resolves jars as the user's build
+ * does.
+ */
 record MavenSettings(UnaryOperator<@Nullable String> property, UnaryOperator<@Nullable String> environment) {
     /** Names a {@code settings.xml} to use in place of {@code ~/.m2/settings.xml}, as {@code mvn -s} does. */
     static final String USER_SETTINGS = "quorate.maven.settings";

@@ -12,23 +12,23 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.common.Node;
 
 /**
- * What not every supported kafka-clients has, and since when. A call of such a member stands behind {@link #isAvailable()}, in the
- * same method: the JVM links a call when it is first made, so it needs nothing else.
+ * Features that only some of the supported kafka-clients versions have. Guard each call of such a member with {@link #isAvailable()}, in
+ * the same method. That is enough, because the JVM links a call only when it is first executed.
  *
- * <p>Each constant links one member that came with its feature, since the version of a vendor's build says little.
+ * <p>Each constant detects its feature by linking a member that came with it, because the version of a vendor's build is unreliable.
  */
 public enum ClientFeature {
-    /** Tells of brokers that are registered and fenced; since 4.0. */
+    /** Reports brokers that are registered but fenced; since 4.0. */
     FENCED_BROKERS(() -> member(Node::isFenced)),
     /** Lists groups of any type, and names their state; since 4.0. */
     GROUP_STATES(() -> member(ConsumerGroupDescription::groupState)),
     /** Names the listener of a controller; before 4.1 the same is called {@code name()}. */
     VOTER_LISTENERS(() -> member(RaftVoterEndpoint::listener)),
-    /** Lists what has configs of its own, such as groups; since 4.1, and groups have some since 4.0. */
+    /** Lists the resources that have configs, such as groups; since 4.1, although groups have configs since 4.0. */
     CONFIG_RESOURCES(() -> new ListConfigResourcesOptions()),
     /** Describes the groups of Kafka Streams with {@code group.protocol=streams}; since 4.1. */
     STREAMS_GROUPS(() -> new DescribeStreamsGroupsOptions()),
-    /** Closes a consumer with options; before 4.1 there is only the time it may take. */
+    /** Closes a consumer with options; before 4.1, only a timeout can be given. */
     CLOSE_OPTIONS(() -> CloseOptions.timeout(Duration.ZERO));
 
     private final boolean available;
@@ -49,11 +49,7 @@ public enum ClientFeature {
         return reference;
     }
 
-    /**
-     * Tells whether the kafka-clients on the class path has it.
-     *
-     * @return whether
-     */
+    /** {@return whether the kafka-clients on the class path has this feature} */
     public boolean isAvailable() {
         return available;
     }

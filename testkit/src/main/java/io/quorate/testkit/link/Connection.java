@@ -9,7 +9,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
-/** A connection through a proxy: two sockets and the two flows between them. Belongs to the thread of the loop. */
+/**
+ * One proxied connection: the socket accepted from the peer ({@code near}), the socket to the node's listener ({@code far}), and a
+ * {@link Flow} for each direction. While the link is cut, a new connection waits before it connects to the node. Only the thread of the
+ * {@link LinkLoop} uses this class.
+ */
 final class Connection {
     private enum Phase {
         WAITING,
@@ -50,7 +54,7 @@ final class Connection {
         return channel.register(selector, 0);
     }
 
-    /** Makes the keys lead here; done by the owner, once this is whole. */
+    /** Attaches this connection to its selection keys. The loop calls this method once the connection is fully constructed. */
     void attach() {
         nearKey.attach(this);
         farKey.attach(this);
@@ -64,7 +68,7 @@ final class Connection {
         return phase == Phase.CLOSED;
     }
 
-    /** Does what its sockets are ready for, and what has become due. */
+    /** Connects, reads and writes as far as the sockets and the link's condition allow, and then selects the events to wait for. */
     void advance(ByteBuffer scratch, long now) {
         try {
             connect();
@@ -79,7 +83,7 @@ final class Connection {
                                 : phase == Phase.CONNECTING ? SelectionKey.OP_CONNECT : 0);
             }
         } catch (IOException e) {
-            reset(); // one end is gone, and so the other learns of it
+            reset(); // one end has failed; pass that on to the other
         }
     }
 
@@ -119,13 +123,13 @@ final class Connection {
         return phase == Phase.OPEN ? Math.min(requests.nextDue(), responses.nextDue()) : Long.MAX_VALUE;
     }
 
-    /** Ends it so that both ends see a reset and not an orderly end. */
+    /** Closes both sockets so that the peers get a TCP reset instead of an orderly close. */
     void reset() {
         for (SocketChannel channel : new SocketChannel[] {near, far}) {
             try {
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             } catch (IOException e) {
-                // Closed already, or never connected: there is nobody to tell.
+                // The socket is already closed or was never connected, so there is no peer to reset.
             }
         }
         close();

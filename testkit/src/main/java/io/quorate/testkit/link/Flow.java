@@ -7,9 +7,12 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** One direction of a connection: what was read at one end and has not been written at the other. */
+/**
+ * One direction of a {@link Connection}. Queues the bytes read from the source until the link's latency and bandwidth let them reach the
+ * sink.
+ */
 final class Flow {
-    /** So much is under way; then the sender feels it. */
+    /** Reading stops when this many bytes are queued, which puts back pressure on the sender. */
     private static final int WINDOW = 1 << 20;
 
     private record Chunk(ByteBuffer bytes, long due) {}
@@ -17,8 +20,8 @@ final class Flow {
     private final SocketChannel source;
     private final SocketChannel sink;
     private final LinkState.Lane lane;
-    private final Deque<Chunk> underWay = new ArrayDeque<>();
-    private long queued;
+    private final Deque<Chunk> chunks = new ArrayDeque<>();
+    private long queuedBytes;
     private boolean sourceEnded;
     private boolean sinkEnded;
     private boolean sinkFull;
@@ -30,7 +33,7 @@ final class Flow {
     }
 
     boolean wantsToRead() {
-        return !sourceEnded && !lane.isCut() && queued < WINDOW;
+        return !sourceEnded && !lane.isCut() && queuedBytes < WINDOW;
     }
 
     boolean wantsToWrite() {
@@ -41,9 +44,9 @@ final class Flow {
         return sinkEnded;
     }
 
-    /** When there is something to do without an event, or {@code Long.MAX_VALUE}. */
+    /** The time at which the next chunk is due, or {@code Long.MAX_VALUE} if the queue is empty, the sink is full or the link is cut. */
     long nextDue() {
-        Chunk first = underWay.peekFirst();
+        Chunk first = chunks.peekFirst();
         return first == null || sinkFull || lane.isCut() ? Long.MAX_VALUE : first.due();
     }
 
@@ -57,17 +60,17 @@ final class Flow {
         if (count > 0) {
             byte[] copy = new byte[count];
             scratch.flip().get(copy);
-            underWay.addLast(new Chunk(ByteBuffer.wrap(copy), lane.arrival(now, count)));
-            queued += count;
+            chunks.addLast(new Chunk(ByteBuffer.wrap(copy), lane.arrival(now, count)));
+            queuedBytes += count;
         }
     }
 
-    /** Under another condition nothing comes later than it would have come before. */
+    /** Recomputes the due times after the link's condition has changed. A queued chunk can become due earlier, but never later. */
     void reschedule(long now) {
-        for (int i = underWay.size(); i > 0; i--) {
-            Chunk chunk = underWay.removeFirst();
+        for (int i = chunks.size(); i > 0; i--) {
+            Chunk chunk = chunks.removeFirst();
             long arrival = lane.arrival(now, chunk.bytes().remaining());
-            underWay.addLast(new Chunk(chunk.bytes(), Math.min(chunk.due(), arrival)));
+            chunks.addLast(new Chunk(chunk.bytes(), Math.min(chunk.due(), arrival)));
         }
     }
 
@@ -76,16 +79,16 @@ final class Flow {
             return;
         }
         sinkFull = false;
-        while (!underWay.isEmpty() && underWay.getFirst().due() <= now) {
-            ByteBuffer bytes = underWay.getFirst().bytes();
-            queued -= sink.write(bytes);
+        while (!chunks.isEmpty() && chunks.getFirst().due() <= now) {
+            ByteBuffer bytes = chunks.getFirst().bytes();
+            queuedBytes -= sink.write(bytes);
             if (bytes.hasRemaining()) {
                 sinkFull = true;
                 return;
             }
-            underWay.removeFirst();
+            chunks.removeFirst();
         }
-        if (sourceEnded && underWay.isEmpty() && !sinkEnded) {
+        if (sourceEnded && chunks.isEmpty() && !sinkEnded) {
             sinkEnded = true;
             sink.shutdownOutput();
         }

@@ -26,7 +26,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that serves all links of a cluster, and what belongs to it. */
+/**
+ * The selector thread behind {@link Links}, which serves all proxies of a cluster and owns their connections and active faults. Other
+ * threads read and change that state only through {@link #call}.
+ */
 final class LinkLoop implements Runnable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LinkLoop.class);
     private static final long NANOS_OF_A_MILLI = 1_000_000;
@@ -38,7 +41,7 @@ final class LinkLoop implements Runnable {
     private final Queue<FutureTask<?>> tasks = new ConcurrentLinkedQueue<>();
     private final Set<Connection> connections = new HashSet<>();
     private final Map<Link, LinkState> links = new HashMap<>();
-    private final List<Suffering> sufferings = new ArrayList<>();
+    private final List<Suffering> activeFaults = new ArrayList<>();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(1 << 16);
     private long nextDue = Long.MAX_VALUE;
     private volatile boolean closed;
@@ -85,7 +88,7 @@ final class LinkLoop implements Runnable {
     public void run() {
         try {
             while (!closed) {
-                turn();
+                pollOnce();
             }
         } catch (IOException | RuntimeException e) {
             LOGGER.error("The links of a test cluster failed", e);
@@ -99,7 +102,7 @@ final class LinkLoop implements Runnable {
         return time.nanos() - origin;
     }
 
-    private void turn() throws IOException {
+    private void pollOnce() throws IOException {
         long wait = nextDue == Long.MAX_VALUE ? 0 : Math.max(0, nextDue - now()) / NANOS_OF_A_MILLI + 1;
         selector.select(wait);
         Set<Connection> touched = new HashSet<>();
@@ -116,6 +119,7 @@ final class LinkLoop implements Runnable {
             changed = true;
         }
         long now = now();
+        // A task or a due chunk may affect any connection. Otherwise, only those with socket events need work.
         boolean due = nextDue <= now;
         advance(changed || due ? new HashSet<>(connections) : touched, now, changed || due);
         selector.selectedKeys().clear();
@@ -150,28 +154,28 @@ final class LinkLoop implements Runnable {
             connections.add(connection);
             touched.add(connection);
         } catch (IOException e) {
-            near.close(); // gone before it was served
+            near.close(); // drop only this connection; the peer may already have closed it
         }
     }
 
     private LinkCondition conditionOf(Link link) {
-        return LinkCondition.all(sufferings.stream()
+        return LinkCondition.all(activeFaults.stream()
                 .filter(suffering -> suffering.concerns(link))
                 .map(Suffering::condition)
                 .toList());
     }
 
     Suffering impose(Suffering suffering) {
-        sufferings.add(suffering);
-        refresh();
+        activeFaults.add(suffering);
+        updateLinkConditions();
         return suffering;
     }
 
     void lift(Suffering suffering) {
         try {
             call(() -> {
-                sufferings.remove(suffering);
-                refresh();
+                activeFaults.remove(suffering);
+                updateLinkConditions();
                 return suffering;
             });
         } catch (IllegalStateException e) {
@@ -181,7 +185,7 @@ final class LinkLoop implements Runnable {
         }
     }
 
-    private void refresh() {
+    private void updateLinkConditions() {
         Set<LinkState> changed = links.values().stream()
                 .filter(state -> state.condition(conditionOf(state.link())))
                 .collect(Collectors.toSet());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.link;
 
-/** A link, its condition, and when each of its directions is free again. Belongs to the thread of the loop. */
+/** A link's current condition and the bandwidth in use in each direction. Only the thread of the {@link LinkLoop} uses this class. */
 final class LinkState {
     private final Link link;
     private LinkCondition condition;
@@ -21,7 +21,7 @@ final class LinkState {
         return condition;
     }
 
-    /** Returns whether anything is different now: then what is under way has other times of arrival. */
+    /** Sets the condition, and returns whether it changed. If it did, the caller must reschedule the link's queued bytes. */
     boolean condition(LinkCondition next) {
         boolean changed = !condition.equals(next);
         if (changed) {
@@ -40,7 +40,7 @@ final class LinkState {
             return condition.isCut();
         }
 
-        /** When bytes that enter now have left at the other end. */
+        /** Reserves bandwidth for bytes that are sent now, and returns the time at which they arrive at the other end. */
         long arrival(long now, int bytes) {
             long free = now;
             if (condition.bytesPerSecond().isPresent()) {

@@ -15,7 +15,7 @@ import java.util.OptionalInt;
  * their requests.
  */
 public final class NodeAddress {
-    /** Away from 127.0.0.1, the address of everybody else, and from 127.0.1.1, that of Debian's host names. */
+    /** Avoids 127.0.0.1, from which clients connect, and 127.0.1.1, which Debian assigns to the host name. */
     private static final String NET = "127.77.";
 
     private static final int SIZE = 1 << 16;

@@ -15,29 +15,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files of clusters whose JVM was killed: it could not delete them, so the next one does. A directory says which process it
- * belongs to, by its id and its start; one that is to be kept belongs to nobody.
+ * Creates temporary cluster directories, and deletes those that a killed JVM left behind. A file in each directory names the process that
+ * owns the directory, by pid and start time. A directory that is to be kept has no such file, and is never deleted as abandoned.
  */
 public final class AbandonedFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(AbandonedFiles.class);
     private static final String PREFIX = "quorate-cluster-";
     private static final String OWNER = SharedLife.OWNER;
 
-    private static final AtomicBoolean DELETED = new AtomicBoolean();
+    private static final AtomicBoolean CLEANUP_STARTED = new AtomicBoolean();
 
     private AbandonedFiles() {}
 
-    /** Makes a directory; the first time in a process, deletes what others have left first. */
+    /** Creates a temporary directory that this JVM owns. The first call in a JVM also deletes the abandoned directories. */
     static Path directoryOfThisProcess() throws IOException {
         Path made = Files.createTempDirectory(PREFIX);
         own(made, ProcessId.of(ProcessHandle.current()));
-        if (DELETED.compareAndSet(false, true)) {
+        if (CLEANUP_STARTED.compareAndSet(false, true)) {
             deleteIn(Path.of(System.getProperty("java.io.tmpdir")));
         }
         return made;
     }
 
-    /** Says whose end is the end of a directory. */
+    /** Records the process that owns the directory, so that a later test run deletes the directory once that process has ended. */
     static void own(Path directory, ProcessId owner) {
         try {
             Files.writeString(directory.resolve(OWNER), owner.toString(), UTF_8);
@@ -54,7 +54,7 @@ public final class AbandonedFiles {
         }
     }
 
-    /** Deletes the directories whose process is gone. What cannot be deleted is left to the next. */
+    /** Deletes the cluster directories whose owner has exited. Files that cannot be deleted are left to a later test run. */
     public static void deleteIn(Path parent) {
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path directory : directories) {

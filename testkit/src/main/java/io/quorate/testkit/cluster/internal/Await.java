@@ -6,13 +6,13 @@ import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waits for something to become true, no longer than told. */
+/** Polls a condition until it is true or a timeout expires. */
 public final class Await {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private Await() {}
 
-    /** Returns whether it became true in time. */
+    /** Returns whether the condition became true in time. */
     public static boolean until(Time time, Duration atMost, BooleanSupplier condition) {
         return until(time, atMost, PAUSE, condition);
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** The nodes that a caller names by their ids. */
+/** Looks nodes up by id. An unknown id throws an exception that lists the known ids. */
 public final class ById {
     private ById() {}
 

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is to be closed before the nodes of a cluster end, the last first. */
+/** The resources registered with {@link TestCluster#closeFirst}. A cluster closes them in reverse order before it stops its nodes. */
 public final class ClosedFirst {
     private static final Logger LOGGER = LoggerFactory.getLogger(TestCluster.class);
 
@@ -17,14 +17,14 @@ public final class ClosedFirst {
         resources.addLast(resource);
     }
 
-    /** Returns whether all of it could be closed. */
+    /** Closes and forgets every resource, and returns whether all of them closed without an exception. */
     public boolean close() {
         boolean all = true;
         for (AutoCloseable resource = resources.pollLast(); resource != null; resource = resources.pollLast()) {
             try {
                 resource.close();
             } catch (Exception e) {
-                // The nodes have to end whatever happens, and nobody is told by an exception from here.
+                // Only log the failure, because the rest of the cluster's shutdown must still run.
                 LOGGER.warn("A resource registered with TestCluster.closeFirst failed to close", e);
                 all = false;
             }

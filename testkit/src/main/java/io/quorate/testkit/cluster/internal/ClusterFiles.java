@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory of a cluster, and what becomes of it. */
+/** The directory of a cluster, and whether to keep or delete it when the cluster is closed. */
 public final class ClusterFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterFiles.class);
 
@@ -21,7 +21,9 @@ public final class ClusterFiles {
         this.kept = kept;
     }
 
-    /** In the directory that the user chose, which stays; or in one of our own, which goes. */
+    /**
+     * Uses the directory that the user chose, which is kept. If there is none, creates a temporary directory, which is deleted by default.
+     */
     public static ClusterFiles in(@Nullable Path chosen) {
         try {
             return chosen == null
@@ -33,14 +35,14 @@ public final class ClusterFiles {
         }
     }
 
-    /** Those of a cluster that another process has left running. */
+    /** Makes this JVM the owner of the directory of a shared cluster that its previous user left running. */
     public static ClusterFiles takenOver(Path directory) {
         ClusterFiles files = new ClusterFiles(directory, false);
         files.leaveTo(ProcessId.of(ProcessHandle.current()));
         return files;
     }
 
-    /** Lets the files end with that process. */
+    /** Records the process that owns the directory, so that a later test run deletes the directory once that process has ended. */
     public void leaveTo(ProcessId owner) {
         AbandonedFiles.own(directory, owner);
     }

@@ -23,9 +23,9 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
-/** Asks a cluster whether its nodes take part yet. */
+/** The single readiness checks that {@link Membership} polls. A request that fails or times out counts as "not ready yet". */
 final class ClusterProbe {
-    private static final Duration ONE_ANSWER = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Admin admin;
 
@@ -41,7 +41,7 @@ final class ClusterProbe {
         }
     }
 
-    /** Whether all these are registered and none is fenced. */
+    /** Whether all the given brokers are registered and unfenced. */
     boolean areBrokers(Collection<Integer> nodeIds) {
         return get(admin.describeCluster().nodes())
                 .map(nodes ->
@@ -54,10 +54,10 @@ final class ClusterProbe {
         return get(admin.describeCluster().clusterId());
     }
 
-    /** Whether all these follow the metadata log, as voters or as observers, and have done so after a moment. */
+    /** Whether each given node leads the quorum, or has fetched the metadata log as a voter or an observer at or after {@code since}. */
     boolean followQuorum(Collection<Integer> nodeIds, Instant since) {
         if (nodeIds.isEmpty()) {
-            return true; // also because brokers with ZooKeeper have no quorum to ask for
+            return true; // sends no request, because brokers in ZooKeeper mode have no quorum to describe
         }
         Optional<QuorumInfo> quorum = get(admin.describeMetadataQuorum().quorumInfo());
         return quorum.isPresent() && nodeIds.stream().allMatch(nodeId -> follows(quorum.get(), nodeId, since));
@@ -68,13 +68,13 @@ final class ClusterProbe {
                 .filter(replica -> replica.replicaId() == nodeId)
                 .anyMatch(replica -> nodeId == quorum.leaderId()
                         || (replica.logEndOffset() >= 0
-                                // Releases before 3.4 do not tell the time.
+                                // Releases before 3.4 do not report the time of the last fetch.
                                 && replica.lastFetchTimestamp().orElse(Long.MAX_VALUE) >= since.toEpochMilli()));
     }
 
     /**
-     * Whether the controller could place a topic on all brokers that are known. With ZooKeeper it may learn of a broker, from
-     * itself, a moment after others do.
+     * Whether the controller could place a topic with a replica on every listed broker. The topic is only validated, not created. In
+     * ZooKeeper mode, the controller may learn of a broker a moment after the other brokers do.
      */
     boolean canPlaceOnAll() {
         return get(admin.describeCluster().nodes())
@@ -87,11 +87,11 @@ final class ClusterProbe {
         try {
             admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
                     .all()
-                    .get(ONE_ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException e) {
             return e.getCause()
-                    instanceof PolicyViolationException; // asked for by the test, after the brokers were counted
+                    instanceof PolicyViolationException; // the test's own policy, checked after the broker count
         } catch (TimeoutException e) {
             return false;
         } catch (InterruptedException e) {
@@ -102,9 +102,9 @@ final class ClusterProbe {
 
     private <T> Optional<T> get(KafkaFuture<T> future) {
         try {
-            return Optional.of(future.get(ONE_ANSWER.toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.of(future.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty(); // not yet; the caller bounds how often it asks
+            return Optional.empty(); // not ready yet; the caller polls again until its timeout
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TestClusterException("Interrupted while querying a test cluster", e);

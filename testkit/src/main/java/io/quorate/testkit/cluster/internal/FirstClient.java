@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * The first admin client of a JVM loads some hundred classes. This lets it happen while the first nodes start, and not when
- * they wait to be asked.
+ * Loads the classes of the admin client, of which there are hundreds, while the first nodes of a JVM are still starting. The readiness
+ * checks would otherwise pay for the loading when the nodes are already up.
  */
 final class FirstClient {
-    /** Each of these brings hundreds of others. */
-    private static final List<String> OF_THE_FIRST_ANSWER = List.of(
+    /** Classes that are needed to handle the first responses. Each loads many others. */
+    private static final List<String> RESPONSE_CLASSES = List.of(
             "org.apache.kafka.common.protocol.ApiKeys",
             "org.apache.kafka.common.protocol.Errors",
             "org.apache.kafka.clients.NodeApiVersions",
@@ -28,7 +28,7 @@ final class FirstClient {
 
     private FirstClient() {}
 
-    /** Opens a client to a port behind which nobody answers and closes it, once. */
+    /** Opens and closes a client for a local port that never responds, and loads the response classes. Runs once per JVM. */
     static void prepare() {
         if (!DONE.compareAndSet(false, true)) {
             return;
@@ -40,11 +40,11 @@ final class FirstClient {
                             "metadata.recovery.strategy",
                             "none"))
                     .close(Duration.ZERO);
-            for (String name : OF_THE_FIRST_ANSWER) {
+            for (String name : RESPONSE_CLASSES) {
                 Class.forName(name);
             }
         } catch (IOException | ClassNotFoundException e) {
-            return; // No port, or other clients than ours: the classes are loaded later, then.
+            return; // No free port, or another kafka-clients version. The classes are then loaded on first use.
         }
     }
 }

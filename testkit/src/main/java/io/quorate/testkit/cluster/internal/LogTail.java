@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
-/** What a process logged last, for messages. */
+/** Reads the end of a process's log file, for error messages. */
 public final class LogTail {
     private static final int LENGTH = 6_000;
 

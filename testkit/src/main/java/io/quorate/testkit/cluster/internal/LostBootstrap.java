@@ -32,7 +32,7 @@ public final class LostBootstrap {
 
     private static final String PROBLEM =
             "The controllers lost their bootstrap records in an election during startup (KAFKA-20839)";
-    private static final int FORMATS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private LostBootstrap() {}
 
@@ -49,20 +49,20 @@ public final class LostBootstrap {
             start.run();
             return;
         }
-        for (int format = 1; !startsWithBootstrap(nodes, start); format++) {
-            if (format == FORMATS) {
-                throw new TestClusterException(PROBLEM + ", " + FORMATS + " times in a row. Reduce the load on this"
+        for (int attempt = 1; !startsWithBootstrap(nodes, start); attempt++) {
+            if (attempt == MAX_ATTEMPTS) {
+                throw new TestClusterException(PROBLEM + ", " + MAX_ATTEMPTS + " times in a row. Reduce the load on this"
                         + " machine, or use Timeouts.KAFKA_DEFAULTS or Kafka 4.1 or later.");
             }
             LOGGER.warn("{}. Formatting the new cluster again.", PROBLEM);
             kill.run();
             for (TestNode node : nodes) {
-                reset(node, format);
+                deleteStorageAndRotateLog(node, attempt);
             }
         }
     }
 
-    /** Releases before 3.3 write no such records. */
+    /** Whether the node's storage is new, and its release writes bootstrap records. Releases before 3.3 write none. */
     private static boolean expectsBootstrap(TestNode node) {
         return node.release().isAtLeast(3, 3) && node.logDirs().stream().noneMatch(Files::exists);
     }
@@ -71,14 +71,14 @@ public final class LostBootstrap {
         try {
             start.run();
         } catch (TestClusterException e) {
-            if (Thread.currentThread().isInterrupted() || nodes.stream().noneMatch(LostBootstrap::hasLostIt)) {
+            if (Thread.currentThread().isInterrupted() || nodes.stream().noneMatch(LostBootstrap::loggedLostBootstrap)) {
                 throw e;
             }
         }
-        return nodes.stream().noneMatch(LostBootstrap::hasLostIt);
+        return nodes.stream().noneMatch(LostBootstrap::loggedLostBootstrap);
     }
 
-    private static boolean hasLostIt(TestNode node) {
+    private static boolean loggedLostBootstrap(TestNode node) {
         try {
             // The last line may end within a character, which UTF-8 would reject.
             String log = Files.exists(node.logFile()) ? Files.readString(node.logFile(), ISO_8859_1) : "";
@@ -88,7 +88,7 @@ public final class LostBootstrap {
         }
     }
 
-    private static void reset(TestNode node, int format) {
+    private static void deleteStorageAndRotateLog(TestNode node, int attempt) {
         Path log = node.logFile();
         try {
             for (Path logDir : node.logDirs()) {
@@ -96,7 +96,7 @@ public final class LostBootstrap {
             }
             if (Files.exists(log)) {
                 Files.move(
-                        log, log.resolveSibling(log.getFileName() + "." + format), StandardCopyOption.REPLACE_EXISTING);
+                        log, log.resolveSibling(log.getFileName() + "." + attempt), StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot reset the files of node " + node.nodeId(), e);

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** A node that the testkit starts and stops, as a process or as a container. */
 public abstract class ManagedNode implements TestNode {
-    private static final Duration GONE = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeSpec spec;
 
@@ -47,9 +47,9 @@ public abstract class ManagedNode implements TestNode {
 
     /** Waits for the exit of a node that was killed. */
     public final void awaitGone() {
-        if (!awaitEnd(GONE)) {
+        if (!awaitEnd(KILL_TIMEOUT)) {
             throw new TestClusterException(
-                    "Node " + nodeId() + " is still running " + GONE.toSeconds() + " s after SIGKILL.\n" + describe());
+                    "Node " + nodeId() + " is still running " + KILL_TIMEOUT.toSeconds() + " s after SIGKILL.\n" + describe());
         }
     }
 

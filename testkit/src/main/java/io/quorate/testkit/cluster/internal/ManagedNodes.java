@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /** The nodes of a {@link ManagedCluster}, by id. */
 public final class ManagedNodes<N extends ManagedNode> {
-    /** A controlled shutdown takes a second or two; one that finds no controller to ask might never end. */
-    private static final Duration STOP = Duration.ofSeconds(60);
+    /** A controlled shutdown takes a second or two, but may never finish if no controller is reachable. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private final ConcurrentNavigableMap<Integer, N> byId = new ConcurrentSkipListMap<>();
 
@@ -23,7 +23,7 @@ public final class ManagedNodes<N extends ManagedNode> {
         byId.put(node.nodeId(), node);
     }
 
-    /** Takes out a node that did not come up. */
+    /** Forgets and kills a node that failed to start, and releases its ports. */
     public void remove(N node) {
         byId.remove(node.nodeId());
         node.kill();
@@ -58,12 +58,12 @@ public final class ManagedNodes<N extends ManagedNode> {
         List<N> stopping = some(nodeIds);
         stopping.forEach(ManagedNode::askToStop);
         Optional<N> stuck =
-                stopping.stream().filter(node -> !node.awaitEnd(STOP)).findFirst();
+                stopping.stream().filter(node -> !node.awaitEnd(STOP_TIMEOUT)).findFirst();
         if (stuck.isPresent()) {
             String seen = stuck.get().describe();
             killAndAwait(nodeIds);
             throw new TestClusterException(
-                    "A node did not stop within " + STOP.toSeconds() + " s of the request and was killed.\n" + seen);
+                    "A node did not stop within " + STOP_TIMEOUT.toSeconds() + " s of the request and was killed.\n" + seen);
         }
     }
 
@@ -80,7 +80,7 @@ public final class ManagedNodes<N extends ManagedNode> {
         }
     }
 
-    /** The voters of a static quorum are told when it forms, and never change. */
+    /** Refuses to add a controller while another is running, because the voters of a static quorum are fixed when it forms. */
     public void failIfQuorumRuns(int added) {
         List<Integer> running = all().stream()
                 .filter(node -> node.spec().isController() && node.isRunning())
@@ -108,7 +108,7 @@ public final class ManagedNodes<N extends ManagedNode> {
         all().forEach(ManagedNode::awaitGone);
     }
 
-    /** Gives back what belongs to this JVM: the ports. */
+    /** Releases the ports of all nodes. Does not stop the nodes. */
     public void close() {
         all().forEach(ManagedNode::close);
     }

@@ -23,24 +23,29 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until nodes that were started take part in their cluster, and fails as soon as one of them ends. */
+/**
+ * Waits until started nodes are ready, for both the process and the container back end, and builds the client properties for the cluster.
+ * Each wait throws as soon as a node that it waits for exits, or when the start timeout expires.
+ */
 public final class Membership {
-    /** A broker's network threads take a new certificate one after the other, and connections go to them in turn. */
+    /**
+     * A broker's network threads load a new certificate one by one, and get new connections in turn, so one connection proves too little.
+     */
     private static final int NETWORK_THREADS = 8;
 
     private static final String RAFT = "kafka.server:type=raft-metrics";
 
     private final Time time;
-    private final Duration atMost;
+    private final Duration startTimeout;
     private final Map<String, Object> security;
 
-    public Membership(Time time, Duration atMost, Map<String, Object> security) {
+    public Membership(Time time, Duration startTimeout, Map<String, Object> security) {
         this.security = Map.copyOf(security);
         this.time = time;
-        this.atMost = atMost;
+        this.startTimeout = startTimeout;
     }
 
-    /** What a client is told that comes as the super user, if there is one. */
+    /** Returns the properties of a client, which authenticates as the super user if the cluster has one. */
     public Map<String, Object> clientConfig(String bootstrapServers) {
         return clientConfig(bootstrapServers, security);
     }
@@ -55,7 +60,7 @@ public final class Membership {
         return config;
     }
 
-    /** Waits until each of these lets somebody in that was made a moment ago. */
+    /** Waits until each broker accepts a login with the credentials of a newly created principal. */
     public void awaitLetIn(Collection<? extends ManagedNode> running, Map<String, Object> identity) {
         for (ManagedNode node : running) {
             node.clientEndpoint()
@@ -69,20 +74,20 @@ public final class Membership {
         }
     }
 
-    /** Waits until each of these shows the latest certificate, whichever of its threads is asked. */
-    public void awaitShown(Collection<? extends ManagedNode> running, ClusterSecurity made) {
+    /** Waits until each broker presents the latest certificate on {@link #NETWORK_THREADS} connections in a row. */
+    public void awaitShown(Collection<? extends ManagedNode> running, ClusterSecurity clusterSecurity) {
         for (ManagedNode node : running) {
             node.ports()
                     .boundClient()
                     .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.port()))
                     .ifPresent(address -> await(List.of(node), () -> IntStream.range(0, NETWORK_THREADS)
-                            .allMatch(look -> made.isShownAt(address))));
+                            .allMatch(connection -> clusterSecurity.isShownAt(address))));
         }
     }
 
     /**
-     * Opens a client through the first of these that listens. A client that finds nobody to bootstrap from spins and logs;
-     * and as brokers come back at the addresses they had, there is nothing to bootstrap again.
+     * Waits until one of the brokers listens, and opens an admin client for that broker. A client without a reachable bootstrap server
+     * would spin and fill the log. Rebootstrapping is turned off, because brokers restart at their previous addresses.
      */
     public Admin connect(Collection<? extends ManagedNode> starting) {
         await(starting, () -> listening(starting).isPresent());
@@ -91,7 +96,7 @@ public final class Membership {
                         new TestClusterException("A broker stopped listening during startup.\n" + describe(starting)));
         Map<String, Object> config = clientConfig(endpoint.address());
         config.put("metadata.recovery.strategy", "none");
-        // It is opened when there is one broker; it must have heard of the others before that one dies.
+        // The client starts with one broker, and must learn of the others before that broker stops.
         config.put("metadata.max.age.ms", "1000");
         return Admin.create(config);
     }
@@ -105,7 +110,7 @@ public final class Membership {
                 .findFirst();
     }
 
-    /** The id of a cluster that chose it by itself. */
+    /** Waits until the cluster reports its id. In ZooKeeper mode the first broker generates the id. */
     public String clusterId(Collection<? extends ManagedNode> started, Admin admin) {
         ClusterProbe probe = new ClusterProbe(admin);
         AtomicReference<@Nullable String> found = new AtomicReference<>();
@@ -116,7 +121,7 @@ public final class Membership {
         return Objects.requireNonNull(found.get());
     }
 
-    /** Waits, with ZooKeeper, until the controller counts on all brokers that others know. */
+    /** In ZooKeeper mode, waits until the controller can place replicas on every broker that the cluster lists. */
     public void awaitController(Collection<? extends ManagedNode> starting, Admin admin) {
         ClusterProbe probe = new ClusterProbe(admin);
         await(starting, probe::canPlaceOnAll);
@@ -130,10 +135,10 @@ public final class Membership {
         await(starting, () -> probe.areBrokers(brokers) && probe.followQuorum(controllers, since));
     }
 
-    /** The same for nodes of a cluster that has just been formed, which nobody knows yet. */
+    /** Waits like {@link #await(Collection, Admin, Instant)} for a new cluster, which has no admin client yet. Uses a temporary client. */
     public void awaitFirst(Collection<? extends ManagedNode> starting, Instant since) {
         FirstClient.prepare();
-        // Who asks a broker while others start takes processor time from them, and learns nothing of use.
+        // Send no request until all brokers listen: it would only take CPU time from the nodes that are still starting.
         await(starting, () -> starting.stream()
                 .flatMap(node -> node.ports().boundClient().stream())
                 .allMatch(ClusterProbe::listens));
@@ -146,8 +151,9 @@ public final class Membership {
     }
 
     /**
-     * The same for nodes of a cluster that runs. Each broker is asked itself first: others may still know it from its former
-     * life, while it serves nobody before it has read of its new registration.
+     * Waits like {@link #await(Collection, Admin, Instant)} for nodes that were added to a running cluster, or restarted in it. Each broker
+     * is first queried directly, because other brokers may still list its previous registration, while the broker itself serves no request
+     * until it has read its new registration.
      */
     public void awaitAgain(Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
         for (ManagedNode node : starting) {
@@ -162,11 +168,12 @@ public final class Membership {
     }
 
     /**
-     * The same while ZooKeeper has the metadata, or may get it back. Brokers know of no quorum then, so controllers are asked
-     * themselves.
+     * Waits for added or restarted nodes while the cluster still uses ZooKeeper, which includes a migration that can be rolled back. The
+     * brokers cannot describe a quorum then, so the controllers' readiness is read from their metrics. Finally waits for
+     * {@code migrationSettled}, which is false while the controllers copy the metadata.
      */
     public void awaitBeside(
-            BooleanSupplier settled, Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
+            BooleanSupplier migrationSettled, Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
         List<? extends ManagedNode> brokers =
                 starting.stream().filter(node -> node.spec().isBroker()).toList();
         awaitQuorum(starting);
@@ -174,7 +181,7 @@ public final class Membership {
             awaitAgain(brokers, admin, since);
             awaitController(brokers, admin);
         }
-        await(starting, settled);
+        await(starting, migrationSettled);
     }
 
     /** Waits until each controller among these knows a leader that has committed something. */
@@ -186,7 +193,7 @@ public final class Membership {
     }
 
     private void await(Collection<? extends ManagedNode> starting, BooleanSupplier condition) {
-        boolean up = Await.until(time, atMost, () -> {
+        boolean up = Await.until(time, startTimeout, () -> {
             starting.stream().filter(node -> !node.isRunning()).findFirst().ifPresent(node -> {
                 throw new TestClusterException("A node exited during startup.\n" + node.describe());
             });
@@ -194,7 +201,7 @@ public final class Membership {
         });
         if (!up) {
             throw new TestClusterException("Nodes " + ids(starting, any -> true) + " were not ready within "
-                    + atMost.toSeconds() + " s.\n" + describe(starting));
+                    + startTimeout.toSeconds() + " s.\n" + describe(starting));
         }
     }
 

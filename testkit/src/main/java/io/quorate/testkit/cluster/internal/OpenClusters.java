@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Knows the open clusters of this JVM, and ends those that a test did not close, when the JVM ends in an orderly way (Ctrl-C, SIGTERM). */
+/** Tracks the open clusters of this JVM. A shutdown hook closes those that a test left open, also after Ctrl-C or SIGTERM. */
 public final class OpenClusters {
     private static final Map<Object, Runnable> OPEN = new ConcurrentHashMap<>();
 
@@ -17,12 +17,7 @@ public final class OpenClusters {
 
     private OpenClusters() {}
 
-    /**
-     * Closes a cluster at the end of the JVM.
-     *
-     * @param cluster the cluster
-     * @param close closes it
-     */
+    /** Registers a cluster, so that the shutdown hook closes it if it is still open. */
     public static void add(Object cluster, Runnable close) {
         OPEN.put(cluster, close);
     }

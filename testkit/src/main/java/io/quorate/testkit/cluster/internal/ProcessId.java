@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Which process: its id alone may be another's soon after its end, so its start goes with it. */
+/** Identifies a process by its pid and its start time, because the system may reuse a pid soon after the process exits. */
 public record ProcessId(long pid, Instant start) {
-    /** Each JVM works out a start from the clock that it met: a clock that was set meanwhile moves it. */
-    private static final Duration SAME_START = Duration.ofMinutes(1);
+    /** Each JVM derives start times from the system clock, so two JVMs disagree if the clock was adjusted in between. */
+    private static final Duration START_TIME_TOLERANCE = Duration.ofMinutes(1);
 
     public static ProcessId of(ProcessHandle process) {
         return new ProcessId(process.pid(), start(process));
     }
 
-    /** Reads what {@link #toString} wrote; nothing if it is not all there yet. */
+    /** Parses the output of {@link #toString}. Returns empty if the text has no start time, as in a file that is still being written. */
     public static Optional<ProcessId> parse(String text) {
         String[] pidAndStart = text.split(" ", 2);
         return pidAndStart.length < 2
@@ -26,7 +26,7 @@ public record ProcessId(long pid, Instant start) {
     public Optional<ProcessHandle> find() {
         return ProcessHandle.of(pid)
                 .filter(ProcessHandle::isAlive)
-                .filter(process -> Duration.between(start, start(process)).abs().compareTo(SAME_START) < 0);
+                .filter(process -> Duration.between(start, start(process)).abs().compareTo(START_TIME_TOLERANCE) < 0);
     }
 
     private static Instant start(ProcessHandle process) {

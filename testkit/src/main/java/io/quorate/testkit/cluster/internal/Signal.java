@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Short commands of the system, where Java has no call: signals other than the two that end a process, and limits. */
+/** Runs short system commands for which Java has no API: signals other than SIGTERM and SIGKILL, and changes of resource limits. */
 public final class Signal {
     private static final Duration AT_MOST = Duration.ofSeconds(10);
 
@@ -31,12 +31,12 @@ public final class Signal {
         run(List.of("sh", "-c", "kill -s " + name + " " + pid));
     }
 
-    /** Hangs a process, and waits until all its threads hang: they do a moment after the signal. */
+    /** Pauses a process with SIGSTOP. On Linux, also waits until the process is stopped, which happens a moment after the signal. */
     public static void stop(long pid) {
         send("STOP", pid);
         Path status = Path.of("/proc", Long.toString(pid), "status");
         if (!Files.exists(status)) {
-            return; // no Linux, so it cannot be seen
+            return; // without Linux's /proc, the state cannot be observed
         }
         Time time = Time.system();
         long start = time.nanos();

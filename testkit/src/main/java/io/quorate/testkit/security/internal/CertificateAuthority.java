@@ -36,10 +36,10 @@ final class CertificateAuthority {
     private static final byte[] ALTERNATIVE_NAMES = Der.oid(2, 5, 29, 17);
     private static final byte[] VERSION_3 = Der.tagged(0xa0, Der.integer(BigInteger.TWO));
 
-    /** Of {@code keyCertSign}, in the encoding's order of bits. */
+    /** The {@code keyCertSign} bit of the key usage, in the bit order of the encoding. */
     private static final byte[] SIGNS_CERTIFICATES = {0x04};
 
-    private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
+    private static final Duration CLOCK_SKEW_ALLOWANCE = Duration.ofDays(1);
     private static final Duration VALID = Duration.ofDays(365);
 
     private final SecureRandom random = new SecureRandom();
@@ -52,7 +52,7 @@ final class CertificateAuthority {
         this.name = name;
         this.time = time;
         try {
-            KeyPair keys = keys();
+            KeyPair keys = generateKeyPair();
             this.key = keys.getPrivate();
             byte[] constraints = Der.sequence(
                     extension(BASIC_CONSTRAINTS, Der.yes(), Der.sequence(Der.yes())),
@@ -63,7 +63,7 @@ final class CertificateAuthority {
         }
     }
 
-    /** The one that {@link #write(Path, String)} has kept. */
+    /** Loads the authority that {@link #write(Path, String)} saved. */
     CertificateAuthority(String name, Time time, Path kept, String password) {
         this.name = name;
         this.time = time;
@@ -78,7 +78,7 @@ final class CertificateAuthority {
         }
     }
 
-    /** Writes all that it takes to sign on as this authority. */
+    /** Saves the private key and the certificate, so that the next user of a shared cluster can sign as the same authority. */
     void write(Path file, String password) {
         try {
             KeyStore store = empty(file);
@@ -89,7 +89,7 @@ final class CertificateAuthority {
         }
     }
 
-    private static KeyPair keys() throws GeneralSecurityException {
+    private static KeyPair generateKeyPair() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         return generator.generateKeyPair();
@@ -109,7 +109,7 @@ final class CertificateAuthority {
     /** Makes a key and a certificate for the subject on the loopback interface, writes both, and returns the certificate. */
     Certificate writeKeyStore(Path file, String password, String subject) {
         try {
-            KeyPair own = keys();
+            KeyPair own = generateKeyPair();
             byte[] loopback = Der.sequence(
                     Der.tagged(0x82, "localhost".getBytes(java.nio.charset.StandardCharsets.US_ASCII)),
                     Der.tagged(0x87, new byte[] {127, 0, 0, 1}));
@@ -129,7 +129,7 @@ final class CertificateAuthority {
         return Der.sequence(id, critical, Der.octets(value));
     }
 
-    /** As RFC 5280, section 4.1, has it. */
+    /** Builds and signs an X.509 certificate (RFC 5280, section 4.1). */
     private Certificate sign(String subject, PublicKey subjectKey, byte[] extensions) throws GeneralSecurityException {
         Instant now = time.now();
         byte[] content = Der.sequence(
@@ -137,7 +137,7 @@ final class CertificateAuthority {
                 Der.integer(new BigInteger(63, random).add(BigInteger.ONE)),
                 ECDSA_WITH_SHA256,
                 commonName(name),
-                Der.sequence(Der.time(now.minus(CLOCKS_DIFFER)), Der.time(now.plus(VALID))),
+                Der.sequence(Der.time(now.minus(CLOCK_SKEW_ALLOWANCE)), Der.time(now.plus(VALID))),
                 commonName(subject),
                 subjectKey.getEncoded(),
                 Der.tagged(0xa3, extensions));
@@ -152,7 +152,7 @@ final class CertificateAuthority {
         return Der.sequence(Der.set(Der.sequence(COMMON_NAME, Der.text(value))));
     }
 
-    /** The name of the file says which type it has. */
+    /** Creates an empty key store, whose type depends on the file's extension. */
     private static KeyStore empty(Path file) throws GeneralSecurityException {
         try {
             KeyStore store = KeyStore.getInstance(file.toString().endsWith(".jks") ? "JKS" : "PKCS12");
@@ -165,7 +165,7 @@ final class CertificateAuthority {
 
     private static void write(KeyStore store, Path file, String password) throws GeneralSecurityException {
         try {
-            // Nodes that run may read it at any time, and must see all of the old or all of the new.
+            // Running nodes may read the file at any time, so replace it atomically.
             Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), "store", ".draft");
             try (OutputStream out = Files.newOutputStream(draft)) {
                 store.store(out, password.toCharArray());

@@ -27,13 +27,13 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secrets of one cluster, and what nodes and clients are told of them. Clients get passwords as {@link Password}, which
- * does not print itself.
+ * Generates the passwords and certificates of one cluster, and the security properties of its nodes and clients. Clients get passwords as
+ * {@link Password}, which hides its value when printed.
  *
  * <p>Thread-safe.
  */
 public final class ClusterSecurity {
-    /** Whom ACLs do not stop: the nodes and the cluster's own clients. */
+    /** The principal of the nodes and of the cluster's own clients. ACLs do not apply to it. */
     public static final String SUPER_USER = "quorate";
 
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -57,14 +57,7 @@ public final class ClusterSecurity {
         this.authority = authority;
     }
 
-    /**
-     * Makes the secrets of a cluster.
-     *
-     * @param security what clients must do
-     * @param directory where the files with secrets go
-     * @param time tells from when on certificates are valid
-     * @return the secrets, with those of the super user
-     */
+    /** Generates the secrets of a new cluster, including those of the super user, and writes its key stores and trust stores. */
     public static ClusterSecurity make(Security security, Path directory, Time time) {
         try {
             Files.createDirectories(directory);
@@ -74,7 +67,7 @@ public final class ClusterSecurity {
         ClusterSecurity made = new ClusterSecurity(
                 security,
                 directory,
-                secret(),
+                randomSecret(),
                 security.usesTls() ? Optional.of(new CertificateAuthority(AUTHORITY, time)) : Optional.empty());
         made.authority.ifPresent(ca -> {
             ca.writeTrustStore(made.trustStore(), made.storePassword);
@@ -85,7 +78,7 @@ public final class ClusterSecurity {
         return made;
     }
 
-    /** Writes down what another process needs to continue with this cluster: secrets that only the owner of the files can read. */
+    /** Saves the secrets that {@link #reopen} needs for the next user of a shared cluster, in files that only their owner can read. */
     public synchronized void keep() {
         authority.ifPresent(ca -> ca.write(authorityFile(directory), storePassword));
         QuorateCache.write(
@@ -93,12 +86,8 @@ public final class ClusterSecurity {
     }
 
     /**
-     * Returns the secrets of a cluster that another process has left, with the super user alone.
-     *
-     * @param security what clients must do
-     * @param directory where {@link #keep} has written
-     * @param time tells from when on certificates are valid
-     * @return the secrets
+     * Loads the secrets that {@link #keep} saved. Only the super user remains: with SASL/PLAIN, the users file is rewritten without the
+     * others.
      */
     public static ClusterSecurity reopen(Security security, Path directory, Time time) {
         try {
@@ -137,10 +126,7 @@ public final class ClusterSecurity {
     }
 
     /**
-     * Tells whether somebody who connects is shown the latest certificate of the nodes.
-     *
-     * @param address where a node listens
-     * @return false also if there is no answer, or no trust in it
+     * Whether a new connection to the address gets the latest node certificate. False also if there is no response, or it is not trusted.
      */
     public synchronized boolean isShownAt(InetSocketAddress address) {
         return ServedCertificate.at(address, trustStore(), storePassword)
@@ -149,12 +135,12 @@ public final class ClusterSecurity {
     }
 
     /**
-     * Makes the secret of a principal, unless it has one.
+     * Generates the credentials of a principal, unless it has some. For SCRAM, the caller must still store them in the cluster.
      *
      * @param principal its name
-     * @return its password, for SASL; else one without use
-     * @throws IllegalArgumentException if the name is not plain enough for every mechanism
-     * @throws IllegalStateException if clients have no identity
+     * @return its password, which only SASL uses
+     * @throws IllegalArgumentException if the name is not valid for every mechanism
+     * @throws IllegalStateException if the cluster does not authenticate clients
      */
     public synchronized String add(String principal) {
         if (!PRINCIPAL.matcher(principal).matches()) {
@@ -169,7 +155,7 @@ public final class ClusterSecurity {
         if (known != null) {
             return known;
         }
-        String password = secret();
+        String password = randomSecret();
         passwords.put(principal, password);
         if (security.usesClientCertificates()) {
             authority.orElseThrow().writeKeyStore(keyStore(principal), storePassword, principal);
@@ -180,7 +166,7 @@ public final class ClusterSecurity {
         return password;
     }
 
-    private static String secret() {
+    private static String randomSecret() {
         byte[] bytes = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
@@ -195,7 +181,7 @@ public final class ClusterSecurity {
                 .map(user -> user.getKey() + "=" + user.getValue())
                 .collect(Collectors.joining("\n"));
         try {
-            // Brokers read it at any time, and must see all of it.
+            // Brokers may read the file at any time, so replace it atomically.
             Path draft = Files.createTempFile(directory, "users", ".draft");
             Files.writeString(draft, users, UTF_8);
             Files.move(draft, usersFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -212,7 +198,10 @@ public final class ClusterSecurity {
         return directory.resolve("authority.p12");
     }
 
-    /** A node opens its stores again for each of a dozen channels, and PKCS12 hashes the password 50,000 times for that. */
+    /**
+     * Nodes use JKS, because a node reopens its stores for each of a dozen channels, and PKCS12 hashes the password 50,000 times to open
+     * one.
+     */
     private Path nodeStore(String kind) {
         return directory.resolve("node-" + kind + ".jks");
     }
@@ -225,12 +214,7 @@ public final class ClusterSecurity {
         return directory.resolve("key-" + principal + ".p12");
     }
 
-    /**
-     * Returns what a client of a principal is told, besides where the cluster is.
-     *
-     * @param principal a principal that was made
-     * @return client properties, a copy
-     */
+    /** Returns a new map with the client security properties of a principal that was created with {@link #add}. */
     public synchronized Map<String, Object> clientConfig(String principal) {
         Map<String, Object> config = new HashMap<>();
         config.put("security.protocol", security.protocol());
@@ -259,8 +243,8 @@ public final class ClusterSecurity {
     }
 
     /**
-     * Returns what a node is told. Controllers cannot look SCRAM users up before they have read the log that keeps them, so
-     * they know each other by SASL/PLAIN, or by their certificates.
+     * Returns the security properties of a node. Controllers cannot look up SCRAM users before they have read the log that stores them, so
+     * the controller listener authenticates with SASL/PLAIN, or with certificates if the cluster has no SASL.
      *
      * @param clientListener the name of the listener for clients and brokers
      * @param controllerListener the name of the listener for controllers
@@ -274,7 +258,7 @@ public final class ClusterSecurity {
         String client = prefix(clientListener);
         String controller = prefix(controllerListener);
         if (security.usesTls()) {
-            tls(all);
+            addTlsProperties(all);
             all.put(client + "ssl.client.auth", security.usesClientCertificates() ? "required" : "none");
             all.put(controller + "ssl.client.auth", security.saslMechanism().isPresent() ? "none" : "required");
         }
@@ -304,7 +288,7 @@ public final class ClusterSecurity {
         return all;
     }
 
-    private void tls(Map<String, String> all) {
+    private void addTlsProperties(Map<String, String> all) {
         all.put("ssl.keystore.type", "JKS");
         all.put("ssl.keystore.location", nodeStore("key").toString());
         all.put("ssl.keystore.password", storePassword);
@@ -320,7 +304,7 @@ public final class ClusterSecurity {
         return "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
     }
 
-    /** {@return what the storage tool is told, so that brokers can log in before there is anybody to add users} */
+    /** {@return the storage tool's arguments that add the SCRAM super user, as whom the brokers log in; empty without SCRAM} */
     public synchronized List<String> formatArguments() {
         return security.saslMechanism()
                 .filter(mechanism -> !mechanism.equals(PLAIN))
@@ -353,11 +337,7 @@ public final class ClusterSecurity {
                 .orElse(List.of());
     }
 
-    /**
-     * Tells whether users are kept in the cluster's metadata, where somebody has to put them.
-     *
-     * @return whether this is SCRAM
-     */
+    /** Whether the mechanism is SCRAM, whose credentials must be stored in the cluster's metadata. */
     public boolean keepsUsersInMetadata() {
         return security.saslMechanism().isPresent() && !uses(PLAIN);
     }

@@ -67,7 +67,7 @@ final class Der {
         return tagged(0x03, new byte[] {(byte) unused}, value);
     }
 
-    /** Before the year 2050. */
+    /** Encodes a UTCTime, whose two-digit year is valid only before 2050. */
     static byte[] time(Instant instant) {
         return tagged(0x17, UTC_TIME.format(instant).getBytes(US_ASCII));
     }

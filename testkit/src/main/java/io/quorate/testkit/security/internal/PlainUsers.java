@@ -20,8 +20,8 @@ import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs in brokers: looks users of SASL/PLAIN up in a file each time, so that users can be added to brokers that run. Kafka's
- * own handler knows those of its configuration only. It uses nothing but the JDK and the public API of Kafka's clients.
+ * The SASL/PLAIN callback handler that runs in the brokers. It reads the users from a file at each login, so that users can be added
+ * without a restart. Kafka's own handler knows only the users in its configuration. Uses only the JDK and the public API of kafka-clients.
  */
 public final class PlainUsers implements AuthenticateCallbackHandler {
     static final String FILE = "users";

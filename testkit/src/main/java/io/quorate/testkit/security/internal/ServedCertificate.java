@@ -15,13 +15,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Looks at what a TLS server shows. */
+/** Reads the certificate that a TLS server presents, to check that a broker has loaded a renewed one. */
 final class ServedCertificate {
     private static final int ANSWER_MILLIS = 2_000;
 
     private ServedCertificate() {}
 
-    /** The certificate of a server, unless it does not answer or is not trusted. Each look is a new session. */
+    /** Returns the server's certificate, or empty if the server does not respond or is not trusted. Each call opens a new TLS session. */
     static Optional<Certificate> at(InetSocketAddress address, Path trustStore, String password) {
         try (Socket plain = new Socket()) {
             plain.connect(address, ANSWER_MILLIS);

@@ -1,4 +1,6 @@
-/** Throw-away certificates, passwords and users, and the properties that tell nodes and clients of them. Not for users. */
+/**
+ * Generates throwaway certificates, passwords and users, and the matching node and client properties. Internal: it changes without notice.
+ */
 @NullMarked
 package io.quorate.testkit.security.internal;
 

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 
-/** A cluster that was there before the test, and stays: seen through an admin client, and nothing else. */
+/**
+ * An existing cluster that the testkit did not start, returned by {@code TestCluster.connect}. It is observed only through an admin client,
+ * so operations on processes, files and links throw {@link UnsupportedOperationException}. Closing it stops no node.
+ */
 public class ConnectedTestCluster implements TestCluster {
     private final Map<String, Object> clientConfig;
     private final String bootstrapServers;
@@ -81,7 +84,8 @@ public class ConnectedTestCluster implements TestCluster {
         return closed;
     }
 
-    private ConnectedView view() {
+    /** Describes the cluster now, and remembers its brokers, so that {@link #nodes()} still lists them after they have stopped. */
+    private ConnectedView observe() {
         failIfClosed();
         ConnectedView view = ConnectedView.of(admin);
         brokers.putAll(view.brokers());
@@ -111,7 +115,7 @@ public class ConnectedTestCluster implements TestCluster {
 
     @Override
     public String bootstrapControllers() {
-        ConnectedView view = view();
+        ConnectedView view = observe();
         return view.quorum().stream()
                 .flatMap(quorum -> quorum.nodes().keySet().stream())
                 .flatMap(nodeId -> view.controllerEndpoint(nodeId).stream())
@@ -139,10 +143,10 @@ public class ConnectedTestCluster implements TestCluster {
         return admin;
     }
 
-    /** {@inheritDoc} Those that were seen since the connection was made; a mere controller is one that votes. */
+    /** {@inheritDoc} These are the brokers that any call has observed since connecting, and the current voters of the quorum. */
     @Override
     public List<TestNode> nodes() {
-        ConnectedView view = view();
+        ConnectedView view = observe();
         Stream<Integer> voters = view.quorum().stream()
                 .flatMap(quorum -> quorum.voters().stream())
                 .map(voter -> voter.replicaId());
@@ -150,7 +154,7 @@ public class ConnectedTestCluster implements TestCluster {
                 .distinct()
                 .sorted()
                 .<TestNode>map(nodeId -> new ConnectedNode(
-                        nodeId, listener(), Optional.ofNullable(brokers.get(nodeId)), this::view, this::refused))
+                        nodeId, listener(), Optional.ofNullable(brokers.get(nodeId)), this::observe, this::refused))
                 .toList();
     }
 
@@ -216,7 +220,7 @@ public class ConnectedTestCluster implements TestCluster {
 
     @Override
     public void keepFiles() {
-        // There are none that could go.
+        // The testkit deletes no files of this cluster.
     }
 
     @Override

@@ -21,12 +21,15 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** What the admin client says of the nodes of a cluster at one moment: of brokers that ended, as long as it remembers them. */
+/**
+ * The brokers and the quorum of a connected cluster, as the admin client reports them at one moment. It may include brokers that have
+ * stopped, as long as the cluster still lists them. The quorum is empty if the cluster cannot describe one, as in ZooKeeper mode.
+ */
 record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A follower of the metadata log fetches all the time; the leader alone may have to be asked again. */
-    private static final long FETCHED_LATELY = Duration.ofSeconds(3).toMillis();
+    /** A running voter fetches the metadata log continuously, so a voter that has not fetched for this long counts as stopped. */
+    private static final long MAX_FETCH_AGE_MILLIS = Duration.ofSeconds(3).toMillis();
 
     static ConnectedView of(Admin admin) {
         Map<Integer, Node> brokers = brokers(admin);
@@ -38,7 +41,7 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
         }
     }
 
-    /** With the fenced ones, if both client and brokers know how to tell of them, which is since 4.0. */
+    /** Lists the brokers. Includes fenced brokers if both the client and the cluster support that, which is since 4.0. */
     private static Map<Integer, Node> brokers(Admin admin) {
         if (ClientFeature.FENCED_BROKERS.isAvailable()) {
             try {
@@ -47,7 +50,7 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
                         .stream()
                         .collect(byId());
             } catch (UnsupportedVersionException e) {
-                // Only those that take part are told, as below.
+                // The cluster is too old. Fall back to the request that lists only unfenced brokers.
             }
         }
         return get(admin.describeCluster().nodes()).stream().collect(byId());
@@ -63,7 +66,7 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
 
     static <T> T get(KafkaFuture<T> future) {
         try {
-            return future.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnsupportedVersionException unsupported) {
                 throw unsupported;
@@ -71,7 +74,7 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
             throw new TestClusterException("Cannot describe the cluster: " + e.getCause(), e);
         } catch (TimeoutException e) {
             throw new TestClusterException(
-                    "Cannot describe the cluster: no response within " + ANSWER.toSeconds() + " s", e);
+                    "Cannot describe the cluster: no response within " + RESPONSE_TIMEOUT.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TestClusterException("Interrupted while describing the cluster", e);
@@ -82,15 +85,17 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
         return quorum.stream().flatMap(seen -> seen.voters().stream()).anyMatch(voter -> voter.replicaId() == nodeId);
     }
 
-    /** Registered and not fenced, or a voter that fetches. */
+    /** Whether the node is a registered and unfenced broker, the quorum's leader, or a voter that has fetched recently. */
     boolean runs(int nodeId) {
         Node broker = brokers.get(nodeId);
         return (broker != null && !isFenced(broker))
-                || quorum.filter(seen -> fetches(seen, nodeId)).isPresent();
+                || quorum.filter(seen -> leadsOrFetchedRecently(seen, nodeId)).isPresent();
     }
 
-    /** By the clock of the leader, which may not be ours. */
-    private static boolean fetches(QuorumInfo quorum, int nodeId) {
+    /**
+     * Compares with the newest fetch time of any voter, because the times come from the leader's clock, which may differ from this JVM's.
+     */
+    private static boolean leadsOrFetchedRecently(QuorumInfo quorum, int nodeId) {
         long now = quorum.voters().stream()
                 .mapToLong(voter -> voter.lastFetchTimestamp().orElse(0))
                 .max()
@@ -98,7 +103,7 @@ record ConnectedView(Map<Integer, Node> brokers, Optional<QuorumInfo> quorum) {
         return quorum.leaderId() == nodeId
                 || quorum.voters().stream()
                         .anyMatch(voter -> voter.replicaId() == nodeId
-                                && now - voter.lastFetchTimestamp().orElse(0) <= FETCHED_LATELY);
+                                && now - voter.lastFetchTimestamp().orElse(0) <= MAX_FETCH_AGE_MILLIS);
     }
 
     Optional<Endpoint> controllerEndpoint(int nodeId) {

@@ -11,7 +11,7 @@ public record ContainerImage(String name, boolean official) {
 
     private static final String OFFICIAL = "apache/kafka";
 
-    /** The one that was chosen, or that of the system property, or the official one; with the release as its tag if it has none. */
+    /** Takes the image from the builder, else from the system property, else the official one. The release is the default tag. */
     public static ContainerImage of(@Nullable String chosen, KafkaRelease release) {
         String name = chosen != null ? chosen : System.getProperty(PROPERTY, OFFICIAL);
         return new ContainerImage(hasTag(name) ? name : name + ":" + release, name.equals(OFFICIAL));

@@ -61,7 +61,7 @@ public final class ContainerNode extends ManagedNode {
                 "");
     }
 
-    /** Starts the container that there is, with the disks that it had, or a new one. */
+    /** Restarts the node's container with its data, or creates and starts a container if the node has none yet. */
     public void start(ContainerImage image, Network network, Map<String, String> environment) {
         GenericContainer<?> old = container;
         try {
@@ -85,7 +85,7 @@ public final class ContainerNode extends ManagedNode {
         }
     }
 
-    /** Releases of the testkit required only the core jar of Testcontainers, so that still has to be enough. */
+    /** Falls back to a generic container without testcontainers-kafka, because published testkit releases required only the core jar. */
     public static GenericContainer<?> newContainer(DockerImageName image) {
         try {
             Class.forName("org.testcontainers.kafka.KafkaContainer", false, ContainerNode.class.getClassLoader());
@@ -95,7 +95,7 @@ public final class ContainerNode extends ManagedNode {
         return RestartableKafkaContainer.of(image);
     }
 
-    /** At the same port each time, so that clients find the node again when it has been started again. */
+    /** Sets the host name, and publishes a broker's client port on the leased host port, so that clients find it again after a restart. */
     private void publish(CreateContainerCmd command) {
         command.withHostName(ContainerPlan.alias(nodeId()));
         PortLease port = lease;
@@ -169,7 +169,7 @@ public final class ContainerNode extends ManagedNode {
         }
     }
 
-    /** Gives the port back, which the container must not have any more. */
+    /** Releases the host port. The container must have been removed first. */
     @Override
     public void close() {
         PortLease port = lease;
@@ -181,7 +181,7 @@ public final class ContainerNode extends ManagedNode {
     private void saveLog() {
         GenericContainer<?> current = container;
         if (current == null || current.getContainerId() == null) {
-            return; // what there was, is in the file
+            return; // no container; any earlier log is already in the file
         }
         try {
             Files.createDirectories(directory);
@@ -225,7 +225,7 @@ public final class ContainerNode extends ManagedNode {
         throw refused("process");
     }
 
-    /** {@inheritDoc} It is as long as it was at the time of the call. */
+    /** {@inheritDoc} Each call copies the container's log to the file, which does not grow between calls. */
     @Override
     public Path logFile() {
         saveLog();

@@ -23,8 +23,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What the containers of a cluster are told. Each listens at the same ports; only that for clients is one of the machine too,
- * and the others find each other by the names that they have in their network. Pure: the ports of the machine are given.
+ * Checks whether a cluster can run in containers, and builds the environment variables of each container. It does no I/O.
+ *
+ * <p>All containers listen on the same ports, and reach each other by their network aliases. Only the client port is published on the host;
+ * the caller supplies the host's ports.
  */
 public final class ContainerPlan {
     static final int CLIENT_PORT = 9092;
@@ -34,8 +36,8 @@ public final class ContainerPlan {
     private static final String BROKER_LISTENER = "BROKER";
     private static final String DATA = "/var/lib/kafka/data/";
 
-    /** What other properties follow from, so that a value of somebody else's would take a cluster apart. */
-    private static final Set<String> OURS = Set.of(
+    /** Properties that the user may not set, because the rest of the container setup depends on the testkit's values. */
+    private static final Set<String> MANAGED_KEYS = Set.of(
             "advertised.listeners",
             "controller.listener.names",
             "controller.quorum.bootstrap.servers",
@@ -55,7 +57,7 @@ public final class ContainerPlan {
         this.settings = settings;
     }
 
-    /** Why this cluster cannot be one of containers: all reasons. */
+    /** Returns every reason why this cluster cannot run in containers. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
         KafkaRelease release = cluster.distribution().release();
@@ -77,7 +79,7 @@ public final class ContainerPlan {
         return problems.stream().distinct().toList();
     }
 
-    /** Why a node cannot be one of these containers. */
+    /** Returns every reason why this node cannot run in a container. */
     public List<String> problems(NodeSpec node) {
         List<String> problems = new ArrayList<>();
         if (node.distribution().isPresent()) {
@@ -89,24 +91,25 @@ public final class ContainerPlan {
         properties.putAll(node.properties());
         new TreeSet<>(properties.keySet())
                 .stream()
-                        .filter(OURS::contains)
+                        .filter(MANAGED_KEYS::contains)
                         .forEach(key -> problems.add(
                                 "Property " + key + " is managed by the testkit in containers: remove it"));
         problems.addAll(KafkaEnvironment.problems(properties));
         return problems;
     }
 
-    /** The environment of one container; the endpoints are where clients reach the brokers, by their ids. */
+    /** Builds the environment of one container. {@code clients} maps each broker id to the endpoint at which clients reach that broker. */
     public Map<String, String> environment(
             NodeSpec node, Map<Integer, NodeSpec> nodes, Map<Integer, Endpoint> clients) {
         Map<Integer, NodePorts> ports = nodes.values().stream()
                 .collect(Collectors.toMap(
-                        NodeSpec::nodeId, any -> inside(any, Optional.ofNullable(clients.get(any.nodeId())))));
+                        NodeSpec::nodeId, any -> portsInContainer(any, Optional.ofNullable(clients.get(any.nodeId())))));
         NodeProperties properties =
                 new NodeProperties(cluster, ports, new Releases(Map.of()), Optional.empty(), Optional.empty());
         SortedMap<String, String> all = properties.of(node, logDirs());
         all.merge("listener.security.protocol.map", BROKER_LISTENER + ":PLAINTEXT", ContainerPlan::joined);
-        // Where the controller is, voters tell; the image starts no controller with this key.
+        // The image refuses this key on a dedicated controller, whose address is in controller.quorum.voters anyway.
+        // Brokers get the key back below, with a second listener for the traffic between containers.
         all.remove("advertised.listeners");
         Optional.ofNullable(clients.get(node.nodeId())).ifPresent(client -> {
             all.merge(
@@ -137,7 +140,7 @@ public final class ContainerPlan {
         return new Endpoint(NodeProperties.CONTROLLER_LISTENER, alias(nodeId), CONTROLLER_PORT);
     }
 
-    private static NodePorts inside(NodeSpec node, Optional<Endpoint> client) {
+    private static NodePorts portsInContainer(NodeSpec node, Optional<Endpoint> client) {
         Optional<Endpoint> controller = node.isController() ? Optional.of(controller(node.nodeId())) : Optional.empty();
         return new NodePorts(
                 client,

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How the containers of a cluster are run: what is the same for any shape of cluster. */
+/** The settings for running containers that do not depend on the cluster's nodes or layout. */
 public record ContainerSettings(
         ContainerImage image,
         List<String> jvmArguments,

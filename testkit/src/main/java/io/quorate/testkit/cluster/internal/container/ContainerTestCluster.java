@@ -47,7 +47,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         spec.nodes().forEach(this::place);
     }
 
-    /** Forms a cluster and starts it; if it does not come up, nothing of it stays but its logs. */
+    /** Checks and starts a new cluster. If the start fails, the containers are removed and their logs are kept. */
     public static ContainerTestCluster start(ClusterSpec spec, ContainerSettings settings, List<String> problems) {
         failIfAny(
                 "This cluster cannot run in containers",
@@ -58,11 +58,11 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
                     + ". To use child processes instead, remove backEnd(BackEnd.CONTAINERS).");
         });
         ContainerTestCluster cluster = new ContainerTestCluster(spec, settings);
-        cluster.startOrClose(cluster::form);
+        cluster.startOrClose(cluster::startNewCluster);
         return cluster;
     }
 
-    private void form() {
+    private void startNewCluster() {
         Instant since = launch(nodes.all());
         membership.awaitFirst(nodes.all(), since);
         connect(membership, since);
@@ -94,7 +94,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         for (ContainerNode node : starting) {
             node.start(settings.image(), network, plan.environment(node.spec(), specs, clients));
             if (closed) {
-                node.remove(); // closed meanwhile, perhaps because this JVM ends
+                node.remove(); // another thread closed the cluster, perhaps the shutdown hook
                 throw new IllegalStateException("The cluster has been closed");
             }
         }
@@ -117,7 +117,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
             membership.awaitAgain(List.of(node), admin(), launch(List.of(node)));
             return node;
         } catch (RuntimeException e) {
-            orWarn(node::remove);
+            runOrWarn(node::remove);
             nodes.remove(node);
             keepFiles();
             throw e;
@@ -183,6 +183,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     @Override
     public Path directory() {
+        // logFile() copies each container's log into the directory.
         nodes.all().forEach(ContainerNode::logFile);
         return files.directory();
     }
@@ -192,7 +193,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         throw refused("Cannot inject network faults: there is no proxy between containers");
     }
 
-    /** Waits for no other call, so that the end of the JVM can break into a start. */
+    /** Not synchronized, so that the shutdown hook can close the cluster while a start is in progress. */
     @Override
     public void close() {
         if (closed) {
@@ -201,18 +202,18 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         closed = true;
         closedFirst.close();
         disconnect();
-        nodes.all().forEach(node -> orWarn(node::remove));
-        orWarn(network::close);
+        nodes.all().forEach(node -> runOrWarn(node::remove));
+        runOrWarn(network::close);
         nodes.close();
         files.deleteUnlessKept();
         OpenClusters.remove(this);
     }
 
-    private static void orWarn(Runnable step) {
+    private static void runOrWarn(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
-            // What is left has to go all the same.
+            // Only log the failure, so that the caller's remaining cleanup still runs.
             LOGGER.warn("Cannot remove a container or the network of a test cluster", e);
         }
     }

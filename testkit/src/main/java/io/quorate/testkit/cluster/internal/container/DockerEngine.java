@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 
-/** What a container is told that Testcontainers, which removes the containers that it stops, has no call for. */
+/** Docker operations on containers that Testcontainers does not offer, such as signals and restarts. Its own stop removes the container. */
 public final class DockerEngine {
     private static final String HERE = "localhost";
 
@@ -43,13 +43,15 @@ public final class DockerEngine {
                         + "). Its log lists what it tried");
     }
 
-    /** Where the ports of containers are reached from here; never a name that stands for two addresses. */
+    /**
+     * The host at which this JVM reaches published ports. Avoids {@code localhost}, which may resolve to both an IPv4 and an IPv6 address.
+     */
     static String host() {
         String host = DockerClientFactory.instance().dockerHostIpAddress();
         return host.equals(HERE) ? "127.0.0.1" : host;
     }
 
-    /** Which of the engine's addresses may be used: none but the loopback, unless we come from elsewhere. */
+    /** The address on which to publish ports: loopback if the engine is reached as {@code localhost}, and otherwise all interfaces. */
     static String boundHost() {
         return DockerClientFactory.instance().dockerHostIpAddress().equals(HERE) ? "127.0.0.1" : "0.0.0.0";
     }

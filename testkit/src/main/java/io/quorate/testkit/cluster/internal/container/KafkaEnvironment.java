@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Properties of a broker as the variables from which the official image makes them again (KIP-975). Pure. */
+/** Encodes broker properties as the {@code KAFKA_*} environment variables that the official image turns back into properties (KIP-975). */
 final class KafkaEnvironment {
     private static final String PREFIX = "KAFKA_";
 
@@ -16,7 +16,7 @@ final class KafkaEnvironment {
 
     static SortedMap<String, String> of(Map<String, String> properties) {
         SortedMap<String, String> environment = new TreeMap<>();
-        // The image writes values down as they are, into a file where a backslash escapes.
+        // The image copies values unchanged into a properties file, where a backslash starts an escape.
         properties.forEach((key, value) -> environment.put(name(key), value.replace("\\", "\\\\")));
         return environment;
     }
@@ -26,7 +26,7 @@ final class KafkaEnvironment {
                 + key.replace("_", "__").replace("-", "___").replace('.', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** What the image makes of a variable. */
+    /** The property key that the image derives from a variable name. */
     private static String key(String name) {
         return name.substring(PREFIX.length())
                 .toLowerCase(Locale.ROOT)
@@ -35,7 +35,7 @@ final class KafkaEnvironment {
                 .replace("..", "_");
     }
 
-    /** Which of these the image would garble. */
+    /** Returns a problem for each property that the image would not read back unchanged. */
     static List<String> problems(Map<String, String> properties) {
         return new TreeMap<>(properties)
                 .entrySet().stream()

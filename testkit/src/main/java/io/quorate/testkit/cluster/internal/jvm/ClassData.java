@@ -26,22 +26,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Archives of class data: parsed and verified classes that a JVM maps in place of loading them. An archive fits one JDK and
- * one class path; it is made by one short run of a broker, on first use. Without one nodes start too, just slower.
+ * Creates and caches the class data archives (CDS, or the AOT cache of JDK 25) that speed up a node's start. An archive holds parsed and
+ * verified classes, which the JVM maps instead of loading them. It fits one JDK and one class path, and is recorded on first use by a short
+ * training run of a broker. Without an archive, nodes still start, but more slowly.
  */
 public final class ClassData {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClassData.class);
-    private static final Duration OTHERS_TRAINING = Duration.ofSeconds(90);
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(90);
 
-    /** A run that failed was most often too slow, on a machine that had other things to do. */
-    private static final Duration UNTIL_AGAIN = Duration.ofMinutes(10);
+    /** How long to do without an archive after a failed training run. Most such runs were only too slow, on a busy machine. */
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
     private final QuorateCache cache;
     private final Time time;
     private final NodeJvm jvm;
 
     /**
-     * The better kind that JDK 25 has; but it is not for nodes with links, whose {@code --add-exports} makes the JVM pass it over.
+     * Whether to use the AOT cache of JDK 25 instead of CDS. Not for nodes with links, whose {@code --add-exports} makes the JVM ignore it.
      */
     private final boolean aheadOfTime;
 
@@ -52,13 +53,16 @@ public final class ClassData {
         this.aheadOfTime = jvm.java().feature() >= 25 && wiring == Wiring.DIRECT;
     }
 
-    /** What a JVM that runs this Kafka is told, after an archive has been made by the training if there was none. */
+    /**
+     * Returns the JVM arguments that select the archive, or none if there is no archive. If the archive is missing and no training run has
+     * failed recently, first calls {@code training} with the JVM arguments that record it.
+     */
     public List<String> arguments(KafkaDistribution distribution, Consumer<List<String>> training) {
         Path directory = cache.directory("class-data");
         Path archive = directory.resolve(key(distribution) + (aheadOfTime ? ".aot" : ".jsa"));
         Path failed = directory.resolve(archive.getFileName() + ".failed");
         if (!Files.exists(archive) && !hasJustFailed(failed)) {
-            make(archive, failed, training);
+            trainUnderLock(archive, failed, training);
         }
         return Files.exists(archive)
                 ? List.of((aheadOfTime ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + archive)
@@ -69,18 +73,18 @@ public final class ClassData {
         try {
             return Files.getLastModifiedTime(failed)
                     .toInstant()
-                    .plus(UNTIL_AGAIN)
+                    .plus(RETRY_DELAY)
                     .isAfter(time.now());
         } catch (IOException e) {
             return false; // there is no such file
         }
     }
 
-    private void make(Path archive, Path failed, Consumer<List<String>> training) {
+    private void trainUnderLock(Path archive, Path failed, Consumer<List<String>> training) {
         Path lockFile = archive.resolveSibling(archive.getFileName() + ".lock");
         try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            // Whoever waits finds the archive; whoever has waited too long goes without.
-            Await.until(time, OTHERS_TRAINING, () -> {
+            // Only the holder of the lock trains. Others wait for its archive, and start without one after the timeout.
+            Await.until(time, LOCK_TIMEOUT, () -> {
                 try (FileLock lock = channel.tryLock()) {
                     if (lock == null) {
                         return false;
@@ -109,7 +113,7 @@ public final class ClassData {
             LOGGER.warn(
                     "Cannot create a class data archive, so nodes will start more"
                             + " slowly. Next attempt in {} minutes (archive: {})",
-                    UNTIL_AGAIN.toMinutes(),
+                    RETRY_DELAY.toMinutes(),
                     archive,
                     e);
             QuorateCache.write(failed, String.valueOf(e).getBytes(UTF_8));
@@ -119,7 +123,9 @@ public final class ClassData {
         }
     }
 
-    /** Of all that the JVM compares before it takes an archive. */
+    /**
+     * Names the archive by a digest of what the JVM checks before it accepts one: the JDK, the command line, and the jars' sizes and times.
+     */
     private String key(KafkaDistribution distribution) {
         StringBuilder text = new StringBuilder(jvm.java().home().toString())
                 .append(jvm.java().buildId())

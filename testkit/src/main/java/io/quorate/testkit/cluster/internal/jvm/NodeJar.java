@@ -40,7 +40,10 @@ public final class NodeJar {
 
     private NodeJar() {}
 
-    /** The jar in the cache, named by what is in it: it is written once, as its time stamp counts for class data. */
+    /**
+     * Returns the jar in the cache, named by its checksum. It is written only once, because a new timestamp invalidates class data
+     * archives.
+     */
     public static Path in(QuorateCache cache) {
         return cached(cache, "node", bytes("", ENTRIES));
     }

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The JDK that runs the nodes: where it is, its feature release, and all that tells its build from others. */
+/** The JDK that runs the nodes: its home, its feature release (such as 17), and a text that identifies its exact build. */
 public record NodeJava(Path home, int feature, String buildId) {
     private static final int OLDEST = 17;
-    private static final int WITHOUT_SUBJECT = 24;
-    private static final KafkaRelease SASL_WITHOUT_SUBJECT = KafkaRelease.of("3.9.1");
+    private static final int FIRST_JAVA_WITHOUT_GET_SUBJECT = 24;
+    private static final KafkaRelease FIRST_KAFKA_WITHOUT_GET_SUBJECT = KafkaRelease.of("3.9.1");
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(?:1\\.)?(\\d+)");
 
-    /** That of this process. */
+    /** The JDK of this JVM. */
     public static NodeJava current() {
         return new NodeJava(
                 Path.of(System.getProperty("java.home")),
@@ -26,23 +26,23 @@ public record NodeJava(Path home, int feature, String buildId) {
                 System.getProperty("java.vm.version"));
     }
 
-    /** The JDK, or mere runtime, in a directory: it says what it is in a file, so no process is needed to ask. */
+    /** Describes the JDK or JRE in a directory from its {@code release} file, without starting a process. */
     public static NodeJava of(Path home) {
-        Path told = home.resolve("release");
+        Path releaseFile = home.resolve("release");
         if (!Files.isExecutable(home.resolve("bin/java")) && !Files.isExecutable(home.resolve("bin/java.exe"))) {
             throw new IllegalArgumentException("No Java in " + home
                     + ": expected bin/java there. Pass the directory that you would use as JAVA_HOME.");
         }
         String build;
         try {
-            build = Files.readString(told, ISO_8859_1);
+            build = Files.readString(releaseFile, ISO_8859_1);
         } catch (IOException e) {
             throw new IllegalArgumentException("Cannot determine the Java version in " + home + ": " + e, e);
         }
         Matcher version = VERSION.matcher(build);
         if (!version.find()) {
             throw new IllegalArgumentException(
-                    "Cannot determine the Java version in " + home + ": no JAVA_VERSION in " + told);
+                    "Cannot determine the Java version in " + home + ": no JAVA_VERSION in " + releaseFile);
         }
         int feature = Integer.parseInt(version.group(1));
         if (feature < OLDEST) {
@@ -52,14 +52,17 @@ public record NodeJava(Path home, int feature, String buildId) {
         return new NodeJava(home, feature, build);
     }
 
-    /** Why nodes of this release cannot use SASL on this Java, if they cannot: it calls {@code Subject.getSubject}. */
+    /**
+     * Returns a problem if this Kafka release cannot use SASL on this Java. Before 3.9.1, Kafka calls {@code Subject.getSubject}, which
+     * fails on Java 24 and later.
+     */
     public Optional<String> saslProblem(KafkaRelease release) {
-        return feature < WITHOUT_SUBJECT || release.compareTo(SASL_WITHOUT_SUBJECT) >= 0
+        return feature < FIRST_JAVA_WITHOUT_GET_SUBJECT || release.compareTo(FIRST_KAFKA_WITHOUT_GET_SUBJECT) >= 0
                 ? Optional.empty()
                 : Optional.of("Kafka " + release + " does not support SASL on Java " + feature
                         + " (KAFKA-17078): run the nodes on Java "
-                        + OLDEST + " to " + (WITHOUT_SUBJECT - 1) + " with javaHome(...), or use Kafka "
-                        + SASL_WITHOUT_SUBJECT + " or later");
+                        + OLDEST + " to " + (FIRST_JAVA_WITHOUT_GET_SUBJECT - 1) + " with javaHome(...), or use Kafka "
+                        + FIRST_KAFKA_WITHOUT_GET_SUBJECT + " or later");
     }
 
     public Path executable() {

@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How the JVM of a node is started. A broker in a test lives for seconds: the first compiler alone, the serial collector, a
- * small heap, and class data from an archive, together, take three quarters of its start away.
+ * Builds the command line of a node's JVM. A broker in a test lives for seconds, so the flags favor a quick start. Together, the C1
+ * compiler alone, the serial collector, a small heap and a class data archive cut the start by three quarters.
  */
 public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
     /** The system property with the address that a node connects from. The compiler inlines it, so nodes do not load this class. */
     public static final String SOURCE_ADDRESS = "quorate.source.address";
 
-    private static final List<String> FOR_A_SHORT_LIFE = List.of(
+    private static final List<String> FAST_START_FLAGS = List.of(
             "-Xmx256m",
             // A start makes some 50 MB of garbage: this much room for it saves two of three collections.
             "-Xmn48m",
@@ -25,7 +25,7 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
             "-XX:PretenureSizeThreshold=1m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            // Most of what is compiled runs a few hundred times: less of it in each other costs less than it brings.
+            // Most compiled methods run only a few hundred times, so more inlining would cost more than it saves.
             "-XX:C1MaxInlineSize=12",
             // Compile three times sooner: the first seconds of traffic then take a quarter less processor time.
             "-XX:Tier0InvokeNotifyFreqLog=5",
@@ -35,10 +35,10 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
             "-XX:Tier3BackEdgeThreshold=8000",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-UsePerfData",
-            // The archive where it was made for: moved elsewhere, each node has a copy of all of it.
+            // Map the archive at the address it was created for. If it is relocated, each node holds its own copy.
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:ArchiveRelocationMode=0",
-            // What the JVM says about class data that does not fit is no news: it continues without.
+            // Hide the warnings about an archive that does not fit: the JVM continues without it.
             "-Xlog:disable",
             "-Xlog:all=error:stderr",
             // Kafka changes the case of names in the default locale, and so does not start in Turkish.
@@ -47,8 +47,8 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
             "-Djava.awt.headless=true",
             "-Djava.net.preferIPv4Stack=true");
 
-    /** Fewer page faults; the JVM knows the flag on Linux alone, and continues without where the system does not allow it. */
-    private static final List<String> PAGES =
+    /** Reduces page faults. The JVM accepts the flag only on Linux, and runs without huge pages if the system does not allow them. */
+    private static final List<String> HUGE_PAGES_FLAGS =
             System.getProperty("os.name").startsWith("Linux") ? List.of("-XX:+UseTransparentHugePages") : List.of();
 
     private static final List<String> LOGGING = List.of(
@@ -62,8 +62,8 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
             "-Dlog4j2.configurationFile=classpath:quorate-log4j2.properties");
 
     /**
-     * Kafka 4 starts all of log4j for {@code BROKER_LOGGER}, which takes 6 % of the processor time of a start, also where it logs
-     * to something else, as here. It does without. The jars of a download do log to log4j.
+     * Keeps Kafka 4 from initializing log4j for {@code BROKER_LOGGER}, which takes 6 % of the CPU time of a start even if Kafka logs
+     * through another slf4j binding. Not set if the jars really log to log4j, as those of a download do.
      */
     private static final String NO_LOG4J =
             "-Dlog4j2.loggerContextFactory=org.apache.logging.log4j.simple.SimpleLoggerContextFactory";
@@ -74,18 +74,19 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
         arguments = List.copyOf(arguments);
     }
 
-    /** With some more arguments. */
     public NodeJvm with(List<String> more) {
         return new NodeJvm(
                 java, launcher, Stream.concat(arguments.stream(), more.stream()).toList());
     }
 
-    /** Without the user's arguments: an archive serves all of them, and one that does not fit is passed over. */
+    /**
+     * A copy without extra arguments. One archive serves all of a user's arguments, because the JVM ignores an archive that does not fit.
+     */
     public NodeJvm plain() {
         return new NodeJvm(java, launcher, List.of());
     }
 
-    /** A plain one that writes down, at its end, what it has loaded. */
+    /** A copy whose only extra arguments are those that make the JVM write a class data archive when it exits. */
     public NodeJvm recording(List<String> dump) {
         return new NodeJvm(java, launcher, dump);
     }
@@ -93,8 +94,8 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
     public List<String> command(KafkaDistribution distribution, List<String> classData, List<String> mainArguments) {
         List<String> command = new ArrayList<>();
         command.add(java.executable().toString());
-        command.addAll(FOR_A_SHORT_LIFE);
-        command.addAll(PAGES);
+        command.addAll(FAST_START_FLAGS);
+        command.addAll(HUGE_PAGES_FLAGS);
         command.addAll(LOGGING);
         if (distribution.jars().stream()
                 .noneMatch(jar -> jar.getFileName().toString().startsWith(LOGS_TO_LOG4J))) {

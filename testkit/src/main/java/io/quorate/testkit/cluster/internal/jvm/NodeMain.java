@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The main class of a node's process. It stands in a jar of its own on the class path of any Kafka release, so it uses
- * nothing but the JDK.
+ * The main class of a node's process. It runs from the {@link NodeJar} on the class path of any Kafka release, so it depends only on the
+ * JDK and that jar.
  *
- * <p>The standard input is a life line: it ends when the JVM that started this one is gone, however it ended, and then so
- * does this one. What the parent writes there are questions ({@link NodeMetric}), or a request to stop. A shared cluster has another one ({@link SharedLife}). The storage is formatted here, by the release's own tool: this JVM loads most of what that needs anyway, so
- * a node costs one process and not two.
+ * <p>Standard input is the node's <em>lifeline</em>: it closes when the parent JVM exits, even if that JVM is killed, and the node then
+ * halts. The parent also writes metric requests ({@link NodeMetric}) and stop requests to it. A node of a shared cluster outlives its
+ * parent, and lets {@link SharedLife} decide when to halt.
+ *
+ * <p>If Kafka's storage tool is needed, it runs in this JVM before Kafka does. Kafka loads most of the same classes anyway, and the node
+ * costs one process instead of two.
  */
 public final class NodeMain {
     public static final String KAFKA = "kafka.Kafka";
@@ -30,10 +33,10 @@ public final class NodeMain {
     private NodeMain() {}
 
     /**
-     * Runs a tool first if told so, and then a broker, a controller or both, or ZooKeeper.
+     * Runs a setup tool if one is given, and then Kafka or ZooKeeper.
      *
-     * @param arguments the main class, the file with its properties, and, if the storage is to be formatted or ZooKeeper is to know
-     *     a user, a file with the tool's main class and its arguments, one in each line, which is deleted
+     * @param arguments the main class, its properties file, and optionally a file with a tool's main class and arguments, one per line.
+     * That file is deleted once read. The tool formats the storage, or stores a SCRAM user in ZooKeeper
      * @throws Exception if Kafka cannot be called
      */
     public static void main(String[] arguments) throws Exception {
@@ -49,10 +52,10 @@ public final class NodeMain {
             inBackground("quorate-metrics", NodeMain::answerParent);
         }
         if (arguments.length > 2) {
-            Path told = Path.of(arguments[2]);
-            List<String> lines = Files.readAllLines(told);
-            FileDeletion.tryDelete(told);
-            prepare(lines.get(0), lines.subList(1, lines.size()).toArray(new String[0]));
+            Path toolFile = Path.of(arguments[2]);
+            List<String> lines = Files.readAllLines(toolFile);
+            FileDeletion.tryDelete(toolFile);
+            runTool(lines.get(0), lines.subList(1, lines.size()).toArray(new String[0]));
         }
         invoke(arguments[0], new String[] {arguments[1]});
     }
@@ -63,7 +66,7 @@ public final class NodeMain {
         thread.start();
     }
 
-    /** Returns when the parent is gone. */
+    /** Serves stop and metric requests from standard input, and returns when the parent has exited. */
     private static void answerParent() {
         try {
             BufferedReader parent = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -76,19 +79,22 @@ public final class NodeMain {
                 }
             }
         } catch (IOException e) {
-            // The same as its end.
+            // A read error counts as the parent's exit.
         }
     }
 
-    /** The tool ends its JVM when it is done; that is put off. */
-    private static void prepare(String tool, String[] arguments) throws Exception {
-        Class<?> exit = exit();
+    /**
+     * Runs a Kafka tool in this JVM. The tool exits the JVM when it is done, so Kafka's exit procedure is replaced meanwhile by one that
+     * throws {@link ToolEnded}. The JVM still exits if the tool reports a failure.
+     */
+    private static void runTool(String tool, String[] arguments) throws Exception {
+        Class<?> exit = kafkaExitClass();
         Class<?> procedure = Class.forName(exit.getName() + "$Procedure");
-        Object putOff = Proxy.newProxyInstance(
+        Object throwInsteadOfExit = Proxy.newProxyInstance(
                 procedure.getClassLoader(), new Class<?>[] {procedure}, (proxy, method, values) -> {
                     throw new ToolEnded((Integer) values[0]);
                 });
-        exit.getMethod("setExitProcedure", procedure).invoke(null, putOff);
+        exit.getMethod("setExitProcedure", procedure).invoke(null, throwInsteadOfExit);
         try {
             invoke(tool, arguments);
         } catch (ToolEnded e) {
@@ -101,7 +107,7 @@ public final class NodeMain {
         exit.getMethod("resetExitProcedure").invoke(null);
     }
 
-    private static Class<?> exit() throws ClassNotFoundException {
+    private static Class<?> kafkaExitClass() throws ClassNotFoundException {
         try {
             return Class.forName("org.apache.kafka.common.utils.internals.Exit"); // since 4.4
         } catch (ClassNotFoundException e) {

@@ -16,13 +16,14 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Numbers of MBeans, told in a file. The question is a line with a name or a pattern of MBeans, their attribute and the file, parted
- * by tabs; the answer has a line for each, with the number and the name. It is given in the node, with nothing but the JDK.
+ * Passes MBean values from a node to the test's JVM without a JMX port. The request is a line on the node's standard input with three
+ * tab-separated fields: an MBean name or pattern, the attribute, and the response file. The response has one line per MBean, with the value
+ * and the name. {@link #answer} runs in the node, and {@link #read} in the test's JVM.
  */
 final class NodeMetric {
     private NodeMetric() {}
 
-    /** Never fails, as the life line has to continue. */
+    /** Writes the response file. A failed write is only printed, because the calling thread must keep watching for the parent's exit. */
     static void answer(String asked) {
         String[] parts = asked.split("\t", 3);
         Path answer = Path.of(parts[2]);
@@ -45,12 +46,12 @@ final class NodeMetric {
                 }
             }
         } catch (JMException | RuntimeException e) {
-            return ""; // there is none, or not any more
+            return ""; // no such MBean or attribute, or it was just unregistered
         }
         return lines.toString();
     }
 
-    /** Reads an answer, once. */
+    /** Reads a response file, and deletes it. */
     static SortedMap<String, Double> read(Path answer) throws IOException {
         SortedMap<String, Double> values = new TreeMap<>();
         for (String line : Files.readAllLines(answer, UTF_8)) {

@@ -21,16 +21,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a node: a child process, or one that another JVM had started for a shared cluster. */
+/**
+ * The process of a node or a test application: a child of this JVM, or a shared cluster's node that was taken over. For a process that was
+ * taken over, {@code child} is null, so neither its standard input nor its exit code is available.
+ */
 public final class NodeProcess {
-    private static final AtomicLong ASKED = new AtomicLong();
-    private static final Duration ANSWER = Duration.ofSeconds(5);
-    private static final Duration EXIT_CODE = Duration.ofSeconds(5);
-    /** What would change the JVM of a node behind our back. */
+    private static final AtomicLong METRIC_REQUEST_COUNT = new AtomicLong();
+    private static final Duration METRIC_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration EXIT_CODE_TIMEOUT = Duration.ofSeconds(5);
+    /** Environment variables that would silently change the options or the class path of the child JVM. */
     private static final Set<String> NOT_INHERITED =
             Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "CLASSPATH");
 
-    private static final Path LINUX = Path.of("/proc");
+    private static final Path PROC = Path.of("/proc");
 
     private final ProcessHandle process;
     private final @Nullable Process child;
@@ -70,11 +73,11 @@ public final class NodeProcess {
         return process.isAlive() && (child != null || !isZombie());
     }
 
-    /** In a container there may be nobody who takes note of the end of a process that has lost its parent. */
+    /** In a container, there may be no init process that reaps an orphan, which then remains as a zombie after it has exited. */
     private boolean isZombie() {
         try {
-            return Files.exists(LINUX)
-                    && Files.readString(LINUX.resolve(process.pid() + "/stat")).contains(") Z ");
+            return Files.exists(PROC)
+                    && Files.readString(PROC.resolve(process.pid() + "/stat")).contains(") Z ");
         } catch (IOException e) {
             return true; // it has ended meanwhile
         }
@@ -89,9 +92,10 @@ public final class NodeProcess {
     }
 
     /**
-     * Asks the process for numbers by its life line, and reads the answer from a file: see {@link NodeMetric}.
+     * Sends a metric request to the process's standard input, and waits for the response file; see {@link NodeMetric}. Returns an empty map
+     * if the process does not respond.
      *
-     * @param directory where the file may stand
+     * @param directory the directory for the response file
      */
     public SortedMap<String, Double> metrics(Path directory, String pattern, String attribute) {
         if (child == null) {
@@ -99,23 +103,26 @@ public final class NodeProcess {
                     "Cannot read " + pattern + ": the node was started by another JVM. To read metrics, do not"
                             + " share the cluster (shared(), -Dquorate.testkit.shared)");
         }
-        Path answer = directory.resolve("metric-" + ASKED.incrementAndGet());
+        Path answer = directory.resolve("metric-" + METRIC_REQUEST_COUNT.incrementAndGet());
         try {
             send(child, String.join("\t", pattern, attribute, answer.toString()));
             // A node answers within milliseconds, and some tests read thousands of metrics.
-            Await.until(Time.system(), ANSWER, Duration.ofMillis(2), () -> Files.exists(answer) || !isAlive());
+            Await.until(Time.system(), METRIC_TIMEOUT, Duration.ofMillis(2), () -> Files.exists(answer) || !isAlive());
             return Files.exists(answer) ? NodeMetric.read(answer) : Collections.emptySortedMap();
         } catch (IOException e) {
             return Collections.emptySortedMap(); // it has ended
         }
     }
 
-    /** How it has ended, for messages. The system knows of an end a moment before the JDK has the exit code. */
+    /** Describes the exit, for messages. Waits briefly, because the JDK gets the exit code a moment after the process has exited. */
     public String end() {
-        return child != null && awaitEnd(EXIT_CODE) ? "exited with code " + child.exitValue() : "has exited";
+        return child != null && awaitEnd(EXIT_CODE_TIMEOUT) ? "exited with code " + child.exitValue() : "has exited";
     }
 
-    /** Starts a controlled shutdown, with SIGTERM if the system has it. {@code Process.destroy} will not do, as it closes the life line too. */
+    /**
+     * Starts a controlled shutdown, with SIGTERM if the system has it. Uses the handle, because {@code Process.destroy} also closes
+     * standard input, on which {@link NodeMain} halts at once.
+     */
     public void askToStop() {
         if (process.supportsNormalTermination()) {
             process.destroy();
@@ -137,7 +144,7 @@ public final class NodeProcess {
         try {
             send(child, NodeMain.STOP);
         } catch (IOException e) {
-            if (!awaitEnd(EXIT_CODE)) {
+            if (!awaitEnd(EXIT_CODE_TIMEOUT)) {
                 throw new TestClusterException("Cannot ask process " + pid() + " to shut down", e);
             }
         }

@@ -7,34 +7,39 @@ import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A process that hangs. It cannot see that this JVM is gone, so a shell sees it in its place: it waits for a word from us, and
- * kills the process if the JVM ends without one. {@code setpriv --pdeathsig} would not do: its signal comes when the thread
- * ends that started the process, and a test's thread ends with the test.
+ * A process that is paused with SIGSTOP. It cannot notice that this JVM has exited, so a watchdog shell does that for it. The shell waits
+ * for a line on its standard input: a line dismisses the shell, and end of input makes it kill the process.
+ *
+ * <p>{@code setpriv --pdeathsig} is no alternative: its signal comes when the thread that started the process ends, and a test's thread
+ * ends with the test.
  */
 public final class PausedProcess {
-    private static final String WATCH = "trap '' HUP INT TERM; read -r word || kill -KILL \"$0\"";
+    private static final String WATCHDOG_SCRIPT = "trap '' HUP INT TERM; read -r word || kill -KILL \"$0\"";
 
     private final long pid;
-    private final OutputStream word;
-    private final AtomicBoolean said = new AtomicBoolean();
+    private final OutputStream watchdogInput;
+    private final AtomicBoolean watchdogDismissed = new AtomicBoolean();
 
-    private PausedProcess(long pid, OutputStream word) {
+    private PausedProcess(long pid, OutputStream watchdogInput) {
         this.pid = pid;
-        this.word = word;
+        this.watchdogInput = watchdogInput;
     }
 
-    /** Lets a process that runs, but has no life line, end with this JVM. Does nothing without signals or a shell. */
+    /**
+     * Starts only the watchdog, so that a process that does not watch this JVM itself is killed when this JVM exits. Does not pause the
+     * process, and does nothing without signals or a shell.
+     */
     public static void watch(long pid) {
         if (Signal.isSupported()) {
-            watched(pid).endWithIt();
+            startWatchdog(pid).dismissWatchdogOnExit();
         }
     }
 
-    private static PausedProcess watched(long pid) {
+    private static PausedProcess startWatchdog(long pid) {
         try {
             return new PausedProcess(
                     pid,
-                    new ProcessBuilder("sh", "-c", WATCH, Long.toString(pid))
+                    new ProcessBuilder("sh", "-c", WATCHDOG_SCRIPT, Long.toString(pid))
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
                             .start()
@@ -49,21 +54,21 @@ public final class PausedProcess {
             throw new UnsupportedOperationException("Cannot pause process " + pid
                     + ": this needs SIGSTOP, and sh on the PATH. On Windows, use WSL or BackEnd.CONTAINERS");
         }
-        PausedProcess paused = watched(pid);
+        PausedProcess paused = startWatchdog(pid);
         try {
             Signal.stop(pid);
         } catch (RuntimeException e) {
-            paused.sayTheWord();
+            paused.dismissWatchdog();
             throw e;
         }
-        paused.endWithIt();
+        paused.dismissWatchdogOnExit();
         return paused;
     }
 
-    /** Killed while it hangs, as a cluster does when it is closed: its id may be somebody else's soon. */
-    @SuppressWarnings("FutureReturnValueIgnored") // there is nobody to tell that a shell is not there any more
-    private void endWithIt() {
-        ProcessHandle.of(pid).ifPresentOrElse(process -> process.onExit().thenRun(this::sayTheWord), this::sayTheWord);
+    /** Dismisses the watchdog when the process exits, for example because its cluster is closed. The system may soon reuse the pid. */
+    @SuppressWarnings("FutureReturnValueIgnored") // no caller is left to handle a failure
+    private void dismissWatchdogOnExit() {
+        ProcessHandle.of(pid).ifPresentOrElse(process -> process.onExit().thenRun(this::dismissWatchdog), this::dismissWatchdog);
     }
 
     public long pid() {
@@ -72,13 +77,13 @@ public final class PausedProcess {
 
     public void goOn() {
         Signal.send("CONT", pid);
-        sayTheWord();
+        dismissWatchdog();
     }
 
-    private void sayTheWord() {
-        if (said.compareAndSet(false, true)) {
-            try (word) {
-                word.write('\n');
+    private void dismissWatchdog() {
+        if (watchdogDismissed.compareAndSet(false, true)) {
+            try (watchdogInput) {
+                watchdogInput.write('\n');
             } catch (IOException e) {
                 throw new IllegalStateException("The watchdog shell for process " + pid + " has exited", e);
             }

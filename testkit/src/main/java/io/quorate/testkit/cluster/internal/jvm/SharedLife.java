@@ -15,21 +15,24 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /**
- * The life line of a node in a shared cluster, which outlives the process that started it. Whoever uses the cluster holds a lock,
- * which ends with him, however he ends; whoever gives it back writes until when it is kept for the next. The node looks each
- * second, and ends when the lock is free and that time is over, or was never written. It runs in the node, with nothing but the JDK and the {@link NodeJar}.
+ * Runs in each node of a shared cluster, and halts the node when the cluster is no longer needed. Such a node outlives the JVM that started
+ * it. This class uses only the JDK and the {@link NodeJar}.
+ *
+ * <p>A JVM that uses the cluster holds a file lock, which the system releases even if the JVM is killed. When the JVM gives the cluster
+ * back, it writes an expiry time to the state file. The node polls every second. It deletes the cluster's files and halts if the state file
+ * is gone, or if the lock is free and the expiry time has passed or was never written.
  */
 public final class SharedLife implements Runnable {
     /** The system property that names the file with the state of the cluster. */
     public static final String STATE = "quorate.shared.state";
 
-    /** The file whose lock stands for the use of the cluster, beside the other. */
+    /** The suffix that turns the path of the state file into the path of the lock file. */
     public static final String LOCK = ".lock";
 
-    /** The line that says until when a cluster is kept that nobody uses, in milliseconds of the epoch. */
+    /** Starts the line of the state file with the time at which an unused cluster expires, in epoch milliseconds. */
     public static final String FREE_UNTIL = "free.until=";
 
-    /** The file that says whose end is the end of a cluster's directory. */
+    /** The file in a cluster's directory that names the owning process. The directory counts as abandoned once that process has exited. */
     public static final String OWNER = "owner";
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -48,29 +51,31 @@ public final class SharedLife implements Runnable {
     @Override
     public void run() {
         try {
-            while (isWanted()) {
+            while (keepOrExpireCluster()) {
                 time.sleep(PAUSE);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // nobody does; a node that is not watched must not continue
+            Thread.currentThread().interrupt(); // not expected; halt, as nothing would watch the node any more
         }
         // Each node deletes what it can, because the others may still be writing.
         FileDeletion.tryDelete(clusterDirectory, clusterDirectory.resolve(OWNER));
         Runtime.getRuntime().halt(129);
     }
 
-    private boolean isWanted() {
+    /** Returns whether the node should keep running. If the cluster has expired, deletes its state and lock files first. */
+    private boolean keepOrExpireCluster() {
         try {
-            String seen = Files.readString(state, UTF_8);
-            if (time.now().toEpochMilli() < freeUntil(seen)) {
+            String stateText = Files.readString(state, UTF_8);
+            if (time.now().toEpochMilli() < freeUntil(stateText)) {
                 return true;
             }
             try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);
-                    FileLock unused = channel.tryLock()) {
-                if (unused == null || !seen.equals(Files.readString(state, UTF_8))) {
+                    FileLock acquiredLock = channel.tryLock()) {
+                // Keep running if another process holds the lock, or if the state has changed since it was read.
+                if (acquiredLock == null || !stateText.equals(Files.readString(state, UTF_8))) {
                     return true;
                 }
-                Files.delete(state); // the other nodes see it
+                Files.delete(state); // makes the other nodes halt too
                 Files.deleteIfExists(lock);
                 return false;
             }
@@ -81,8 +86,8 @@ public final class SharedLife implements Runnable {
         }
     }
 
-    private static long freeUntil(String seen) {
-        return seen.lines()
+    private static long freeUntil(String stateText) {
+        return stateText.lines()
                 .filter(line -> line.startsWith(FREE_UNTIL))
                 .mapToLong(line -> Long.parseLong(line.substring(FREE_UNTIL.length())))
                 .findFirst()

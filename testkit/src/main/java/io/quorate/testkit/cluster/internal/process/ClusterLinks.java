@@ -19,7 +19,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The links between the nodes of a cluster, or none. */
+/**
+ * Puts the proxies for network faults in front of a cluster's listeners. If the cluster was built without links, nodes connect directly.
+ */
 final class ClusterLinks {
     private final @Nullable Links links;
 
@@ -43,42 +45,42 @@ final class ClusterLinks {
         return new ClusterLinks(Links.open());
     }
 
-    /** Puts proxies at the ports that others know, and lets the node itself listen at others. */
-    NodePorts front(int nodeId, NodePorts known, Function<String, Endpoint> lease) {
+    /** Opens a proxy on each advertised port of the node, and leases other ports for the node to bind. Without links, changes nothing. */
+    NodePorts front(int nodeId, NodePorts advertised, Function<String, Endpoint> lease) {
         Links open = links;
         if (open == null) {
-            return known;
+            return advertised;
         }
         return new NodePorts(
-                known.client(),
-                known.controller(),
-                front(open, nodeId, known.client(), Traffic.BROKER, lease),
-                front(open, nodeId, known.controller(), Traffic.CONTROLLER, lease),
-                known.directoryId());
+                advertised.client(),
+                advertised.controller(),
+                front(open, nodeId, advertised.client(), Traffic.BROKER, lease),
+                front(open, nodeId, advertised.controller(), Traffic.CONTROLLER, lease),
+                advertised.directoryId());
     }
 
-    /** Puts a proxy between ZooKeeper and the brokers, and returns where these reach it. */
+    /** Returns the endpoint at which brokers reach ZooKeeper: a newly opened proxy or, without links, ZooKeeper itself. */
     Endpoint frontOfZooKeeper(Endpoint bound, Supplier<Endpoint> lease) {
         Links open = links;
         if (open == null) {
             return bound;
         }
-        Endpoint known = lease.get();
+        Endpoint advertised = lease.get();
         open.add(new Front(
-                known.port(), Link.ZOOKEEPER, Traffic.CONTROLLER, new InetSocketAddress(bound.host(), bound.port())));
-        return known;
+                advertised.port(), Link.ZOOKEEPER, Traffic.CONTROLLER, new InetSocketAddress(bound.host(), bound.port())));
+        return advertised;
     }
 
     private static Optional<Endpoint> front(
-            Links open, int nodeId, Optional<Endpoint> known, Traffic traffic, Function<String, Endpoint> lease) {
-        return known.map(endpoint -> {
+            Links open, int nodeId, Optional<Endpoint> advertised, Traffic traffic, Function<String, Endpoint> lease) {
+        return advertised.map(endpoint -> {
             Endpoint bound = lease.apply(endpoint.listener());
             open.add(new Front(endpoint.port(), nodeId, traffic, new InetSocketAddress(bound.host(), bound.port())));
             return bound;
         });
     }
 
-    /** Lets the node connect to others from its own address. */
+    /** The JVM arguments that make the node connect from its own loopback address, by which the proxies identify it. */
     List<String> jvmArguments(int nodeId) {
         return links == null
                 ? List.of()

@@ -20,20 +20,20 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Where the nodes of a cluster keep its metadata: in a quorum of their own, or in ZooKeeper, as long as one of them asks it. What
- * a node asks stands in the properties that it has started with.
+ * Tracks whether a {@link ProcessTestCluster} keeps its metadata in KRaft or in ZooKeeper, which a migration changes, and derives the
+ * nodes' properties from that. Also owns the ZooKeeper process, if the cluster was built with one.
  */
 final class ClusterStore {
-    private static final String STATE = "kafka.controller:type=KafkaController,name=ZkMigrationState";
+    private static final String MIGRATION_STATE_MBEAN = "kafka.controller:type=KafkaController,name=ZkMigrationState";
 
-    /** The controllers write to ZooKeeper what they decide, or do so no more. */
-    private static final Set<Double> TAKEN_OVER = Set.of(1.0, 3.0);
+    /** The values of {@code ZkMigrationState} once the metadata has been copied: MIGRATION (1, dual writes) and POST_MIGRATION (3). */
+    private static final Set<Double> COPY_COMPLETE_STATES = Set.of(1.0, 3.0);
 
     private final ClusterSpec built;
     private final ManagedNodes<ProcessNode> nodes;
     private final Optional<ClusterSecurity> security;
     private final Optional<ZooKeeperNode> zooKeeper;
-    private final Optional<Endpoint> forNodes;
+    private final Optional<Endpoint> zooKeeperEndpointForNodes;
     private volatile String clusterId;
     private volatile boolean closed;
 
@@ -48,18 +48,22 @@ final class ClusterStore {
         this.security = security;
         this.clusterId = built.clusterId();
         this.zooKeeper = ZooKeeperNode.of(built, files);
-        this.forNodes = zooKeeper.map(process -> process.endpointForBrokers(links));
+        this.zooKeeperEndpointForNodes = zooKeeper.map(process -> process.endpointForBrokers(links));
     }
 
     String clusterId() {
         return clusterId;
     }
 
-    /** The id that the first broker has made. */
+    /** Records the cluster id, which the first broker generates in ZooKeeper mode. */
     void named(String newClusterId) {
         clusterId = newClusterId;
     }
 
+    /**
+     * Whether the cluster was built with ZooKeeper, and either no node has started yet or some node last started with
+     * {@code zookeeper.connect}.
+     */
     boolean isZooKeeper() {
         return zooKeeper.isPresent()
                 && nodes.all().stream()
@@ -74,7 +78,7 @@ final class ClusterStore {
         return zooKeeper.filter(any -> isZooKeeper()).map(ZooKeeperNode::endpoint);
     }
 
-    /** What the cluster is now: one that has left ZooKeeper is as if it had been built without, of the releases that it has. */
+    /** The spec of the cluster as it is now. After a migration from ZooKeeper, that is a KRaft spec with the current nodes and releases. */
     ClusterSpec spec() {
         ClusterSpec named = built.withClusterId(clusterId);
         return zooKeeper.isEmpty() || isZooKeeper()
@@ -92,61 +96,65 @@ final class ClusterStore {
                 .toList();
     }
 
-    /** What each node is told when it starts now. */
+    /** The source of the properties for nodes that start now. */
     NodeProperties properties() {
         return new NodeProperties(
                 spec(),
                 nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::ports)),
                 new Releases(nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::release))),
-                isZooKeeper() ? forNodes : Optional.empty(),
+                isZooKeeper() ? zooKeeperEndpointForNodes : Optional.empty(),
                 security);
     }
 
     /**
-     * Whether no copy of the metadata is under way: it begins unasked when the last broker lets the controllers take over, and
-     * until it has ended nobody can change a topic.
+     * Whether no migration is copying the metadata. The copy begins by itself once the last broker has restarted ready to migrate, and no
+     * topic can be changed until it ends. So this is true if no controller runs, if some broker is not ready to migrate yet, or if a
+     * controller reports that the copy is complete.
      */
     boolean isSettled() {
         List<ProcessNode> controllers = nodes.all().stream()
                 .filter(node -> node.spec().isController() && node.isRunning())
                 .toList();
         return controllers.isEmpty()
-                || !nodes.all().stream().filter(node -> node.spec().isBroker()).allMatch(ClusterStore::letsTakeOver)
+                || !nodes.all().stream().filter(node -> node.spec().isBroker()).allMatch(ClusterStore::isReadyToMigrate)
                 || controllers.stream()
                         .anyMatch(node ->
-                                TAKEN_OVER.contains(node.metric(STATE, "Value").orElse(-1)));
+                                COPY_COMPLETE_STATES.contains(node.metric(MIGRATION_STATE_MBEAN, "Value").orElse(-1)));
     }
 
-    private static boolean letsTakeOver(ProcessNode broker) {
+    /** Whether the broker last started in KRaft mode, or with the migration enabled. */
+    private static boolean isReadyToMigrate(ProcessNode broker) {
         return broker.started()
                 .filter(read ->
                         read.containsKey(NodeProperties.ROLES) || "true".equals(read.get(NodeProperties.MIGRATION)))
                 .isPresent();
     }
 
-    /** Lets ZooKeeper run if one of these nodes will ask it, and forget the former life of each. */
+    /**
+     * If any of the starting nodes will use ZooKeeper, starts ZooKeeper and waits until their previous broker registrations have expired.
+     */
     void prepare(Collection<ProcessNode> starting, NodeProperties properties, ProcessSettings settings, Time time) {
-        List<ProcessNode> asking = starting.stream()
+        List<ProcessNode> zooKeeperClients = starting.stream()
                 .filter(node -> node.properties(properties).containsKey(NodeProperties.ZOOKEEPER))
                 .toList();
-        zooKeeper.filter(any -> !asking.isEmpty()).ifPresent(process -> {
+        zooKeeper.filter(any -> !zooKeeperClients.isEmpty()).ifPresent(process -> {
             process.startUnlessRunning(settings);
             if (closed) {
-                process.kill(); // closed meanwhile, perhaps because this JVM ends
+                process.kill(); // another thread closed the cluster, perhaps the shutdown hook
                 throw new IllegalStateException("The cluster has been closed");
             }
-            asking.forEach(node -> process.awaitForgotten(node.nodeId(), time, settings.startTimeout()));
+            zooKeeperClients.forEach(node -> process.awaitForgotten(node.nodeId(), time, settings.startTimeout()));
         });
     }
 
-    /** Does something to ZooKeeper if it is named among nodes, and returns the nodes. */
-    int[] besides(int[] named, Consumer<ZooKeeperNode> action) {
-        if (zooKeeper.isPresent() && Arrays.stream(named).anyMatch(id -> id == Link.ZOOKEEPER)) {
+    /** Applies the action to ZooKeeper if the ids include {@link Link#ZOOKEEPER}, and returns the remaining ids, those of Kafka nodes. */
+    int[] besides(int[] nodeIds, Consumer<ZooKeeperNode> action) {
+        if (zooKeeper.isPresent() && Arrays.stream(nodeIds).anyMatch(id -> id == Link.ZOOKEEPER)) {
             action.accept(zooKeeper.get());
         }
         return zooKeeper.isEmpty()
-                ? named
-                : Arrays.stream(named).filter(id -> id != Link.ZOOKEEPER).toArray();
+                ? nodeIds
+                : Arrays.stream(nodeIds).filter(id -> id != Link.ZOOKEEPER).toArray();
     }
 
     void kill() {
@@ -154,7 +162,7 @@ final class ClusterStore {
         zooKeeper.ifPresent(ZooKeeperNode::kill);
     }
 
-    /** After it was killed. */
+    /** Waits for ZooKeeper to exit, and releases its ports. Call {@link #kill} first. */
     void close() {
         zooKeeper.ifPresent(ZooKeeperNode::close);
     }

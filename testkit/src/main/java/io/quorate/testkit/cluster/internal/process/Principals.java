@@ -22,7 +22,10 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Puts users where brokers keep them, and tells brokers of new certificates. */
+/**
+ * Implements {@code TestCluster.principal} and {@code renewCertificates} for a cluster of processes, and waits until the brokers have the
+ * change.
+ */
 final class Principals {
     private static final Duration AT_MOST = Duration.ofSeconds(20);
     private static final int ITERATIONS = 4096;
@@ -37,28 +40,28 @@ final class Principals {
         this.clientListener = clientListener;
     }
 
-    /** Returns what a client of this principal is told, when all these let it in. */
+    /** Creates the principal unless it exists, waits until all the brokers accept it, and returns its client security properties. */
     Map<String, Object> add(String name, Admin admin, List<ProcessNode> brokers) {
-        ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException("Cannot create principal " + name
+        ClusterSecurity clusterSecurity = security.orElseThrow(() -> new IllegalStateException("Cannot create principal " + name
                 + ": the cluster has no authentication. Build it with security(...)."));
-        String password = made.add(name);
-        if (made.keepsUsersInMetadata()) {
-            keepScramUser(admin, name, password);
+        String password = clusterSecurity.add(name);
+        if (clusterSecurity.keepsUsersInMetadata()) {
+            storeScramUser(admin, name, password);
         }
-        Map<String, Object> identity = made.clientConfig(name);
+        Map<String, Object> identity = clusterSecurity.clientConfig(name);
         membership.awaitLetIn(brokers, identity);
         return identity;
     }
 
     void renewCertificates(Admin admin, List<ProcessNode> brokers) {
-        ClusterSecurity made = security.orElseThrow(() -> new IllegalStateException(
+        ClusterSecurity clusterSecurity = security.orElseThrow(() -> new IllegalStateException(
                 "Cannot renew certificates: the cluster does not use TLS. Build it with security(Security.tls())."));
-        Path keyStore = made.renewNodeCertificate();
+        Path keyStore = clusterSecurity.renewNodeCertificate();
         brokers.forEach(node -> reloadKeyStore(admin, node.nodeId(), clientListener, keyStore));
-        membership.awaitShown(brokers, made);
+        membership.awaitShown(brokers, clusterSecurity);
     }
 
-    private static void keepScramUser(Admin admin, String name, String password) {
+    private static void storeScramUser(Admin admin, String name, String password) {
         ScramCredentialInfo kind = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, ITERATIONS);
         await(
                 "Cannot store the SCRAM credentials of " + name,
@@ -66,7 +69,7 @@ final class Principals {
                         .all());
     }
 
-    /** A broker reads the file again whenever it is told of it, the same name or not (KIP-226). */
+    /** Setting the key store's location makes a broker reload the file, even if the location is unchanged (KIP-226). */
     private static void reloadKeyStore(Admin admin, int brokerId, String listener, Path keyStore) {
         ConfigEntry location = new ConfigEntry(
                 "listener.name." + listener.toLowerCase(Locale.ROOT) + ".ssl.keystore.location", keyStore.toString());
@@ -78,14 +81,14 @@ final class Principals {
                         .all());
     }
 
-    private static void await(String otherwise, KafkaFuture<Void> answer) {
+    private static void await(String failureMessage, KafkaFuture<Void> answer) {
         try {
             answer.get(AT_MOST.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new TestClusterException(otherwise + ": " + e, e);
+            throw new TestClusterException(failureMessage + ": " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException(otherwise + ": interrupted", e);
+            throw new TestClusterException(failureMessage + ": interrupted", e);
         }
     }
 }

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /** A node of a {@link ProcessTestCluster}: its ports, its files, and its process while it has one. */
 public final class ProcessNode extends ManagedNode {
 
-    /** Keys whose values nobody is to read in a message. */
+    /** Matches the keys whose values must be hidden in messages. */
     private static final Pattern SECRET = Pattern.compile("password|jaas|secret|credential|\\.key$");
 
     private final Path directory;
@@ -58,13 +58,13 @@ public final class ProcessNode extends ManagedNode {
     private final NodePorts ports;
     private final NodeHome home;
 
-    /** Over what is built: a value, or none. */
-    private final Map<String, Optional<String>> changed = new ConcurrentHashMap<>();
+    /** The changes from {@link #configure}, which override the generated properties. An empty value removes the key. */
+    private final Map<String, Optional<String>> propertyOverrides = new ConcurrentHashMap<>();
 
     private final Queue<Integer> formerPorts = new ArrayDeque<>();
-    private final KafkaDistribution built;
+    private final KafkaDistribution originalDistribution;
     private volatile KafkaDistribution distribution;
-    private volatile @Nullable SortedMap<String, String> started;
+    private volatile @Nullable SortedMap<String, String> lastStartProperties;
     private volatile @Nullable NodeProcess process;
     private @Nullable PausedProcess paused;
 
@@ -74,7 +74,7 @@ public final class ProcessNode extends ManagedNode {
         this.home = home;
         this.directory = home.directory();
         this.distribution = distribution;
-        this.built = distribution;
+        this.originalDistribution = distribution;
         home.former().ifPresent(former -> formerPorts.addAll(former.ports()));
         Optional<Endpoint> client = spec.isBroker() ? Optional.of(lease(clientListener)) : Optional.empty();
         Optional<Endpoint> controller =
@@ -99,10 +99,13 @@ public final class ProcessNode extends ManagedNode {
         return new Endpoint(listener, "127.0.0.1", lease.port());
     }
 
-    /** What the next user of a shared cluster has to know, unless this node is not as it was built. */
+    /**
+     * Returns what the next user of a shared cluster needs to take this node over. Returns empty if the node is stopped or paused, or if
+     * its distribution or its properties were changed.
+     */
     public Optional<SharedState.Node> asBuilt() {
         NodeProcess current = process;
-        return current == null || !current.isAlive() || isPaused() || distribution != built || !changed.isEmpty()
+        return current == null || !current.isAlive() || isPaused() || distribution != originalDistribution || !propertyOverrides.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new SharedState.Node(
                         ProcessId.of(current.handle()),
@@ -128,21 +131,21 @@ public final class ProcessNode extends ManagedNode {
     }
 
     void configure(Map<String, String> set, Set<String> without) {
-        set.forEach((key, value) -> changed.put(key, Optional.of(value)));
-        without.forEach(key -> changed.put(key, Optional.empty()));
+        set.forEach((key, value) -> propertyOverrides.put(key, Optional.of(value)));
+        without.forEach(key -> propertyOverrides.put(key, Optional.empty()));
     }
 
-    /** What it reads if it starts now. */
+    /** The properties that the node would start with now: the generated ones, with the changes from {@link #configure}. */
     public SortedMap<String, String> properties(NodeProperties built) {
         SortedMap<String, String> properties = built.of(spec(), joinedLogDirs());
-        changed.forEach((key, value) ->
+        propertyOverrides.forEach((key, value) ->
                 value.ifPresentOrElse(present -> properties.put(key, present), () -> properties.remove(key)));
         return properties;
     }
 
-    /** What it read when it started last, if it has been started here. */
+    /** The properties of the node's last start, or empty if this object has not started the node. */
     Optional<SortedMap<String, String>> started() {
-        return Optional.ofNullable(started);
+        return Optional.ofNullable(lastStartProperties);
     }
 
     public void start(NodeJvm jvm, NodeProperties properties, List<String> classData) {
@@ -153,15 +156,17 @@ public final class ProcessNode extends ManagedNode {
                 Files.createDirectories(logDir);
             }
             SortedMap<String, String> all = properties(properties);
-            QuorateCache.write(file, PropertiesFile.text(all).getBytes(UTF_8)); // for its owner alone
-            started = all;
+            QuorateCache.write(file, PropertiesFile.text(all).getBytes(UTF_8)); // only its owner can read it
+            lastStartProperties = all;
+            // New storage. A ZooKeeper broker needs no formatting, but may need the SCRAM super user in ZooKeeper. A
+            // KRaft node is formatted from the template if possible, and otherwise by Kafka's storage tool.
             if (!Files.exists(dataDirectory().resolve("meta.properties"))) {
-                boolean keepsLog = all.containsKey(NodeProperties.ROLES);
-                List<String> tool = !keepsLog
+                boolean isKraft = all.containsKey(NodeProperties.ROLES);
+                List<String> tool = !isKraft
                         ? properties.toolForZooKeeper()
-                        : layOut(properties) ? List.of() : properties.toolForStorage(spec(), file);
+                        : tryFormatFromTemplate(properties) ? List.of() : properties.toolForStorage(spec(), file);
                 if (!tool.isEmpty()) {
-                    arguments.add(toolFile(tool).toString());
+                    arguments.add(writeToolFile(tool).toString());
                 }
             }
         } catch (IOException e) {
@@ -170,15 +175,15 @@ public final class ProcessNode extends ManagedNode {
         process = NodeProcess.start(jvm.command(distribution, classData, arguments), directory, logFile());
     }
 
-    /** What the tool is told, in a file for its owner alone: there may be a password in it, and command lines are public. */
-    private Path toolFile(List<String> tool) {
+    /** Writes the tool's arguments to a file that only its owner can read: they may contain a password, and command lines are public. */
+    private Path writeToolFile(List<String> tool) {
         Path file = directory.resolve("tool.arguments");
         QuorateCache.write(file, String.join("\n", tool).getBytes(UTF_8));
         return file;
     }
 
-    /** Formats the storage without the tool, and returns whether that could be done. */
-    private boolean layOut(NodeProperties properties) {
+    /** Formats the storage without Kafka's storage tool, and returns whether that was possible. */
+    private boolean tryFormatFromTemplate(NodeProperties properties) {
         Optional<StorageTemplate> template = template(properties);
         if (template.isEmpty()) {
             return false;
@@ -201,7 +206,10 @@ public final class ProcessNode extends ManagedNode {
                 : Optional.empty();
     }
 
-    /** Since 4.4 the storage tool writes no voters for a node that is only a broker, even if it is told them. */
+    /**
+     * Whether this node's storage will be formatted without the voters. Since 4.4 the storage tool writes none for a node that is only a
+     * broker, even if it is given them. Formatting from a template does write them.
+     */
     boolean learnsVotersFromTheLog(NodeProperties properties) {
         return !spec().isController()
                 && release().isAtLeast(4, 4)
@@ -274,11 +282,11 @@ public final class ProcessNode extends ManagedNode {
         String state = current == null
                 ? "was not started"
                 : current.isAlive() ? "is running as process " + current.pid() : current.end();
-        return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + properties() + "\n  log: "
+        return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + readRedactedProperties() + "\n  log: "
                 + logFile() + ", which ends with\n" + home.redact().apply(LogTail.of(logFile()));
     }
 
-    private Map<String, String> properties() {
+    private Map<String, String> readRedactedProperties() {
         try {
             Map<String, String> written = PropertiesFile.read(directory.resolve("server.properties"));
             written.replaceAll((key, value) -> SECRET.matcher(key).find() ? Password.HIDDEN : value);

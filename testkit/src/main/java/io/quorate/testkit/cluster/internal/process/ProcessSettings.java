@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** How the processes of a cluster are run: what is the same for any shape of cluster. */
+/**
+ * The settings for running node processes that do not depend on the cluster's nodes or layout. {@code classData} returns the JVM arguments
+ * for a release's class data archive. {@code lease} is present only for a shared cluster.
+ */
 public record ProcessSettings(
         NodeJvm jvm,
         @Nullable Path directory,
@@ -45,7 +48,7 @@ public record ProcessSettings(
         return new ProcessSettings(jvm, directory, startTimeout, wiring, newLogDirs, classData, lease);
     }
 
-    /** For a cluster whose nodes live as long as it is shared, and not as long as this process. */
+    /** A copy for a shared cluster, whose nodes watch the lease's state file instead of exiting with this JVM. */
     public ProcessSettings withLease(SharedLease newLease) {
         return new ProcessSettings(
                 jvm.with(List.of("-D" + SharedLife.STATE + "=" + newLease.state())),

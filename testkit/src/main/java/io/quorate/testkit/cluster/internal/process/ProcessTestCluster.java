@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A cluster whose nodes are child processes of this JVM. */
+/** A cluster whose nodes are local processes: children of this JVM, or the running nodes of a shared cluster that this JVM took over. */
 public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     private final ClusterSpec spec;
     private final ClusterStore store;
@@ -39,20 +39,20 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     private final Optional<ClusterSecurity> security;
     private final Principals principals;
 
-    private ProcessTestCluster(ClusterSpec spec, ProcessSettings settings, Optional<SharedState> left) {
-        super(left.map(former -> ClusterFiles.takenOver(former.directory()))
+    private ProcessTestCluster(ClusterSpec spec, ProcessSettings settings, Optional<SharedState> sharedState) {
+        super(sharedState.map(former -> ClusterFiles.takenOver(former.directory()))
                 .orElseGet(() -> ClusterFiles.in(settings.directory())));
         this.spec = spec;
         this.settings = settings;
         Path secrets = files.directory().resolve("security");
         this.security = spec.security()
-                .map(what -> left.isPresent()
+                .map(what -> sharedState.isPresent()
                         ? ClusterSecurity.reopen(what, secrets, time)
                         : ClusterSecurity.make(what, secrets, time));
         this.membership = new Membership(
                 time,
                 settings.startTimeout(),
-                security.map(made -> made.clientConfig(ClusterSecurity.SUPER_USER))
+                security.map(clusterSecurity -> clusterSecurity.clientConfig(ClusterSecurity.SUPER_USER))
                         .orElse(Map.of()));
         this.principals = new Principals(security, membership, spec.clientListener());
         this.links = ClusterLinks.wired(settings.wiring());
@@ -60,7 +60,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
             this.store = new ClusterStore(spec, nodes, security, files, links);
             spec.nodes()
                     .forEach(node ->
-                            place(node, spec.distributionOf(node), left.flatMap(former -> former.node(node.nodeId()))));
+                            place(node, spec.distributionOf(node), sharedState.flatMap(former -> former.node(node.nodeId()))));
         } catch (RuntimeException e) {
             links.close();
             nodes.close();
@@ -68,17 +68,17 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         }
     }
 
-    /** Forms a cluster and starts it; if it does not come up, nothing of it stays but its files. */
+    /** Checks and starts a new cluster. If the start fails, the processes are killed and their files are kept. */
     public static ProcessTestCluster start(ClusterSpec spec, ProcessSettings settings) {
         spec.failIfUnfit(
                 spec.nodes().stream().map(spec::distributionOf).toList(),
                 settings.jvm().java());
         ProcessTestCluster cluster = new ProcessTestCluster(spec, settings, Optional.empty());
-        cluster.startOrClose(cluster::form);
+        cluster.startOrClose(cluster::startNewCluster);
         return cluster;
     }
 
-    private void form() {
+    private void startNewCluster() {
         LostBootstrap.avoidIn(nodes.all(), this::startAll, () -> {
             disconnect();
             nodes.kill();
@@ -93,14 +93,14 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     private void startAll() {
         Instant since = launchAll();
         membership.awaitFirst(nodes.all(), since);
-        // Another client: the first may have met a broker that knew of no other yet, and stop when that one does.
+        // Open a new client: the temporary one may know only one broker, and would fail once that broker stops.
         connect(membership, since);
     }
 
-    /** Takes a shared cluster over that was left running; if it does not answer, nothing of it stays. */
-    public static ProcessTestCluster takeOver(ClusterSpec spec, ProcessSettings settings, SharedState left) {
+    /** Takes over a shared cluster that was left running. If it does not respond, its nodes are killed and its files are deleted. */
+    public static ProcessTestCluster takeOver(ClusterSpec spec, ProcessSettings settings, SharedState sharedState) {
         ProcessTestCluster cluster =
-                new ProcessTestCluster(spec.withClusterId(left.clusterId()), settings, Optional.of(left));
+                new ProcessTestCluster(spec.withClusterId(sharedState.clusterId()), settings, Optional.of(sharedState));
         OpenClusters.add(cluster, cluster::close);
         try {
             cluster.connect(cluster.membership, Instant.EPOCH);
@@ -117,7 +117,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 new NodeHome(
                         files.ofNode(node.nodeId()),
                         settings.logDirs(),
-                        text -> security.map(made -> made.redact(text)).orElse(text),
+                        text -> security.map(clusterSecurity -> clusterSecurity.redact(text)).orElse(text),
                         former),
                 distribution,
                 spec.clientListener(),
@@ -126,7 +126,10 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         return placed;
     }
 
-    /** Brokers that the first elections could strand ({@link NodeProperties#toolForStorage}) start after them. */
+    /**
+     * Launches the nodes of a new cluster. Brokers whose storage does not name the voters start only after the quorum has a leader, because
+     * the first elections could leave them without voters; see {@link NodeProperties#toolForStorage}.
+     */
     private Instant launchAll() {
         List<ProcessNode> late = store.brokersWithoutVoters();
         List<ProcessNode> first =
@@ -139,7 +142,9 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         return since;
     }
 
-    /** Starts processes, and returns from when on they were. */
+    /**
+     * Starts the processes, after ZooKeeper if they need it, without waiting for them. Returns the time just before the first one started.
+     */
     private Instant launch(Collection<ProcessNode> starting) {
         Map<ProcessNode, List<String>> classData = starting.stream()
                 .collect(Collectors.toMap(
@@ -153,7 +158,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                     properties,
                     classData.getOrDefault(node, List.of()));
             if (closed) {
-                node.kill(); // closed meanwhile, perhaps because this JVM ends
+                node.kill(); // another thread closed the cluster, perhaps the shutdown hook
                 throw new IllegalStateException("The cluster has been closed");
             }
         }
@@ -162,10 +167,10 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     @Override
     public synchronized TestNode placeNode(NodeSpec added) {
-        return placed(added);
+        return checkAndPlace(added);
     }
 
-    private ProcessNode placed(NodeSpec added) {
+    private ProcessNode checkAndPlace(NodeSpec added) {
         failIfClosed();
         nodes.failIfTaken(added.nodeId());
         ClusterSpec now = store.spec();
@@ -179,9 +184,9 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     @Override
     public synchronized TestNode addNode(NodeSpec added) {
-        ProcessNode node = placed(added);
+        ProcessNode node = checkAndPlace(added);
         try {
-            startAgain(List.of(node));
+            startInRunningCluster(List.of(node));
             return node;
         } catch (RuntimeException e) {
             nodes.remove(node);
@@ -192,7 +197,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     @Override
     public synchronized void start(int... nodeIds) {
-        startAgain(stopped(store.besides(nodeIds, process -> process.startUnlessRunning(settings))));
+        startInRunningCluster(stopped(store.besides(nodeIds, process -> process.startUnlessRunning(settings))));
     }
 
     @Override
@@ -215,7 +220,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         return Map.copyOf(nodes.one(nodeId).properties(store.properties()));
     }
 
-    private void startAgain(List<ProcessNode> starting) {
+    private void startInRunningCluster(List<ProcessNode> starting) {
         Instant since = launch(starting);
         if (store.isZooKeeper()) {
             membership.awaitBeside(store::isSettled, starting, admin(), since);
@@ -296,18 +301,21 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         return settings.lease().isEmpty();
     }
 
-    /** Waits for no other call, so that the end of the JVM can break into a start; nor does it heed an interrupt. */
+    /**
+     * Gives a shared cluster back if it can be reused, and otherwise kills the nodes. Not synchronized, so that the shutdown hook can close
+     * the cluster while a start is in progress. A pending interrupt is put off until the cluster is closed.
+     */
     @Override
     public void close() {
         boolean interrupted = Thread.interrupted();
         try {
             if (!closed) {
-                // The next user must find it as it was: faults are undone while nodes can still be started.
-                boolean undone = !isOwn() && closedFirst.close();
+                // Undo the faults of a shared cluster before it is marked as closed, because that may restart nodes.
+                boolean sharedAndFaultsUndone = !isOwn() && closedFirst.close();
                 closed = true;
                 closedFirst.close();
-                Optional<SharedState> left = undone ? SharedState.left(spec, files, nodesAsBuilt()) : Optional.empty();
-                left.ifPresentOrElse(this::leave, this::end);
+                Optional<SharedState> sharedState = sharedAndFaultsUndone ? SharedState.left(spec, files, reusableNodeStates()) : Optional.empty();
+                sharedState.ifPresentOrElse(this::giveBack, this::killAndCleanUp);
             }
         } finally {
             if (interrupted) {
@@ -316,33 +324,33 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         }
     }
 
-    private Map<Integer, Optional<SharedState.Node>> nodesAsBuilt() {
+    private Map<Integer, Optional<SharedState.Node>> reusableNodeStates() {
         return nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::asBuilt));
     }
 
-    private void leave(SharedState left) {
+    private void giveBack(SharedState sharedState) {
         security.ifPresent(ClusterSecurity::keep);
-        files.leaveTo(left.nodes().values().iterator().next().process());
-        release();
-        settings.lease().orElseThrow().giveBack(left);
+        files.leaveTo(sharedState.nodes().values().iterator().next().process());
+        releaseClientAndPorts();
+        settings.lease().orElseThrow().giveBack(sharedState);
     }
 
-    /** Ends a shared cluster for everybody: it is not given back. */
+    /** Kills a shared cluster and deletes its files, instead of giving it back. */
     public void discard() {
         closed = true;
-        end();
+        killAndCleanUp();
     }
 
-    private void end() {
+    private void killAndCleanUp() {
         nodes.kill();
         store.kill();
-        release();
+        releaseClientAndPorts();
         nodes.awaitGone();
         files.deleteUnlessKept();
         settings.lease().ifPresent(SharedLease::end);
     }
 
-    private void release() {
+    private void releaseClientAndPorts() {
         disconnect();
         links.close();
         nodes.close();

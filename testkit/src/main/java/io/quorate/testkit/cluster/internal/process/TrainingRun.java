@@ -22,9 +22,12 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 
-/** A short life of a broker from which an archive of class data is made: formatted, started, asked for a topic, stopped. */
+/**
+ * Runs a single broker briefly, so that its JVM records a class data archive: starts it, creates a topic, and stops it. Also saves the
+ * feature levels of its newly formatted storage as the {@link StorageTemplate} of the release.
+ */
 final class TrainingRun {
-    private static final Duration TOPIC = Duration.ofSeconds(20);
+    private static final Duration CREATE_TOPIC_TIMEOUT = Duration.ofSeconds(20);
 
     private TrainingRun() {}
 
@@ -45,11 +48,11 @@ final class TrainingRun {
             cluster.admin()
                     .createTopics(List.of(new NewTopic("training", 1, (short) 1)))
                     .all()
-                    .get(TOPIC.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(CREATE_TOPIC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             StorageTemplate.keep(
                     QuorateCache.ofUser(), distribution, cluster.node(1).dataDirectory());
             cluster.admin().close();
-            cluster.stop(1); // the archive is written at its end
+            cluster.stop(1); // the JVM writes the archive when it exits
         } catch (ExecutionException | TimeoutException e) {
             throw new TestClusterException(
                     "Cannot create a topic on the broker that records the class data archive", e);

@@ -28,12 +28,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The one ZooKeeper of a cluster whose brokers need it: a process like those of the brokers, from the jars of one of them. */
+/** The single ZooKeeper server of a cluster in ZooKeeper mode. It is a child process that runs from the jars of one of the brokers. */
 final class ZooKeeperNode {
     private static final String MAIN = "org.apache.zookeeper.server.ZooKeeperServerMain";
     private static final String BROKER_IDS = "/brokers/ids/";
     private static final int ANSWER_MILLIS = 2_000;
-    private static final Duration GONE = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final Path directory;
     private final KafkaDistribution distribution;
@@ -46,7 +46,9 @@ final class ZooKeeperNode {
         this.distribution = distribution;
     }
 
-    /** The one that this cluster needs, if it does. The newest of the releases serves the clients of older ones too. */
+    /**
+     * Returns a server that is not started yet, or empty for KRaft. It uses the newest release, whose ZooKeeper also serves older clients.
+     */
     static Optional<ZooKeeperNode> of(ClusterSpec spec, ClusterFiles files) {
         return spec.store() == MetadataStore.KRAFT
                 ? Optional.empty()
@@ -64,7 +66,7 @@ final class ZooKeeperNode {
         return new Endpoint("ZOOKEEPER", "127.0.0.1", lease.port());
     }
 
-    /** Where brokers reach it: by links, if the cluster has any. */
+    /** Returns the endpoint for the brokers. If the cluster has links, opens a proxy for it, so call this method only once. */
     Endpoint endpointForBrokers(ClusterLinks links) {
         return links.frontOfZooKeeper(endpoint(), () -> {
             PortLease front = PortLease.take();
@@ -115,13 +117,13 @@ final class ZooKeeperNode {
         return current != null && current.isAlive();
     }
 
-    /** Waits until it serves and the broker may start. */
+    /** Waits until ZooKeeper is serving and holds no registration of this broker, so that the broker can start. */
     void awaitForgotten(int brokerId, Time time, Duration atMost) {
         boolean forgotten = Await.until(time, atMost, () -> {
             if (!isRunning()) {
                 throw new TestClusterException("Broker " + brokerId + " was not started: " + describe());
             }
-            return hasForgotten(brokerId);
+            return isServingWithoutBroker(brokerId);
         });
         if (!forgotten) {
             throw new TestClusterException("Broker " + brokerId + " was not started: after " + atMost.toSeconds()
@@ -129,8 +131,11 @@ final class ZooKeeperNode {
         }
     }
 
-    /** Whether it serves, and no session of a former life of this broker is left: while one is, the broker refuses to start. */
-    private boolean hasForgotten(int brokerId) {
+    /**
+     * Whether ZooKeeper's {@code dump} lists its ephemeral nodes, which shows that it is serving, and this broker's registration is not
+     * among them. A broker refuses to start while the registration from its previous session exists.
+     */
+    private boolean isServingWithoutBroker(int brokerId) {
         try (Socket socket = new Socket(endpoint().host(), endpoint().port())) {
             socket.setSoTimeout(ANSWER_MILLIS);
             socket.getOutputStream().write("dump".getBytes(US_ASCII));
@@ -150,13 +155,13 @@ final class ZooKeeperNode {
         }
     }
 
-    /** Kills it and waits until it is gone: it can be started again, with its data. */
+    /** Kills the server and waits for its exit. It can be restarted with its data. */
     void end() {
         kill();
         awaitGone();
     }
 
-    /** After it was killed. */
+    /** Waits for the server to exit, and releases its ports. Call {@link #kill} first. */
     void close() {
         try {
             awaitGone();
@@ -170,9 +175,9 @@ final class ZooKeeperNode {
 
     private void awaitGone() {
         NodeProcess current = process;
-        if (current != null && !current.awaitEnd(GONE)) {
+        if (current != null && !current.awaitEnd(KILL_TIMEOUT)) {
             throw new TestClusterException(
-                    "ZooKeeper is still running " + GONE.toSeconds() + " s after SIGKILL. " + describe());
+                    "ZooKeeper is still running " + KILL_TIMEOUT.toSeconds() + " s after SIGKILL. " + describe());
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Short names for what was asked for: the same name, the same releases, settings and JVMs. Pure. */
+/** Computes a digest of a cluster's releases, settings and JVM command lines. A test reuses only a shared cluster with the same digest. */
 final class ClusterKind {
     private ClusterKind() {}
 

@@ -41,15 +41,15 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes everything out of a cluster that its last user has put there, through an admin client: dynamic configs of brokers, groups
- * and client metrics, quotas, ACLs, SCRAM users, and all topics. With the internal topics go groups, their offsets and
- * transactions; the brokers make them again when they are needed, as in a new cluster.
+ * Empties a shared cluster for its next user, through an admin client. Removes the dynamic configs of brokers, groups and client metrics,
+ * the quotas, the ACLs, the SCRAM users, and all topics. Deleting the internal topics also removes groups, their offsets and transactions.
+ * The brokers recreate those topics on demand, as in a new cluster.
  */
 final class EmptiedCluster {
     private static final ConfigResource OF_ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final String FEATURE = "feature.";
-    private static final Duration ANSWER = Duration.ofSeconds(10);
-    private static final Duration ALL = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(20);
 
     private final Admin admin;
     private final Collection<Integer> brokers;
@@ -62,7 +62,10 @@ final class EmptiedCluster {
                 .toList();
     }
 
-    /** What a new cluster has that cannot be taken out again: the levels of features, and configs that come with these. */
+    /**
+     * Reads the finalized feature levels and the cluster-wide dynamic configs, which a new cluster may already have because of its
+     * features. The values of the new cluster are saved as the baseline for {@link #empty}.
+     */
     Map<String, String> asBuilt() {
         Map<String, String> all = new TreeMap<>();
         get(admin.describeFeatures().featureMetadata())
@@ -75,39 +78,42 @@ final class EmptiedCluster {
         return all;
     }
 
-    /** Leaves one user, and returns when every broker has followed. */
-    void empty(String superUser, Map<String, String> asBuilt) {
+    /**
+     * Removes everything but the super user and the baseline's configs, and waits until every broker has caught up. Throws if a feature
+     * level differs from the baseline.
+     */
+    void empty(String superUser, Map<String, String> baseline) {
         Map<String, String> now = asBuilt();
         now.keySet().removeIf(key -> !key.startsWith(FEATURE));
-        if (!asBuilt.entrySet().containsAll(now.entrySet())) {
-            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from " + asBuilt
+        if (!baseline.entrySet().containsAll(now.entrySet())) {
+            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from " + baseline
                     + " to " + now + ", and not every feature can be downgraded");
         }
-        resetConfigs(asBuilt);
+        resetConfigs(baseline);
         removeQuotas();
         removeAcls();
         removeUsers(superUser);
         removeTopics();
-        long offset = written(get(admin.describeMetadataQuorum().quorumInfo()));
-        // The broker that told of configs before may not have heard of the last ones then.
-        if (!Await.until(Time.system(), ALL, () -> haveFollowed(offset) && resetConfigs(asBuilt))) {
+        long offset = leaderEndOffset(get(admin.describeMetadataQuorum().quorumInfo()));
+        // Reset the configs on each poll: the broker that described them earlier may have lagged behind.
+        if (!Await.until(Time.system(), CATCH_UP_TIMEOUT, () -> areBrokersCaughtUpAndEmpty(offset) && resetConfigs(baseline))) {
             throw new TestClusterException("Cannot empty the shared cluster: the topics, groups and configs"
-                    + " of the previous test were not removed from brokers " + brokers + " within " + ALL.toSeconds()
+                    + " of the previous test were not removed from brokers " + brokers + " within " + CATCH_UP_TIMEOUT.toSeconds()
                     + " s");
         }
     }
 
-    /** Returns whether there was nothing to reset. */
-    private boolean resetConfigs(Map<String, String> asBuilt) {
-        List<ConfigResource> resources = new ArrayList<>(named());
+    /** Resets the dynamic configs to the baseline, and returns {@code true} only if there was nothing to reset. */
+    private boolean resetConfigs(Map<String, String> baseline) {
+        List<ConfigResource> resources = new ArrayList<>(groupAndClientMetricsResources());
         resources.add(OF_ALL_BROKERS);
         brokers.forEach(broker -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, broker.toString())));
         Map<ConfigResource, Collection<AlterConfigOp>> resets = new HashMap<>();
         get(admin.describeConfigs(resources).all()).forEach((resource, config) -> {
             List<AlterConfigOp> ops = config.entries().stream()
                     .filter(entry -> isSetOn(resource, entry))
-                    .filter(entry -> !resource.isDefault() || !Objects.equals(entry.value(), asBuilt.get(entry.name())))
-                    .map(entry -> reset(entry.name(), resource.isDefault() ? asBuilt.get(entry.name()) : null))
+                    .filter(entry -> !resource.isDefault() || !Objects.equals(entry.value(), baseline.get(entry.name())))
+                    .map(entry -> reset(entry.name(), resource.isDefault() ? baseline.get(entry.name()) : null))
                     .toList();
             if (!ops.isEmpty()) {
                 resets.put(resource, ops);
@@ -124,8 +130,10 @@ final class EmptiedCluster {
                 new ConfigEntry(key, value), value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
     }
 
-    /** What else has configs. Brokers and clients before 4.1 do not tell which have any, so these keep theirs. */
-    private Collection<ConfigResource> named() {
+    /**
+     * Lists the group and client metrics config resources. Clients and brokers before 4.1 cannot list them, so these configs then remain.
+     */
+    private Collection<ConfigResource> groupAndClientMetricsResources() {
         if (!ClientFeature.CONFIG_RESOURCES.isAvailable()) {
             return List.of();
         }
@@ -142,7 +150,7 @@ final class EmptiedCluster {
         }
     }
 
-    /** A broker tells the cluster's own value too. */
+    /** Whether the entry is a dynamic config of this very resource. A broker also reports the cluster-wide values that it inherits. */
     private static boolean isSetOn(ConfigResource resource, ConfigEntry entry) {
         return switch (entry.source()) {
             case DYNAMIC_BROKER_CONFIG -> !resource.isDefault();
@@ -201,13 +209,13 @@ final class EmptiedCluster {
             get(admin.deleteTopics(topics).all());
         } catch (TestClusterException e) {
             if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                throw e; // else a broker told of one that was deleted a moment ago
+                throw e; // an unknown topic is fine: a lagging broker listed one that was just deleted
             }
         }
     }
 
-    /** How far the leader has written the metadata. */
-    private static long written(QuorumInfo quorum) {
+    /** The end offset of the metadata log on the quorum's leader. */
+    private static long leaderEndOffset(QuorumInfo quorum) {
         return quorum.voters().stream()
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
                 .mapToLong(QuorumInfo.ReplicaState::logEndOffset)
@@ -216,8 +224,8 @@ final class EmptiedCluster {
                         () -> new TestClusterException("Cannot empty the shared cluster: it has no active controller"));
     }
 
-    /** Whether all brokers have read the metadata so far, and none has a replica or a group any more. */
-    private boolean haveFollowed(long offset) {
+    /** Whether all brokers have fetched the metadata log up to the offset, and none has a replica or a group any more. */
+    private boolean areBrokersCaughtUpAndEmpty(long offset) {
         QuorumInfo quorum = get(admin.describeMetadataQuorum().quorumInfo());
         Set<Integer> followers = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                 .filter(replica -> replica.logEndOffset() >= offset)
@@ -240,12 +248,12 @@ final class EmptiedCluster {
 
     private <T> T get(KafkaFuture<T> future) {
         try {
-            return future.get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new TestClusterException("Cannot empty the shared cluster: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
             throw new TestClusterException(
-                    "Cannot empty the shared cluster: no response within " + ANSWER.toSeconds() + " s", e);
+                    "Cannot empty the shared cluster: no response within " + RESPONSE_TIMEOUT.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TestClusterException("Interrupted while emptying the shared cluster", e);

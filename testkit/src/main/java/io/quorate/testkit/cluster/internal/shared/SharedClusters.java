@@ -25,61 +25,64 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clusters that stay when a test is done with them, for the next test that asks for the same: of this JVM, of another module, of
- * the next run. One user has a cluster at a time, and finds it empty. What was not given back, does not answer or is not as it was
- * built is ended, and another one takes its place.
+ * Starts every cluster of processes for the builder, and reuses a running one if the cluster is to be shared. A shared cluster keeps
+ * running after a test, for the next test with the same settings: in this JVM, in another module, or in the next run. It has one user at a
+ * time, and is emptied before each reuse. A cluster that was not given back, does not respond or was changed is replaced.
  */
 public final class SharedClusters {
-    /** Long enough to change a line and run the test again. */
-    private static final Duration KEPT = Duration.ofMinutes(10);
+    /** How long an unused cluster keeps running: long enough to change a line and run the test again. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     /** The system property that shares all clusters that can be. */
-    private static final String ALL = "quorate.testkit.shared";
+    private static final String SHARE_ALL_PROPERTY = "quorate.testkit.shared";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(TestCluster.class);
 
     private final QuorateCache cache;
-    private final Duration kept;
+    private final Duration idleTimeout;
 
-    public SharedClusters(QuorateCache cache, Duration kept) {
+    public SharedClusters(QuorateCache cache, Duration idleTimeout) {
         this.cache = cache;
-        this.kept = kept;
+        this.idleTimeout = idleTimeout;
     }
 
-    /** Starts a cluster of its own, unless it was asked to be shared: itself, or because all are that can be. */
+    /**
+     * Returns a shared cluster if the builder asks for one, or if the system property does and the cluster is eligible. Otherwise starts a
+     * private cluster.
+     */
     public static TestCluster start(
             QuorateCache cache,
             ClusterSpec spec,
             ProcessSettings settings,
             boolean shared,
             @Nullable String clusterId) {
-        boolean possible = settings.wiring() == Wiring.DIRECT
+        boolean eligible = settings.wiring() == Wiring.DIRECT
                 && settings.directory() == null
                 && clusterId == null
                 && spec.store() == MetadataStore.KRAFT;
-        if (shared && !possible) {
+        if (shared && !eligible) {
             throw new IllegalArgumentException("A cluster with links(), directory(...), clusterId(...) or ZooKeeper"
                     + " cannot be shared: remove that setting, or remove shared().");
         }
-        return shared || (possible && Boolean.getBoolean(ALL))
-                ? new SharedClusters(cache, KEPT).take(spec, settings)
+        return shared || (eligible && Boolean.getBoolean(SHARE_ALL_PROPERTY))
+                ? new SharedClusters(cache, IDLE_TIMEOUT).take(spec, settings)
                 : ProcessTestCluster.start(spec, settings);
     }
 
-    /** A free cluster of this kind, emptied; else a new one. */
+    /** Takes over and empties an unused cluster with the same settings. If there is none, starts a new shared cluster. */
     public TestCluster take(ClusterSpec spec, ProcessSettings settings) {
-        String kind = ClusterKind.of(spec, settings, kept);
-        for (Path state : SharedLease.known(cache, kind)) {
+        String fingerprint = ClusterKind.of(spec, settings, idleTimeout);
+        for (Path state : SharedLease.known(cache, fingerprint)) {
             Optional<TestCluster> found =
-                    SharedLease.tryTake(state, kept).flatMap(lease -> reuse(spec, settings, lease));
+                    SharedLease.tryTake(state, idleTimeout).flatMap(lease -> reuse(spec, settings, lease));
             if (found.isPresent()) {
                 return found.get();
             }
         }
-        SharedLease lease = SharedLease.create(cache, kind, kept);
+        SharedLease lease = SharedLease.create(cache, fingerprint, idleTimeout);
         try {
             ProcessTestCluster started = ProcessTestCluster.start(spec, settings.withLease(lease));
-            Files.writeString(asBuilt(started), PropertiesFile.text(new EmptiedCluster(started).asBuilt()), UTF_8);
+            Files.writeString(baselineFile(started), PropertiesFile.text(new EmptiedCluster(started).asBuilt()), UTF_8);
             return started;
         } catch (IOException e) {
             lease.end();
@@ -99,8 +102,8 @@ public final class SharedClusters {
         ProcessTestCluster cluster = null;
         try {
             cluster = ProcessTestCluster.takeOver(spec, settings.withLease(lease), left.get());
-            Map<String, String> asBuilt = PropertiesFile.read(asBuilt(cluster));
-            new EmptiedCluster(cluster).empty(ClusterSecurity.SUPER_USER, asBuilt);
+            Map<String, String> baseline = PropertiesFile.read(baselineFile(cluster));
+            new EmptiedCluster(cluster).empty(ClusterSecurity.SUPER_USER, baseline);
             return Optional.of(cluster);
         } catch (TestClusterException | IOException e) {
             LOGGER.info("Cannot reuse a shared cluster; starting another one", e);
@@ -111,7 +114,7 @@ public final class SharedClusters {
         }
     }
 
-    private static Path asBuilt(TestCluster cluster) {
+    private static Path baselineFile(TestCluster cluster) {
         return cluster.directory().resolve("as-built.properties");
     }
 }

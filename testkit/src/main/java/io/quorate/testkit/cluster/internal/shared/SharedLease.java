@@ -27,30 +27,34 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The use of one shared cluster by one user, among all processes: a lock on a file, which ends with its process. Beside the lock
- * is the state of the cluster; as long as it is empty, nobody has given the cluster back.
+ * The exclusive right to use one shared cluster, across all processes. It is a file lock, which the system releases when the holder exits.
+ * A state file next to the lock file describes the cluster once it has been given back, and is empty while the cluster is in use. The nodes
+ * watch both files; see {@link SharedLife}.
  */
 public final class SharedLease {
-    /** Those of this process: to open and close their files once more would end their locks. */
+    /** The state files whose locks this JVM holds. Opening and closing a lock file a second time would release the lock. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-    /** Never closed, for the same reason: this process holds their locks by another copy of this class. */
+    /**
+     * Channels to lock files that a copy of this class in another class loader holds. Closing one would release that lock, so they stay
+     * open.
+     */
     private static final Set<FileChannel> OF_OTHER_CLASS_LOADERS = ConcurrentHashMap.newKeySet();
 
     private final Path state;
     private final FileChannel channel;
-    private final Duration kept;
+    private final Duration idleTimeout;
 
-    private SharedLease(Path state, FileChannel channel, Duration kept) {
+    private SharedLease(Path state, FileChannel channel, Duration idleTimeout) {
         this.state = state;
         this.channel = channel;
-        this.kept = kept;
+        this.idleTimeout = idleTimeout;
     }
 
-    /** The clusters of a kind, used or not. */
-    static List<Path> known(QuorateCache cache, String kind) {
+    /** Lists the state files of the clusters with this fingerprint, whether in use or not. */
+    static List<Path> known(QuorateCache cache, String fingerprint) {
         List<Path> known = new ArrayList<>();
-        try (DirectoryStream<Path> states = Files.newDirectoryStream(cache.directory("shared"), kind + "-*.state")) {
+        try (DirectoryStream<Path> states = Files.newDirectoryStream(cache.directory("shared"), fingerprint + "-*.state")) {
             states.forEach(known::add);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot list the shared clusters in " + cache, e);
@@ -58,18 +62,18 @@ public final class SharedLease {
         return known;
     }
 
-    /** The use of a cluster that nobody else has yet, and that is kept for so long whenever it has been used. */
-    static SharedLease create(QuorateCache cache, String kind, Duration kept) {
-        Path state = cache.directory("shared").resolve(kind + "-" + UUID.randomUUID() + ".state");
-        SharedLease created = tryLock(state, StandardOpenOption.CREATE_NEW, kept)
+    /** Creates the lease for a new cluster, which keeps running for {@code idleTimeout} after each use. */
+    static SharedLease create(QuorateCache cache, String fingerprint, Duration idleTimeout) {
+        Path state = cache.directory("shared").resolve(fingerprint + "-" + UUID.randomUUID() + ".state");
+        SharedLease created = tryLock(state, StandardOpenOption.CREATE_NEW, idleTimeout)
                 .orElseThrow(() -> new TestClusterException("Another process has locked the new file " + state));
         created.write("");
         return created;
     }
 
-    /** The use of a cluster, if it is free and still there. */
-    static Optional<SharedLease> tryTake(Path state, Duration kept) {
-        return tryLock(state, StandardOpenOption.WRITE, kept).filter(taken -> {
+    /** Takes the lease, unless the cluster is in use or has ended. */
+    static Optional<SharedLease> tryTake(Path state, Duration idleTimeout) {
+        return tryLock(state, StandardOpenOption.WRITE, idleTimeout).filter(taken -> {
             boolean there = Files.exists(state);
             if (!there) {
                 taken.end();
@@ -78,7 +82,7 @@ public final class SharedLease {
         });
     }
 
-    private static Optional<SharedLease> tryLock(Path state, StandardOpenOption open, Duration kept) {
+    private static Optional<SharedLease> tryLock(Path state, StandardOpenOption open, Duration idleTimeout) {
         if (!HELD.add(state)) {
             return Optional.empty();
         }
@@ -90,14 +94,14 @@ public final class SharedLease {
                 if (lock == null) {
                     channel.close();
                 } else {
-                    taken = Optional.of(new SharedLease(state, channel, kept));
+                    taken = Optional.of(new SharedLease(state, channel, idleTimeout));
                 }
             } catch (OverlappingFileLockException e) {
                 OF_OTHER_CLASS_LOADERS.add(channel);
             }
             return taken;
         } catch (NoSuchFileException e) {
-            return taken; // ended a moment ago
+            return taken; // the cluster has just ended
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot lock " + state, e);
         } finally {
@@ -107,12 +111,15 @@ public final class SharedLease {
         }
     }
 
-    /** What the nodes watch. */
+    /** The state file, which the nodes watch. */
     public Path state() {
         return state;
     }
 
-    /** What the last user has left, if he has given the cluster back; from now on it is as good as this user. */
+    /**
+     * Returns the state that the last user left, or empty if that user did not give the cluster back. Also clears the state file, so that
+     * the nodes halt if this JVM exits without giving the cluster back.
+     */
     public Optional<SharedState> takeOver() {
         try {
             Optional<SharedState> left = SharedState.of(Files.readString(state, UTF_8));
@@ -127,13 +134,13 @@ public final class SharedLease {
         QuorateCache.write(state, text.getBytes(UTF_8));
     }
 
-    /** Lets others use the cluster. */
+    /** Writes the state with a new expiry time, and releases the lock for the next user. */
     public void giveBack(SharedState left) {
-        write(left.text(Time.system().now().plus(kept)));
+        write(left.text(Time.system().now().plus(idleTimeout)));
         close();
     }
 
-    /** Ends the cluster for everybody: nodes that still run see that its state is gone. */
+    /** Deletes the state file, which makes any remaining nodes halt, and releases the lock. */
     public void end() {
         if (FileDeletion.tryDelete(state)) {
             FileDeletion.tryDelete(Path.of(state + SharedLife.LOCK));

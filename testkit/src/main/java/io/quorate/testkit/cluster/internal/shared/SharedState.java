@@ -16,16 +16,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the next user of a shared cluster has to know of it. Written as lines of {@code key=value}; pure. */
+/** What the next user needs to take over a shared cluster. It is stored in the state file as lines of {@code key=value}. */
 public record SharedState(String clusterId, Path directory, Map<Integer, Node> nodes) {
-    /** A process that was left running, the ports that it has leased, in the order in which it leased them, and its log dir. */
+    /** A node that was left running: its process, its ports in the order in which they were leased, and the id of its log directory. */
     public record Node(ProcessId process, List<Integer> ports, String directoryId) {}
 
     public SharedState {
         nodes = Map.copyOf(nodes);
     }
 
-    /** Of a cluster that its user is done with; nothing if it is not as it was built. */
+    /**
+     * Returns the state of a cluster that is being closed. Returns empty if the cluster cannot be reused: a node was added, a node has no
+     * reusable state, or the files are to be kept.
+     */
     public static Optional<SharedState> left(ClusterSpec spec, ClusterFiles files, Map<Integer, Optional<Node>> nodes) {
         Map<Integer, Node> asBuilt = new TreeMap<>();
         nodes.forEach((nodeId, node) -> node.ifPresent(known -> asBuilt.put(nodeId, known)));
@@ -50,14 +53,14 @@ public record SharedState(String clusterId, Path directory, Map<Integer, Node> n
         return Optional.ofNullable(nodes.get(nodeId));
     }
 
-    /** Whether it all still is. */
+    /** Whether the directory still exists and the processes of all nodes are alive. */
     public boolean isThere() {
         return Files.isDirectory(directory)
                 && nodes.values().stream()
                         .allMatch(node -> node.process().find().isPresent());
     }
 
-    /** Reads it; nothing if the cluster was not given back by whoever used it last. */
+    /** Parses a state file. Returns empty if the last user did not give the cluster back. */
     static Optional<SharedState> of(String text) {
         Map<String, String> values = text.lines()
                 .map(line -> line.split("=", 2))

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which nodes a builder was told of, in one way or another. Pure. */
+/** Turns a builder's explicit nodes, or its node counts, into the list of nodes, and assigns racks to the brokers that have none. */
 public record ClusterShape(
         List<NodeSpec> explicit,
         @Nullable Integer nodes,
@@ -63,8 +63,8 @@ public record ClusterShape(
         List<NodeSpec> result = new ArrayList<>();
         int next = 0;
         for (NodeSpec node : placed) {
-            boolean open = node.isBroker() && node.rack().isEmpty();
-            result.add(open ? node.withRack(racks.get(next++ % racks.size())) : node);
+            boolean needsRack = node.isBroker() && node.rack().isEmpty();
+            result.add(needsRack ? node.withRack(racks.get(next++ % racks.size())) : node);
         }
         return result;
     }

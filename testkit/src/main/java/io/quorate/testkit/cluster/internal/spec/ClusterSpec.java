@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a cluster is to be: checked, and free of ports and files. */
+/** The validated description of a cluster, without ports or files. The constructor throws with all the problems that it finds. */
 public record ClusterSpec(
         KafkaDistribution distribution,
         MetadataStore store,
@@ -31,19 +31,18 @@ public record ClusterSpec(
     public ClusterSpec {
         nodes = List.copyOf(nodes);
         properties = Map.copyOf(properties);
-        List<String> problems = problems(distribution, store, nodes, quorum);
-        problems.addAll(problems(security, distribution, store, nodes));
+        List<String> problems = nodeProblems(distribution, store, nodes, quorum);
+        problems.addAll(scramProblems(security, distribution, store, nodes));
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException("Invalid cluster configuration:\n - " + String.join("\n - ", problems));
         }
     }
 
-    /** The same under the id that it has already. */
     public ClusterSpec withClusterId(String known) {
         return new ClusterSpec(distribution, store, known, nodes, quorum, timeouts, properties, security);
     }
 
-    /** The same with these nodes, whose controllers keep the metadata from now on. */
+    /** Returns the KRaft spec of this cluster after its migration from ZooKeeper, with the given nodes and their oldest release. */
     public ClusterSpec withQuorum(List<NodeSpec> all) {
         KafkaDistribution oldest = all.stream()
                 .map(this::distributionOf)
@@ -57,7 +56,7 @@ public record ClusterSpec(
         return node.distribution().orElse(distribution);
     }
 
-    /** The name of the listener for clients and brokers: that of what is spoken there. */
+    /** The name of the listener for clients and brokers, which is the name of its security protocol. */
     public String clientListener() {
         return security.map(Security::protocol).orElse(NodeProperties.CLIENT_LISTENER);
     }
@@ -66,7 +65,7 @@ public record ClusterSpec(
         return nodes.stream().filter(NodeSpec::isBroker).count();
     }
 
-    /** Refuses nodes that run such a release, with all reasons. */
+    /** Throws, with all reasons, if any of these distributions cannot run in this cluster or on this Java. */
     public void failIfUnfit(Collection<KafkaDistribution> distributions, NodeJava java) {
         List<String> problems = problems(distributions, java);
         if (!problems.isEmpty()) {
@@ -75,7 +74,10 @@ public record ClusterSpec(
         }
     }
 
-    /** Refuses a controller that a running cluster could not take in. */
+    /**
+     * Throws if the node is a controller that this cluster cannot add. A ZooKeeper cluster accepts only dedicated controllers of 3.5 or
+     * later, for a migration. A KRaft cluster needs a dynamic quorum.
+     */
     public void failIfNotToAdd(NodeSpec added) {
         if (added.isController() && store == MetadataStore.ZOOKEEPER) {
             KafkaRelease release = distributionOf(added).release();
@@ -119,7 +121,7 @@ public record ClusterSpec(
                         : Optional.empty());
     }
 
-    private static List<String> problems(
+    private static List<String> scramProblems(
             Optional<Security> security, KafkaDistribution distribution, MetadataStore store, List<NodeSpec> nodes) {
         List<String> problems = new ArrayList<>();
         if (security.flatMap(Security::saslMechanism)
@@ -145,7 +147,7 @@ public record ClusterSpec(
         return mechanism.startsWith("SCRAM");
     }
 
-    private static List<String> problems(
+    private static List<String> nodeProblems(
             KafkaDistribution distribution, MetadataStore store, List<NodeSpec> nodes, Quorum quorum) {
         List<String> problems = new ArrayList<>();
         nodes.stream()

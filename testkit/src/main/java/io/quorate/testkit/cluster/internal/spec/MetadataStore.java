@@ -6,9 +6,9 @@ import java.util.Optional;
 
 /** Where a cluster keeps its metadata, and which releases can. */
 public enum MetadataStore {
-    /** In a log of its own; "ready for production" since 3.3, and not to be used before. */
+    /** In KRaft's metadata log. The testkit uses KRaft only from 3.3, the first release in which it is production-ready. */
     KRAFT,
-    /** In ZooKeeper, until 4.0 took it away. */
+    /** In ZooKeeper, which Kafka 4.0 removed. */
     ZOOKEEPER;
 
     /** Why a node of this release cannot be in such a cluster, if it cannot. */

@@ -5,8 +5,9 @@ import io.quorate.testkit.cluster.Endpoint;
 import java.util.Optional;
 
 /**
- * Where others reach a node, where it listens itself (the same, unless links are between), and the id that its log dir gets
- * if it is one of the first voters.
+ * The endpoints of a node. Others connect to {@code client} and {@code controller}, and the node binds {@code boundClient} and
+ * {@code boundController}. The two differ only behind a proxy or in a container. {@code directoryId} is the id of the node's log directory,
+ * by which a dynamic quorum identifies its initial voters.
  */
 public record NodePorts(
         Optional<Endpoint> client,

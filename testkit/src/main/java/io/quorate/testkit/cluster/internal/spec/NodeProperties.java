@@ -19,22 +19,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides the properties and the format arguments of a node. Pure: ports and directories are given. */
+/** Computes the {@code server.properties} of each node, and the arguments for formatting its storage. It does no I/O. */
 public final class NodeProperties {
     public static final String CLIENT_LISTENER = "PLAINTEXT";
     public static final String CONTROLLER_LISTENER = "CONTROLLER";
 
-    /** The key that only nodes have which ask ZooKeeper. */
+    /** Only nodes that use ZooKeeper have this key. */
     public static final String ZOOKEEPER = "zookeeper.connect";
 
     public static final String MIGRATION = "zookeeper.metadata.migration.enable";
 
-    /** The key that only nodes have which keep a metadata log, and need a formatted storage for it. */
+    /** Only KRaft nodes have this key. They keep a metadata log, and so need formatted storage. */
     public static final String ROLES = "process.roles";
 
     /**
-     * What suits tests, whichever the release: quick consumer groups, little disk and memory. The release says only at WARN
-     * that it does not know a key.
+     * Defaults for tests on any release: quick consumer groups, little disk and memory. A release only warns about a key that it does not
+     * know.
      */
     private static final Map<String, String> FOR_TESTS = Map.ofEntries(
             Map.entry("auto.create.topics.enable", "false"),
@@ -50,8 +50,8 @@ public final class NodeProperties {
 
     private static final String AUTHORIZER = "authorizer.class.name";
 
-    /** Properties that change where or how a storage is formatted. */
-    private static final Pattern FOR_THE_TOOL =
+    /** Matches the properties that change where or how storage is formatted. A node that has one is formatted by Kafka's storage tool. */
+    private static final Pattern AFFECTS_FORMATTING =
             Pattern.compile("^(unstable|internal|controller|node|process|metadata\\.log\\.dir|log\\.dirs?$)");
 
     private final ClusterSpec cluster;
@@ -81,7 +81,7 @@ public final class NodeProperties {
         NodePorts own = own(node);
         SortedMap<String, String> all = new TreeMap<>(FOR_TESTS);
         all.putAll(timeouts(node.isController() ? MetadataStore.KRAFT : cluster.store()));
-        internalTopics(all);
+        addInternalTopicProperties(all);
         all.put("log.dirs", dataDirectory);
         all.put(
                 "listeners",
@@ -98,9 +98,9 @@ public final class NodeProperties {
         }
         zooKeeper
                 .filter(endpoint -> !node.isController())
-                .ifPresentOrElse(endpoint -> zooKeeper(node, endpoint, all), () -> kraft(node, all));
-        zooKeeper.filter(endpoint -> node.isController()).ifPresent(endpoint -> migration(endpoint, all));
-        security.ifPresent(made -> all.putAll(made.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
+                .ifPresentOrElse(endpoint -> addZooKeeperProperties(node, endpoint, all), () -> addKraftProperties(node, all));
+        zooKeeper.filter(endpoint -> node.isController()).ifPresent(endpoint -> addMigrationProperties(endpoint, all));
+        security.ifPresent(clusterSecurity -> all.putAll(clusterSecurity.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
         if (zooKeeper.isPresent() && !node.isController()) {
             all.computeIfPresent(AUTHORIZER, (key, ofKraft) -> releases.authorizerWithZooKeeper(node.nodeId()));
         }
@@ -117,9 +117,9 @@ public final class NodeProperties {
         return store == MetadataStore.ZOOKEEPER
                 ? Map.of(
                         "zookeeper.session.timeout.ms", "2000",
-                        // When all brokers stop at once, the last ones ask in vain for a controlled shutdown.
+                        // When all brokers stop at once, the last ones retry a controlled shutdown that cannot succeed.
                         "controlled.shutdown.retry.backoff.ms", "500",
-                        // For controllers that take over from ZooKeeper, and have the other time-outs.
+                        // For a migration: the KRaft controllers have the short session timeout below.
                         "broker.heartbeat.interval.ms", "200",
                         "replica.fetch.backoff.ms", "50")
                 : Map.of(
@@ -131,8 +131,11 @@ public final class NodeProperties {
                         "replica.fetch.backoff.ms", "50");
     }
 
-    /** Brokers of mixed releases must speak as the oldest does; a newer one that does not starts and never joins an ISR. */
-    private void zooKeeper(NodeSpec node, Endpoint endpoint, SortedMap<String, String> all) {
+    /**
+     * Adds the properties of a ZooKeeper broker. With mixed releases, every broker must use the protocol version of the oldest: a newer
+     * broker that does not would start, but never join an ISR.
+     */
+    private void addZooKeeperProperties(NodeSpec node, Endpoint endpoint, SortedMap<String, String> all) {
         all.put("listener.security.protocol.map", CLIENT_LISTENER + ":PLAINTEXT");
         all.put("broker.id", Integer.toString(node.nodeId()));
         all.put("broker.id.generation.enable", "false");
@@ -141,14 +144,14 @@ public final class NodeProperties {
         releases.olderThan(node.nodeId()).ifPresent(line -> all.put("inter.broker.protocol.version", line));
     }
 
-    /** A controller beside ZooKeeper is there to take the metadata over from it (KIP-866). */
-    private void migration(Endpoint endpoint, SortedMap<String, String> all) {
+    /** Adds the properties with which a controller in a ZooKeeper cluster migrates the metadata to KRaft (KIP-866). */
+    private void addMigrationProperties(Endpoint endpoint, SortedMap<String, String> all) {
         all.put(ZOOKEEPER, endpoint.address());
         all.put(MIGRATION, "true");
         all.put("inter.broker.listener.name", cluster.clientListener());
     }
 
-    private void kraft(NodeSpec node, SortedMap<String, String> all) {
+    private void addKraftProperties(NodeSpec node, SortedMap<String, String> all) {
         all.put("listener.security.protocol.map", CLIENT_LISTENER + ":PLAINTEXT," + CONTROLLER_LISTENER + ":PLAINTEXT");
         all.put("node.id", Integer.toString(node.nodeId()));
         all.put(
@@ -161,7 +164,7 @@ public final class NodeProperties {
         if (cluster.quorum() == Quorum.STATIC) {
             all.put(
                     "controller.quorum.voters",
-                    firstControllers(id -> id + "@" + endpoint(id).address()));
+                    joinInitialVoters(id -> id + "@" + endpoint(id).address()));
         } else {
             all.put(
                     "controller.quorum.bootstrap.servers",
@@ -169,7 +172,10 @@ public final class NodeProperties {
         }
     }
 
-    /** Releases before 3.9 allow no controller there: others know it by {@code controller.quorum.voters} alone. */
+    /**
+     * The value of {@code advertised.listeners}. It includes the controller listener only if that is bound at another address, and only
+     * since 3.9. Older releases reject it there, and find controllers by {@code controller.quorum.voters} alone.
+     */
     private String advertised(NodePorts own) {
         Optional<Endpoint> controller = own.controller()
                 .filter(endpoint -> cluster.distribution().release().isAtLeast(3, 9))
@@ -181,24 +187,24 @@ public final class NodeProperties {
     }
 
     /**
-     * The storage tool, and what it is told.
+     * Returns the main class of Kafka's storage tool, followed by its arguments.
      *
-     * <p>Mere brokers are told the first controllers too. One that knows them from the log alone, and must take back what it
-     * read of a controller that led for a moment, learns them again only when another one is elected, or ends after a minute
-     * (Kafka 4.3.1: {@code truncateNewEntries} of {@code KRaftControlRecordStateMachine} forgets the voters and does not read
-     * the log again).
+     * <p>In a dynamic quorum, nodes that are only brokers are given the initial controllers too. Otherwise a broker knows the voters only
+     * from the log, and loses them if it truncates what it fetched from a short-lived leader. It then learns them again only at the next
+     * election, or exits after a minute (Kafka 4.3.1: {@code truncateNewEntries} of {@code KRaftControlRecordStateMachine} forgets the
+     * voters and does not read the log again).
      */
     public List<String> toolForStorage(NodeSpec node, Path properties) {
         List<String> arguments = new ArrayList<>(List.of("kafka.tools.StorageTool", "format"));
         arguments.addAll(List.of("--config", properties.toString(), "--cluster-id", cluster.clusterId()));
         arguments.add("--ignore-formatted");
         releases.olderThan(node.nodeId()).ifPresent(line -> arguments.addAll(List.of("--release-version", line)));
-        // Beside ZooKeeper, they copy its users.
-        security.filter(made -> zooKeeper.isEmpty()).ifPresent(made -> arguments.addAll(made.formatArguments()));
+        // Controllers that migrate from ZooKeeper copy the SCRAM users from there.
+        security.filter(clusterSecurity -> zooKeeper.isEmpty()).ifPresent(clusterSecurity -> arguments.addAll(clusterSecurity.formatArguments()));
         if (cluster.quorum() == Quorum.DYNAMIC) {
             if (cluster.nodes().contains(node)) {
                 arguments.add("--initial-controllers");
-                arguments.add(firstControllers(id ->
+                arguments.add(joinInitialVoters(id ->
                         id + "@" + endpoint(id).address() + ":" + ports(id).directoryId()));
             } else {
                 arguments.add("--no-initial-controllers");
@@ -208,45 +214,48 @@ public final class NodeProperties {
     }
 
     /**
-     * The voters that a plain storage begins with, none for a static quorum; nothing if what was asked for this node is for
-     * the storage tool to understand.
+     * Returns the initial voters for formatting the node without Kafka's storage tool; the list is empty for a static quorum. Returns no
+     * list if the node needs the tool: it was added to a dynamic quorum later, the cluster has an older release line, SCRAM users must be
+     * bootstrapped, or a property affects formatting.
      */
     public Optional<List<StorageLayout.Voter>> plainVoters(NodeSpec node) {
-        boolean plain = (cluster.quorum() == Quorum.STATIC || cluster.nodes().contains(node))
+        boolean canUseTemplate = (cluster.quorum() == Quorum.STATIC || cluster.nodes().contains(node))
                 && releases.olderThan(node.nodeId()).isEmpty()
-                && security.filter(made -> !made.formatArguments().isEmpty()).isEmpty()
+                && security.filter(clusterSecurity -> !clusterSecurity.formatArguments().isEmpty()).isEmpty()
                 && Stream.concat(cluster.properties().keySet().stream(), node.properties().keySet().stream())
-                        .noneMatch(key -> FOR_THE_TOOL.matcher(key).find());
-        if (!plain) {
+                        .noneMatch(key -> AFFECTS_FORMATTING.matcher(key).find());
+        if (!canUseTemplate) {
             return Optional.empty();
         }
         if (cluster.quorum() == Quorum.STATIC) {
             return Optional.of(List.of());
         }
-        return Optional.of(firstVoters().stream()
+        return Optional.of(initialVoters().stream()
                 .map(id -> new StorageLayout.Voter(id, ports(id).directoryId(), endpoint(id)))
                 .toList());
     }
 
-    /** Whether this one of several first voters is to be the first leader. */
+    /** Whether the node is to start as a candidate, and so become the first leader: it has the lowest id of several initial voters. */
     public boolean standsForElection(NodeSpec node) {
-        List<Integer> voters = firstVoters();
+        List<Integer> voters = initialVoters();
         return voters.size() > 1 && voters.get(0) == node.nodeId();
     }
 
-    /** The tool that lets ZooKeeper know the super user before the first broker starts, if users are kept there. */
+    /**
+     * Returns the main class and arguments of the tool that stores the SCRAM super user in ZooKeeper, or an empty list if none is needed.
+     */
     public List<String> toolForZooKeeper() {
         return zooKeeper
-                .flatMap(endpoint -> security.map(made -> made.zooKeeperArguments(endpoint.address())))
+                .flatMap(endpoint -> security.map(clusterSecurity -> clusterSecurity.zooKeeperArguments(endpoint.address())))
                 .orElse(List.of());
     }
 
-    /** Of the cluster, the node and its log dir. */
+    /** The content of the node's {@code meta.properties}: the ids of the cluster, the node and its log directory. */
     public String meta(NodeSpec node) {
         return StorageLayout.meta(cluster.clusterId(), node.nodeId(), own(node).directoryId());
     }
 
-    private void internalTopics(SortedMap<String, String> all) {
+    private void addInternalTopicProperties(SortedMap<String, String> all) {
         long replicas = Math.min(3, cluster.brokers());
         String replicationFactor = Long.toString(replicas);
         String minIsr = Long.toString(Math.max(1, replicas - 1));
@@ -257,12 +266,15 @@ public final class NodeProperties {
         all.put("share.coordinator.state.topic.min.isr", minIsr);
     }
 
-    private String firstControllers(java.util.function.IntFunction<String> form) {
-        return firstVoters().stream().map(form::apply).collect(Collectors.joining(","));
+    private String joinInitialVoters(java.util.function.IntFunction<String> form) {
+        return initialVoters().stream().map(form::apply).collect(Collectors.joining(","));
     }
 
-    /** In a static quorum all controllers; there, too, that were placed beside ZooKeeper. */
-    private List<Integer> firstVoters() {
+    /**
+     * For a static quorum, all controllers, including those added for a migration. For a dynamic quorum, the controllers in the cluster's
+     * spec.
+     */
+    private List<Integer> initialVoters() {
         return cluster.quorum() == Quorum.STATIC
                 ? List.copyOf(controllers.keySet())
                 : cluster.nodes().stream()

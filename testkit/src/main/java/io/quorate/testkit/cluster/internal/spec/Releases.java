@@ -12,7 +12,7 @@ public record Releases(Map<Integer, KafkaRelease> installed) {
         installed = Map.copyOf(installed);
     }
 
-    /** The oldest line ({@code 2.1}) of the cluster, if it is older than that of the node. */
+    /** The oldest release line in the cluster, such as {@code 2.1}, if it is older than the node's own line. */
     Optional<String> olderThan(int nodeId) {
         KafkaRelease own = installed.get(nodeId);
         return installed.values().stream()

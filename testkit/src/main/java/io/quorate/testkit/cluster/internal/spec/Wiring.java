@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.spec;
 
-/** What is between a listener and those who connect to it. */
+/** How clients and other nodes reach a node's listeners. */
 public enum Wiring {
-    /** Nothing. */
+    /** They connect directly. */
     DIRECT,
-    /** A proxy of this JVM. */
+    /** They connect through a proxy in this JVM, which can inject network faults. */
     PROXIED
 }

@@ -39,7 +39,7 @@ public final class StorageLayout {
     /** One of the first voters of a dynamic quorum. */
     public record Voter(int nodeId, String directoryId, Endpoint endpoint) {}
 
-    /** Lays out the log dir of one node; no voters for a static quorum. */
+    /** Formats the log directory of one node. For a static quorum, {@code voters} is empty. */
     public static void write(
             Path dataDirectory, String meta, StorageTemplate template, List<Voter> voters, Instant now) {
         try {
@@ -52,7 +52,7 @@ public final class StorageLayout {
                 Files.createDirectories(snapshot.getParent());
                 Files.write(snapshot, snapshot(voters, now, template.levels()));
             }
-            // The last, as it says that the rest is there.
+            // Written last, because this file marks the directory as formatted.
             Files.writeString(dataDirectory.resolve("meta.properties"), meta, UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot format the log directory " + dataDirectory, e);
@@ -60,8 +60,9 @@ public final class StorageLayout {
     }
 
     /**
-     * Lets a first voter begin as a candidate that has voted for itself, as if it had been stopped there: the others elect it
-     * as soon as one of them is up. Without it all voters wait for the election timeout, once or several times.
+     * Writes a {@code quorum-state} in which this initial voter is a candidate that has voted for itself, as if it had been stopped during
+     * an election. The other voters then elect it as soon as a majority is up. Otherwise all voters wait for the election timeout, once or
+     * several times.
      */
     public static void standForElection(Path dataDirectory, int nodeId, String directoryId) {
         try {
@@ -77,42 +78,45 @@ public final class StorageLayout {
         return "version=1\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\ndirectory.id=" + directoryId + "\n";
     }
 
-    /** The first voters, if the quorum is dynamic, and since 4.4 the feature levels: a batch that fits anywhere once it has its offset. */
+    /**
+     * Encodes the initial snapshot: a control batch with the header and, for a dynamic quorum, the KRaft version and the voters; since 4.4
+     * the template's batch of feature levels, whose base offset is overwritten in {@code levels}; and a control batch with the footer.
+     */
     static byte[] snapshot(List<Voter> voters, Instant now, Optional<ByteBuffer> levels) {
         long timestamp = now.toEpochMilli();
         List<byte[]> first = new ArrayList<>();
-        first.add(control(0, SNAPSHOT_HEADER, value(out -> out.writeLong(timestamp))));
+        first.add(controlRecord(0, SNAPSHOT_HEADER, value(out -> out.writeLong(timestamp))));
         if (!voters.isEmpty()) {
-            first.add(control(1, KRAFT_VERSION, value(out -> out.writeShort(LATEST_KRAFT_VERSION))));
-            first.add(control(2, VOTERS, value(out -> voters(out, voters))));
+            first.add(controlRecord(1, KRAFT_VERSION, value(out -> out.writeShort(LATEST_KRAFT_VERSION))));
+            first.add(controlRecord(2, VOTERS, value(out -> writeVoters(out, voters))));
         }
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         snapshot.writeBytes(batch(0, timestamp, first));
         int offset = first.size();
         if (levels.isPresent()) {
-            snapshot.writeBytes(levels.get().putLong(0, offset).array()); // which the sum of a batch does not cover
+            snapshot.writeBytes(levels.get().putLong(0, offset).array()); // the CRC excludes the base offset
             offset += levels.get().getInt(StorageTemplate.COUNT);
         }
-        snapshot.writeBytes(batch(offset, timestamp, List.of(control(0, SNAPSHOT_FOOTER, value(out -> {})))));
+        snapshot.writeBytes(batch(offset, timestamp, List.of(controlRecord(0, SNAPSHOT_FOOTER, value(out -> {})))));
         return snapshot.toByteArray();
     }
 
-    private static void voters(DataOutputStream out, List<Voter> voters) throws IOException {
-        unsigned(out, voters.size() + 1);
+    private static void writeVoters(DataOutputStream out, List<Voter> voters) throws IOException {
+        writeUnsignedVarint(out, voters.size() + 1);
         for (Voter voter : voters) {
             Uuid directory = Uuid.fromString(voter.directoryId());
             out.writeInt(voter.nodeId());
             out.writeLong(directory.getMostSignificantBits());
             out.writeLong(directory.getLeastSignificantBits());
-            unsigned(out, 2); // one endpoint
-            text(out, voter.endpoint().listener());
-            text(out, voter.endpoint().host());
+            writeUnsignedVarint(out, 2); // one endpoint
+            writeCompactString(out, voter.endpoint().listener());
+            writeCompactString(out, voter.endpoint().host());
             out.writeShort(voter.endpoint().port());
-            unsigned(out, 0);
+            writeUnsignedVarint(out, 0);
             out.writeShort(0);
             out.writeShort(LATEST_KRAFT_VERSION);
-            unsigned(out, 0);
-            unsigned(out, 0);
+            writeUnsignedVarint(out, 0);
+            writeUnsignedVarint(out, 0);
         }
     }
 
@@ -121,31 +125,31 @@ public final class StorageLayout {
         return bytes(out -> {
             out.writeShort(0);
             body.write(out);
-            unsigned(out, 0);
+            writeUnsignedVarint(out, 0);
         });
     }
 
-    private static byte[] control(int offset, int type, byte[] value) {
+    private static byte[] controlRecord(int offset, int type, byte[] value) {
         byte[] record = bytes(out -> {
             out.writeByte(0);
-            signed(out, 0);
-            signed(out, offset);
-            signed(out, 2 * Short.BYTES);
+            writeVarint(out, 0);
+            writeVarint(out, offset);
+            writeVarint(out, 2 * Short.BYTES);
             out.writeShort(0);
             out.writeShort(type);
-            signed(out, value.length);
+            writeVarint(out, value.length);
             out.write(value);
-            signed(out, 0);
+            writeVarint(out, 0);
         });
         return bytes(out -> {
-            signed(out, record.length);
+            writeVarint(out, record.length);
             out.write(record);
         });
     }
 
     /** A batch of control records, magic 2. */
     private static byte[] batch(long offset, long timestamp, List<byte[]> records) {
-        byte[] summed = bytes(out -> {
+        byte[] crcCoveredBytes = bytes(out -> {
             out.writeShort(0x20);
             out.writeInt(records.size() - 1);
             out.writeLong(timestamp);
@@ -159,28 +163,28 @@ public final class StorageLayout {
             }
         });
         CRC32C sum = new CRC32C();
-        sum.update(summed);
+        sum.update(crcCoveredBytes);
         return bytes(out -> {
             out.writeLong(offset);
-            out.writeInt(Integer.BYTES + 1 + Integer.BYTES + summed.length);
+            out.writeInt(Integer.BYTES + 1 + Integer.BYTES + crcCoveredBytes.length);
             out.writeInt(0);
             out.writeByte(2);
             out.writeInt((int) sum.getValue());
-            out.write(summed);
+            out.write(crcCoveredBytes);
         });
     }
 
-    private static void text(DataOutputStream out, String text) throws IOException {
+    private static void writeCompactString(DataOutputStream out, String text) throws IOException {
         byte[] encoded = text.getBytes(UTF_8);
-        unsigned(out, encoded.length + 1);
+        writeUnsignedVarint(out, encoded.length + 1);
         out.write(encoded);
     }
 
-    private static void signed(DataOutputStream out, int value) throws IOException {
-        unsigned(out, (value << 1) ^ (value >> 31));
+    private static void writeVarint(DataOutputStream out, int value) throws IOException {
+        writeUnsignedVarint(out, (value << 1) ^ (value >> 31));
     }
 
-    private static void unsigned(DataOutputStream out, int value) throws IOException {
+    private static void writeUnsignedVarint(DataOutputStream out, int value) throws IOException {
         int left = value;
         while ((left & ~0x7f) != 0) {
             out.writeByte((left & 0x7f) | 0x80);
@@ -199,7 +203,7 @@ public final class StorageLayout {
         }
     }
 
-    /** What is written. */
+    /** Writes a part of a record or a batch. */
     private interface Body {
         void write(DataOutputStream out) throws IOException;
     }

@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * The feature levels that the storage tool of a release gives a new cluster, in a file that names no cluster. It is kept when
- * a broker runs for the archive of class data; without it the tool formats each node.
+ * A cached copy of the checkpoint file in which a release's storage tool writes the feature levels of a new cluster. The file names no
+ * cluster, so {@link StorageLayout} can format other nodes from it. It is saved during the training run for the class data archive. Without
+ * a template, Kafka's storage tool formats each node.
  */
 public final class StorageTemplate {
     static final String BOOTSTRAP = "bootstrap.checkpoint";
     static final String SNAPSHOT = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
-    /** Where a batch has the number of its records. */
+    /** The position of the record count in a record batch. */
     static final int COUNT = 57;
 
     private static final int ATTRIBUTES = 21;
@@ -40,16 +41,16 @@ public final class StorageTemplate {
         return bytes.clone();
     }
 
-    /** Whether it is the first snapshot of the metadata log, which has the levels since 4.4; else it is a file of its own. */
+    /** Whether the template is the initial metadata snapshot, which has the levels since 4.4, instead of {@code bootstrap.checkpoint}. */
     boolean isSnapshot() {
         return isSnapshot;
     }
 
-    /** Keeps what the tool wrote for a node of which nothing special was asked. */
+    /** Copies the checkpoint to the cache, if the release is supported. The node must have been formatted with default settings. */
     public static void keep(QuorateCache cache, KafkaDistribution distribution, Path dataDirectory) {
         Path written = dataDirectory.resolve(isInSnapshot(distribution) ? SNAPSHOT : BOOTSTRAP);
         try {
-            if (isKnown(distribution) && Files.exists(written)) {
+            if (isSupported(distribution) && Files.exists(written)) {
                 QuorateCache.write(file(cache, distribution), Files.readAllBytes(written));
             }
         } catch (IOException e) {
@@ -60,7 +61,7 @@ public final class StorageTemplate {
     public static Optional<StorageTemplate> of(QuorateCache cache, KafkaDistribution distribution) {
         Path kept = file(cache, distribution);
         try {
-            return isKnown(distribution) && Files.exists(kept)
+            return isSupported(distribution) && Files.exists(kept)
                     ? Optional.of(new StorageTemplate(Files.readAllBytes(kept), isInSnapshot(distribution)))
                     : Optional.empty();
         } catch (IOException e) {
@@ -68,7 +69,7 @@ public final class StorageTemplate {
         }
     }
 
-    /** The batch of a snapshot that is not about the snapshot itself; empty if the levels have a file of their own. */
+    /** The snapshot's first batch that is not a control batch, which has the feature levels. Empty if the template is not a snapshot. */
     Optional<ByteBuffer> levels() {
         ByteBuffer all = ByteBuffer.wrap(bytes);
         int at = 0;
@@ -86,15 +87,15 @@ public final class StorageTemplate {
         return distribution.release().isAtLeast(4, 4);
     }
 
-    /** Since 3.9 log dirs have ids and the first voters are in a snapshot. */
-    private static boolean isKnown(KafkaDistribution distribution) {
+    /** {@link StorageLayout} writes directory ids and a snapshot with the initial voters, which needs Kafka 3.9 or later. */
+    private static boolean isSupported(KafkaDistribution distribution) {
         return distribution.release().isAtLeast(3, 9);
     }
 
     private static Path file(QuorateCache cache, KafkaDistribution distribution) {
         CRC32 jars = new CRC32();
         distribution.jars().forEach(jar -> {
-            jars.update(jar.getFileName().toString().getBytes(UTF_8)); // wherever the repository is
+            jars.update(jar.getFileName().toString().getBytes(UTF_8)); // only the name, not the location
             try {
                 jars.update(Long.toString(Files.size(jar)).getBytes(UTF_8));
             } catch (IOException e) {
