@@ -13,9 +13,9 @@ import org.assertj.core.api.AbstractAssert;
  * @param <S> the type of the assertions
  */
 public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends AbstractAssert<S, Admin> {
-    private Awaited poller;
+    private AssertionPoller poller;
 
-    AwaitingAssert(Admin actual, Awaited poller, Class<S> type) {
+    AwaitingAssert(Admin actual, AssertionPoller poller, Class<S> type) {
         super(actual, type);
         this.poller = poller;
     }
@@ -32,14 +32,14 @@ public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends Abstra
         return myself;
     }
 
-    Awaited awaited() {
+    AssertionPoller poller() {
         return poller;
     }
 
     /** Polls until the condition holds, or fails with the last observation. */
-    <T> S await(String expected, Awaited.Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
+    <T> S await(String expected, AssertionPoller.Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
         isNotNull();
-        poller.until(observation, fits, text).ifPresent(failure -> failWithMessage("%s", "Expected " + expected + failure));
+        poller.pollUntil(observation, fits, text).ifPresent(failure -> failWithMessage("%s", "Expected " + expected + failure));
         return myself;
     }
 }

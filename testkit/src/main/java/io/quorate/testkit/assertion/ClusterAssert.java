@@ -22,7 +22,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     private final Supplier<Map<String, Object>> clientConfig;
 
     ClusterAssert(Admin actual, Supplier<Map<String, Object>> clientConfig) {
-        super(actual, Awaited.byDefault(), ClusterAssert.class);
+        super(actual, AssertionPoller.byDefault(), ClusterAssert.class);
         this.clientConfig = clientConfig;
     }
 
@@ -33,7 +33,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return this
      */
     public ClusterAssert hasBrokersOnline(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return await(
                 "the online brokers to be " + expected,
                 this::brokers,
@@ -48,7 +48,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return this
      */
     public ClusterAssert hasBrokersOffline(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return await(
                 "brokers " + expected + " to be offline",
                 this::brokers,
@@ -64,10 +64,10 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     public ClusterAssert isFullyInSync() {
         return await(
                 "every partition to have a leader and all of its replicas in sync",
-                () -> partitionsThatAreNot(Seen::isFullyInSync),
+                () -> partitionsThatAreNot(Observations::isFullyInSync),
                 List::isEmpty,
-                behind -> Seen.count(behind.size(), "offline or under-replicated partition") + ":\n  "
-                        + Seen.some(behind, "\n  "));
+                behind -> Observations.count(behind.size(), "offline or under-replicated partition") + ":\n  "
+                        + Observations.joinAbbreviated(behind, "\n  "));
     }
 
     /**
@@ -78,9 +78,9 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     public ClusterAssert hasNoOfflinePartitions() {
         return await(
                 "every partition to have a leader",
-                () -> partitionsThatAreNot(Seen::isLed),
+                () -> partitionsThatAreNot(Observations::isLed),
                 List::isEmpty,
-                offline -> Seen.count(offline.size(), "offline partition") + ":\n  " + Seen.some(offline, "\n  "));
+                offline -> Observations.count(offline.size(), "offline partition") + ":\n  " + Observations.joinAbbreviated(offline, "\n  "));
     }
 
     /**
@@ -91,7 +91,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     public ClusterAssert hasNoOngoingReassignments() {
         return await(
                 "no ongoing reassignments",
-                () -> Awaited.get(actual.listPartitionReassignments().reassignments()),
+                () -> AssertionPoller.get(actual.listPartitionReassignments().reassignments()),
                 ongoing -> ongoing.isEmpty(),
                 ongoing -> "ongoing reassignments: " + ongoing);
     }
@@ -103,7 +103,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the topic's assertions, with the same timeout
      */
     public TopicAssert topic(String name) {
-        return new TopicAssert(actual, awaited(), name, clientConfig);
+        return new TopicAssert(actual, poller(), name, clientConfig);
     }
 
     /**
@@ -114,7 +114,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the partition's assertions, with the same timeout
      */
     public PartitionAssert partition(String topic, int partition) {
-        return new PartitionAssert(actual, awaited(), topic, partition);
+        return new PartitionAssert(actual, poller(), topic, partition);
     }
 
     /**
@@ -124,7 +124,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the group's assertions, with the same timeout
      */
     public GroupAssert group(String groupId) {
-        return new GroupAssert(actual, awaited(), groupId);
+        return new GroupAssert(actual, poller(), groupId);
     }
 
     /**
@@ -133,25 +133,25 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the quorum's assertions, with the same timeout
      */
     public QuorumAssert quorum() {
-        return new QuorumAssert(actual, awaited());
+        return new QuorumAssert(actual, poller());
     }
 
     private NavigableSet<Integer> brokers() throws ExecutionException, InterruptedException, TimeoutException {
-        return Awaited.get(actual.describeCluster().nodes()).stream()
+        return AssertionPoller.get(actual.describeCluster().nodes()).stream()
                 .map(Node::id)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private List<String> partitionsThatAreNot(Predicate<TopicPartitionInfo> good)
             throws ExecutionException, InterruptedException, TimeoutException {
-        Collection<String> names = Awaited.get(
+        Collection<String> names = AssertionPoller.get(
                 actual.listTopics(new ListTopicsOptions().listInternal(true)).names());
         Collection<TopicDescription> topics =
-                Awaited.get(actual.describeTopics(names).allTopicNames()).values();
+                AssertionPoller.get(actual.describeTopics(names).allTopicNames()).values();
         return topics.stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(one -> !good.test(one))
-                        .map(one -> Seen.partition(topic.name(), one)))
+                        .map(one -> Observations.partition(topic.name(), one)))
                 .sorted()
                 .toList();
     }

@@ -33,7 +33,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
 
     private final String groupId;
 
-    GroupAssert(Admin actual, Awaited poller, String groupId) {
+    GroupAssert(Admin actual, AssertionPoller poller, String groupId) {
         super(actual, poller, GroupAssert.class);
         this.groupId = groupId;
     }
@@ -64,7 +64,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      */
     public GroupAssert hasMembers(int count) {
         return awaitGroup(
-                "to have " + Seen.count(count, "member"),
+                "to have " + Observations.count(count, "member"),
                 group -> group.members().size() == count);
     }
 
@@ -93,7 +93,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
         for (String name : topics) {
             TopicDescription topic = TopicAssert.describe(actual, name);
             if (topic == null) {
-                return Optional.of(name + ": " + TopicAssert.missing(actual));
+                return Optional.of(name + ": " + TopicAssert.describeMissingTopic(actual));
             }
             topic.partitions().forEach(one -> unassigned.add(new TopicPartition(name, one.partition())));
         }
@@ -127,7 +127,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      */
     public GroupAssert hasLagAtMost(long records) {
         return await(
-                "group %s to have a lag of at most %s".formatted(groupId, Seen.count(records, "record")),
+                "group %s to have a lag of at most %s".formatted(groupId, Observations.count(records, "record")),
                 this::lags,
                 lags -> !lags.isEmpty()
                         && lags.values().stream().mapToLong(Lag::records).sum() <= records,
@@ -178,8 +178,8 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                 throw e;
             }
         }
-        List<String> existing = Awaited.get(Consumers.groupIds(actual));
-        return new Observed(null, Seen.missing("consumer group", existing));
+        List<String> existing = AssertionPoller.get(Consumers.groupIds(actual));
+        return new Observed(null, Observations.describeMissing("consumer group", existing));
     }
 
     /** Returns the name of the state, because its type differs between client releases. */
@@ -191,7 +191,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     private ConsumerGroupDescription describe() throws ExecutionException, InterruptedException, TimeoutException {
-        return Awaited.get(actual.describeConsumerGroups(List.of(groupId))
+        return AssertionPoller.get(actual.describeConsumerGroups(List.of(groupId))
                 .describedGroups()
                 .values()
                 .iterator()
@@ -200,10 +200,10 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
 
     private Map<TopicPartition, Lag> lags() throws ExecutionException, InterruptedException, TimeoutException {
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(
-                Awaited.get(actual.listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata()));
+                AssertionPoller.get(actual.listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata()));
         // A partition whose offset has expired is answered with null.
         committed.values().removeIf(Objects::isNull);
-        Map<TopicPartition, ListOffsetsResultInfo> ends = Awaited.get(actual.listOffsets(
+        Map<TopicPartition, ListOffsetsResultInfo> ends = AssertionPoller.get(actual.listOffsets(
                         committed.keySet().stream().collect(Collectors.toMap(one -> one, one -> OffsetSpec.latest())))
                 .all());
         Map<TopicPartition, Lag> lags = new TreeMap<>(ORDER);

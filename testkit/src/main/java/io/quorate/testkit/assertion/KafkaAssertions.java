@@ -98,6 +98,6 @@ public final class KafkaAssertions extends Assertions {
      * @throws IllegalArgumentException if the key or the value has no built-in serializer
      */
     public static RecordMetadata send(TestCluster cluster, ProducerRecord<?, ?> record) {
-        return RecordSender.send(cluster, record, Awaited.REQUEST_TIMEOUT);
+        return RecordSender.send(cluster, record, AssertionPoller.REQUEST_TIMEOUT);
     }
 }

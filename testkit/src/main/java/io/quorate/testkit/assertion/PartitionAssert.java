@@ -17,7 +17,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     private final String topic;
     private final int partition;
 
-    PartitionAssert(Admin actual, Awaited poller, String topic, int partition) {
+    PartitionAssert(Admin actual, AssertionPoller poller, String topic, int partition) {
         super(actual, poller, PartitionAssert.class);
         this.topic = topic;
         this.partition = partition;
@@ -49,10 +49,10 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert isLedByAnyOf(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitPartition(
                 "to be led by one of " + expected,
-                one -> Seen.isLed(one) && expected.contains(one.leader().id()));
+                one -> Observations.isLed(one) && expected.contains(one.leader().id()));
     }
 
     /**
@@ -61,7 +61,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert isOffline() {
-        return awaitPartition("to have no leader", one -> !Seen.isLed(one));
+        return awaitPartition("to have no leader", one -> !Observations.isLed(one));
     }
 
     /**
@@ -72,7 +72,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      */
     public PartitionAssert hasReplicas(int... nodeIds) {
         List<Integer> expected = Arrays.stream(nodeIds).boxed().toList();
-        return awaitPartition("to have replicas " + expected + " in this order", one -> Seen.ids(one.replicas())
+        return awaitPartition("to have replicas " + expected + " in this order", one -> Observations.ids(one.replicas())
                 .equals(expected));
     }
 
@@ -83,9 +83,9 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert hasInSyncReplicas(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitPartition(
-                "to have ISR " + expected, one -> Seen.sortedIds(one.isr()).equals(expected));
+                "to have ISR " + expected, one -> Observations.sortedIds(one.isr()).equals(expected));
     }
 
     /**
@@ -94,7 +94,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      * @return this
      */
     public PartitionAssert isFullyInSync() {
-        return awaitPartition("to have a leader and all replicas in sync", Seen::isFullyInSync);
+        return awaitPartition("to have a leader and all replicas in sync", Observations::isFullyInSync);
     }
 
     private PartitionAssert awaitPartition(String expected, Predicate<TopicPartitionInfo> fits) {
@@ -102,7 +102,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
                 "partition %s-%s %s".formatted(topic, partition, expected),
                 this::observe,
                 seen -> seen.filter(fits).isPresent(),
-                seen -> seen.map(one -> Seen.partition(topic, one)).orElse("no such partition"));
+                seen -> seen.map(one -> Observations.partition(topic, one)).orElse("no such partition"));
     }
 
     private Optional<TopicPartitionInfo> observe() throws ExecutionException, InterruptedException, TimeoutException {

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 
 /** Assertions about the metadata quorum. Each assertion polls until it passes or times out. */
 public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
-    QuorumAssert(Admin actual, Awaited poller) {
+    QuorumAssert(Admin actual, AssertionPoller poller) {
         super(actual, poller, QuorumAssert.class);
     }
 
@@ -23,7 +23,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      * @return this
      */
     public QuorumAssert hasVoters(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitQuorum(
                 "to have voters " + expected, seen -> ids(seen.voters()).equals(expected));
     }
@@ -35,7 +35,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      * @return this
      */
     public QuorumAssert hasObservers(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitQuorum(
                 "to have observers " + expected, seen -> ids(seen.observers()).containsAll(expected));
     }
@@ -57,7 +57,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      * @return this
      */
     public QuorumAssert isLedByAnyOf(int... nodeIds) {
-        NavigableSet<Integer> expected = Seen.sorted(nodeIds);
+        NavigableSet<Integer> expected = Observations.sorted(nodeIds);
         return awaitQuorum("to be led by one of " + expected, seen -> expected.contains(seen.leaderId()));
     }
 
@@ -70,7 +70,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      */
     public QuorumAssert hasVoterLagAtMost(long records) {
         return awaitQuorum(
-                "to have a voter lag of at most " + Seen.count(records, "record"),
+                "to have a voter lag of at most " + Observations.count(records, "record"),
                 seen -> seen.voters().stream().allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
     }
 
@@ -89,7 +89,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     private QuorumAssert awaitQuorum(String expected, Predicate<QuorumInfo> fits) {
         return await(
                 "the metadata quorum " + expected,
-                () -> Awaited.get(actual.describeMetadataQuorum().quorumInfo()),
+                () -> AssertionPoller.get(actual.describeMetadataQuorum().quorumInfo()),
                 fits,
                 QuorumAssert::text);
     }

@@ -35,7 +35,7 @@ final class RecordSender {
         config.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT_MS);
         config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
-        config.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) Awaited.REQUEST_TIMEOUT.toMillis());
+        config.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) AssertionPoller.REQUEST_TIMEOUT.toMillis());
         config.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
         String expected = "Expected topic " + record.topic() + " to acknowledge a record, but ";
         try (Producer<K, V> producer = new KafkaProducer<>(config, keys, values)) {

@@ -27,7 +27,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     private final String name;
     private final Supplier<Map<String, Object>> clientConfig;
 
-    TopicAssert(Admin actual, Awaited poller, String name, Supplier<Map<String, Object>> clientConfig) {
+    TopicAssert(Admin actual, AssertionPoller poller, String name, Supplier<Map<String, Object>> clientConfig) {
         super(actual, poller, TopicAssert.class);
         this.name = name;
         this.clientConfig = clientConfig;
@@ -59,7 +59,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert hasPartitions(int count) {
         return awaitTopic(
-                "to have " + Seen.count(count, "partition"),
+                "to have " + Observations.count(count, "partition"),
                 topic -> topic.partitions().size() == count);
     }
 
@@ -80,7 +80,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert isFullyInSync() {
-        return awaitEachPartition("to have a leader and all replicas in sync for every partition", Seen::isFullyInSync);
+        return awaitEachPartition("to have a leader and all replicas in sync for every partition", Observations::isFullyInSync);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert hasNoOfflinePartitions() {
-        return awaitEachPartition("to have a leader for every partition", Seen::isLed);
+        return awaitEachPartition("to have a leader for every partition", Observations::isLed);
     }
 
     /**
@@ -100,7 +100,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     public TopicAssert isLedByPreferredLeaders() {
         return awaitEachPartition(
                 "to have each partition led by its preferred leader",
-                one -> Seen.isLed(one)
+                one -> Observations.isLed(one)
                         && one.leader().id() == one.replicas().get(0).id());
     }
 
@@ -131,7 +131,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
             throw new IllegalArgumentException(
                     "containsValues needs at least one value. For an empty topic, use hasRecordCount(0).");
         }
-        awaitStrings("to contain the values " + Seen.content(values), records -> {
+        awaitStrings("to contain the values " + Observations.content(values), records -> {
             List<String> missing = new ArrayList<>(Arrays.asList(values));
             records.forEach(record -> missing.remove(record.value()));
             return missing.isEmpty();
@@ -148,7 +148,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert containsRecord(@Nullable String key, @Nullable String value) {
         awaitStrings(
-                "to contain a record with key %s and value %s".formatted(Seen.content(key), Seen.content(value)),
+                "to contain a record with key %s and value %s".formatted(Observations.content(key), Observations.content(value)),
                 records -> records.stream()
                         .anyMatch(one -> Objects.equals(one.key(), key) && Objects.equals(one.value(), value)));
         return this;
@@ -165,7 +165,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
         if (count < 0) {
             throw new IllegalArgumentException("The number of records must not be negative, found " + count);
         }
-        awaitStrings("to have exactly " + Seen.count(count, "record"), records -> records.size() == count);
+        awaitStrings("to have exactly " + Observations.count(count, "record"), records -> records.size() == count);
         return this;
     }
 
@@ -198,7 +198,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
                     + ". For an empty topic, use hasRecordCount(0).");
         }
         return awaitMatchingRecords(
-                "to have at least " + Seen.count(atLeast, "record"),
+                "to have at least " + Observations.count(atLeast, "record"),
                 keys,
                 values,
                 records -> records.size() >= atLeast);
@@ -211,7 +211,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     private <K, V> List<ConsumerRecord<K, V>> awaitMatchingRecords(
             String expected, Deserializer<K> keys, Deserializer<V> values, Predicate<List<ConsumerRecord<K, V>>> fits) {
         List<ConsumerRecord<K, V>> records = new ArrayList<>();
-        try (TopicReader<K, V> reader = new TopicReader<>(clientConfig.get(), awaited(), keys, values)) {
+        try (TopicReader<K, V> reader = new TopicReader<>(clientConfig.get(), poller(), keys, values)) {
             await(
                     "topic " + name + " " + expected,
                     () -> {
@@ -223,14 +223,14 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
                         return seen;
                     },
                     seen -> seen.topic != null && fits.test(records),
-                    seen -> seen.topic == null ? seen.text : Seen.records(records));
+                    seen -> seen.topic == null ? seen.text : Observations.records(records));
         }
         return List.copyOf(records);
     }
 
     private String config(String key) throws ExecutionException, InterruptedException, TimeoutException {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        Config config = Awaited.get(actual.describeConfigs(List.of(topic))
+        Config config = AssertionPoller.get(actual.describeConfigs(List.of(topic))
                 .values()
                 .values()
                 .iterator()
@@ -253,18 +253,18 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
 
     private Observed observe() throws ExecutionException, InterruptedException, TimeoutException {
         TopicDescription topic = describe(actual, name);
-        return new Observed(topic, topic == null ? missing(actual) : Seen.topic(topic));
+        return new Observed(topic, topic == null ? describeMissingTopic(actual) : Observations.topic(topic));
     }
 
-    static String missing(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
-        return Seen.missing("topic", Awaited.get(admin.listTopics().names()));
+    static String describeMissingTopic(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+        return Observations.describeMissing("topic", AssertionPoller.get(admin.listTopics().names()));
     }
 
     /** Returns the description of a topic, or null if it does not exist. */
     static @Nullable TopicDescription describe(Admin admin, String name)
             throws ExecutionException, InterruptedException, TimeoutException {
         try {
-            return Awaited.get(admin.describeTopics(List.of(name)).allTopicNames())
+            return AssertionPoller.get(admin.describeTopics(List.of(name)).allTopicNames())
                     .get(name);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {

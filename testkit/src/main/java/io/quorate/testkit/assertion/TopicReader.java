@@ -19,11 +19,11 @@ import org.apache.kafka.common.serialization.Deserializer;
 
 /** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. */
 final class TopicReader<K, V> implements AutoCloseable {
-    private final Awaited poller;
+    private final AssertionPoller poller;
     private final Consumer<K, V> consumer;
     private final List<ConsumerRecord<K, V>> records = new ArrayList<>();
 
-    TopicReader(Map<String, Object> clientConfig, Awaited poller, Deserializer<K> keys, Deserializer<V> values) {
+    TopicReader(Map<String, Object> clientConfig, AssertionPoller poller, Deserializer<K> keys, Deserializer<V> values) {
         Map<String, Object> config = new HashMap<>(clientConfig);
         config.remove(ConsumerConfig.GROUP_ID_CONFIG);
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
@@ -42,12 +42,12 @@ final class TopicReader<K, V> implements AutoCloseable {
         List<TopicPartition> partitions = topic.partitions().stream()
                 .map(one -> new TopicPartition(topic.name(), one.partition()))
                 .toList();
-        long deadline = poller.time().nanos() + Awaited.REQUEST_TIMEOUT.toNanos();
+        long deadline = poller.time().nanos() + AssertionPoller.REQUEST_TIMEOUT.toNanos();
         try {
             consumer.assign(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, Awaited.REQUEST_TIMEOUT);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, AssertionPoller.REQUEST_TIMEOUT);
             while (ends.entrySet().stream()
-                    .anyMatch(end -> consumer.position(end.getKey(), Awaited.REQUEST_TIMEOUT) < end.getValue())) {
+                    .anyMatch(end -> consumer.position(end.getKey(), AssertionPoller.REQUEST_TIMEOUT) < end.getValue())) {
                 if (poller.time().nanos() - deadline > 0) {
                     throw new TimeoutException();
                 }

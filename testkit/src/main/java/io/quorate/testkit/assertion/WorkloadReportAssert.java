@@ -178,7 +178,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
         isNotNull();
         if (actual.acknowledged() < records) {
             fail("Expected at least %s, but found %s"
-                    .formatted(Seen.count(records, "acknowledged record"), actual.acknowledged()));
+                    .formatted(Observations.count(records, "acknowledged record"), actual.acknowledged()));
         }
         return this;
     }

@@ -37,7 +37,7 @@ final class ApplicationFaults {
     private static final Duration SESSION_EXPIRY_WAIT = Duration.ofSeconds(50);
 
     interface Restart<T> {
-        void of(T application) throws InterruptedException;
+        void restart(T application) throws InterruptedException;
     }
 
     private final CheckRun run;
@@ -106,11 +106,11 @@ final class ApplicationFaults {
     private void stopAfterCommit(Set<String> active) throws InterruptedException {
         long since = Time.system().nanos();
         List<Subject> waiting = new ArrayList<>(restartable);
-        run.await(CheckRun.COMMIT, () -> {
+        run.await(CheckRun.COMMIT_WAIT, () -> {
             groups.noteCommits(active, waiting);
             for (Subject subject : List.copyOf(waiting)) {
                 if (active.isEmpty()
-                        || !subject.traffic().sender().yieldsRecords
+                        || !subject.traffic().sender().yieldsRecordMetadata
                         || subject.ledger().hasCommitted(since)) {
                     run.supervisor().stop(subject);
                     waiting.remove(subject);
@@ -134,7 +134,7 @@ final class ApplicationFaults {
             for (int i = 0; i < before.length; i++) {
                 T application = applications.get(i);
                 if (restarts[i] < RESTARTS_WITH_BACKLOG && delivered.applyAsLong(application) > before[i]) {
-                    restart.of(application);
+                    restart.restart(application);
                     before[i] = delivered.applyAsLong(application);
                     restarts[i]++;
                 }
@@ -184,15 +184,15 @@ final class ApplicationFaults {
         // A group that was not rewound is a gap, unless it reads only the output, or is known to read only topics that
         // were not written before the first fault.
         candidates.removeIf(group -> readsOnlyOutput(group)
-                || !(readsUsualTopic(group) || groups.topics(group).isEmpty()));
+                || !(readsUsualTopic(group) || groups.topicsReadBy(group).isEmpty()));
         addLostCommitGaps(candidates, "it kept members, or did not commit again; shorten the commit interval");
         if (rewound.isEmpty()) {
             return "restarted the application, but found no new commit of " + Texts.list(rewindTargets.keySet())
                     + " to take back";
         }
-        run.record(evidence -> {
+        run.updateAllEvidence(evidence -> {
             evidence.gaps.remove(Evidence.LOST_COMMIT);
-            evidence.seen.add("commits of " + Texts.list(rewound) + " were taken back");
+            evidence.observedEffects.add("commits of " + Texts.list(rewound) + " were taken back");
         });
         return "took back the last commits of " + Texts.list(rewound);
     }
@@ -204,7 +204,7 @@ final class ApplicationFaults {
     void judgeGroupsWithoutCommit() throws InterruptedException {
         groups.commits(groupsWithoutCommit).forEach((group, offsets) -> {
             if (offsets.isEmpty()) {
-                run.record(
+                run.updateAllEvidence(
                         evidence -> evidence.limits.add("the loss of an offset that is stored apart from the output ("
                                 + group + " never committed to Kafka)"));
             } else {
@@ -216,7 +216,7 @@ final class ApplicationFaults {
     /** Adds a gap for each group to every restartable application, unless the group reads the input topic of another application. */
     private void addLostCommitGaps(Set<String> groupIds, String why) {
         for (Subject subject : restartable) {
-            groups.besides(
+            groups.withoutGroupsOf(
                             groupIds,
                             run.subjects().stream()
                                     .filter(other -> !other.equals(subject))
@@ -258,18 +258,18 @@ final class ApplicationFaults {
             return uncommitted.isEmpty();
         });
         groupsWithoutCommit.addAll(uncommitted);
-        Set<String> topics = Footprint.topics(run.beingWritten());
+        Set<String> topics = Footprint.topics(run.awaitWrittenPartitions());
         if (!selected) {
             before.values()
                     .removeIf(offsets -> offsets.keySet().stream().noneMatch(one -> topics.contains(one.topic())));
         }
-        List<Footprint.Partition> written = run.written();
+        List<Footprint.Partition> written = run.writtenSinceStart();
         // In the test's JVM, the output's callback may read any topic.
         Set<String> outputs = hasHooks() ? Footprint.topics(written) : outputTopics;
         Set<String> atomic = selected ? Set.of() : groups.committingWithOutput(written, outputs);
         before.keySet().removeAll(atomic);
         if (before.isEmpty()) {
-            run.record(evidence -> evidence.gaps.remove(Evidence.LOST_COMMIT));
+            run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.LOST_COMMIT));
             if (!uncommitted.isEmpty()) {
                 // judgeGroupsWithoutCommit says what that leaves untested.
                 throw new NotApplicable(
@@ -283,19 +283,19 @@ final class ApplicationFaults {
                             : "transactions commit the offsets of " + Texts.list(atomic) + " together with records");
         }
         run.await(
-                CheckRun.COMMIT,
+                CheckRun.COMMIT_WAIT,
                 () -> rewound(before, groups.commits(before.keySet())).size() == before.size());
         return before;
     }
 
     /** Whether a group reads a topic that was written before the first fault. A group that only waits for retries may never commit. */
     private boolean readsUsualTopic(String group) {
-        return groups.topics(group).stream().anyMatch(run.usualTopics()::contains);
+        return groups.topicsReadBy(group).stream().anyMatch(run.usualTopics()::contains);
     }
 
     /** A group that reads only output topics is the test's own, and has nothing to commit while the application is stopped. */
     private boolean readsOnlyOutput(String group) {
-        Set<String> read = groups.topics(group);
+        Set<String> read = groups.topicsReadBy(group);
         return !read.isEmpty()
                 && outputTopics.containsAll(read)
                 && read.stream().noneMatch(run.inputTopics()::contains);
@@ -325,7 +325,7 @@ final class ApplicationFaults {
             return active.size() < candidates.size() && Time.system().nanos() - began > SESSION_EXPIRY_WAIT.toNanos();
         });
         Duration waited = Duration.ofNanos(Time.system().nanos() - began);
-        restartable.forEach(subject -> subject.ledger().discount(DeliveryFault.LOST_COMMIT.name(), waited));
+        restartable.forEach(subject -> subject.ledger().excludeFromStalls(DeliveryFault.LOST_COMMIT.name(), waited));
         return active;
     }
 
@@ -349,7 +349,7 @@ final class ApplicationFaults {
 
     String abortTransactions() throws InterruptedException {
         List<Subject> subjects = run.subjects().stream()
-                .filter(subject -> subject.check().aborts())
+                .filter(subject -> subject.check().abortsTransactions())
                 .toList();
         subjects.forEach(subject -> subject.traffic().sender().aborting = true);
         boolean aborted = run.await(run.timeout(), () -> subjects.stream()

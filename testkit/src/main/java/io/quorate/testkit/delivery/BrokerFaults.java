@@ -54,7 +54,7 @@ final class BrokerFaults {
         // Each round kills one leader, until every topic that is being written has lost one. Leaders move with each
         // kill, so each round reads them again.
         for (int round = 0; round < cluster.nodes().size(); round++) {
-            List<Partition> written = new ArrayList<>(run.beingWritten());
+            List<Partition> written = new ArrayList<>(run.awaitWrittenPartitions());
             written.removeIf(partition -> covered.contains(partition.name().topic()));
             if (written.isEmpty()) {
                 break;
@@ -64,7 +64,7 @@ final class BrokerFaults {
             written.forEach(partition -> covered.add(partition.name().topic()));
             List<TopicPartition> stuck = killAheadOfFollowers(leader, written);
             if (stuck.size() < written.size()) {
-                run.record(evidence -> evidence.gaps.remove(Evidence.BROKER_LOSS));
+                run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.BROKER_LOSS));
             }
             done.add("broker " + leader + ", the leader of "
                     + Texts.list(names(written))
@@ -88,13 +88,13 @@ final class BrokerFaults {
                     .forEach(follower -> frozen.add(run.faults().pause(Target.node(follower))));
             run.sleep(FOLLOWER_FREEZE);
         } catch (UnsupportedOperationException e) {
-            run.record(evidence -> evidence.limits.add(
+            run.updateAllEvidence(evidence -> evidence.limits.add(
                     "the loss of a leader that is ahead of its followers (this system cannot freeze them)"));
         }
         Fault killed = run.faults().kill(Target.node(leader));
         Waiter.Condition hadInput = run.inputFromNow();
         frozen.forEach(Fault::undo);
-        List<TopicPartition> stuck = awaitFenced(leader) ? outage.withoutFailover(leader, led) : names(led);
+        List<TopicPartition> stuck = awaitFenced(leader) ? outage.awaitFailoverAndReturnStuck(leader, led) : names(led);
         undoAfter(killed, Duration.ZERO, hadInput);
         return stuck;
     }
@@ -104,13 +104,13 @@ final class BrokerFaults {
         Set<Integer> active = new TreeSet<>(run.footprint().activeGroups().values());
         // A consumer that assigns its partitions itself commits without being a member.
         return killEach(
-                active.isEmpty() ? Footprint.leaders(run.written(), Footprint.OFFSETS) : active,
+                active.isEmpty() ? Footprint.leaders(run.writtenSinceStart(), Footprint.OFFSETS) : active,
                 "no consumer group is active");
     }
 
     String killTransactionCoordinators() throws InterruptedException {
         requireOwnNodes();
-        List<Partition> written = run.written();
+        List<Partition> written = run.writtenSinceStart();
         return killEach(
                 run.footprint().usesTransactions(written)
                         ? Footprint.leaders(written, Footprint.TRANSACTIONS)
@@ -139,7 +139,7 @@ final class BrokerFaults {
     }
 
     String freeze() throws InterruptedException {
-        int leader = busiest(run.beingWritten(), partition -> List.of(partition.leader()));
+        int leader = busiest(run.awaitWrittenPartitions(), partition -> List.of(partition.leader()));
         Fault frozen;
         try {
             frozen = run.faults().pause(Target.node(leader));
@@ -156,9 +156,9 @@ final class BrokerFaults {
      * Kills a broker with replicas of partitions that are being written, and raises min ISR of their topics to the replication factor, so
      * that writes with {@code acks=all} fail. A partition with one replica goes offline instead.
      */
-    String belowMinIsr() throws InterruptedException {
+    String dropBelowMinIsr() throws InterruptedException {
         requireOwnNodes();
-        List<Partition> written = new ArrayList<>(run.beingWritten());
+        List<Partition> written = new ArrayList<>(run.awaitWrittenPartitions());
         // Spare the input topics if the application writes others. While the input goes on, the batches of the
         // application's own producer pile up and are retried.
         if (!run.inputTopics().containsAll(Footprint.topics(written))) {
@@ -204,12 +204,12 @@ final class BrokerFaults {
                 // Raise min ISR only once items flow again. A request that is waiting for the killed replica would not
                 // fail, but go on waiting and block its connection.
                 long since = Time.system().nanos();
-                run.await(run.faultDuration(), () -> run.stalled(since).isEmpty());
+                run.await(run.faultDuration(), () -> run.firstStalled(since).isEmpty());
                 Rejection.withConfigs(cluster.admin(), raisedMinIsrByTopic, () -> {
                     outage.awaitBelowMinIsr(broker, replicated);
                     Rejection rejection = new Rejection(run, cluster, raisedMinIsrByTopic.keySet(), Set.of());
                     undoAfter(killed, run.faultDuration(), run.inputFromNow());
-                    rejection.counted().forEach(topic -> run.noteRejection(topic, DeliveryFault.BELOW_MIN_ISR));
+                    rejection.topicsWithRejections().forEach(topic -> run.noteRejection(topic, DeliveryFault.BELOW_MIN_ISR));
                 });
             } else {
                 undoAfter(killed, run.faultDuration(), run.inputFromNow());
@@ -218,8 +218,8 @@ final class BrokerFaults {
             run.faults().undo();
         }
         run.awaitCluster();
-        liveness.restartStopped("writes below min ISR");
-        return "killed broker " + broker + ", which left " + Outage.belowMinIsr(hosted) + " for at least "
+        liveness.restartIfStoppedOrTimedOut("writes below min ISR");
+        return "killed broker " + broker + ", which left " + Outage.describeBelowMinIsr(hosted) + " for at least "
                 + Texts.seconds(run.faultDuration());
     }
 

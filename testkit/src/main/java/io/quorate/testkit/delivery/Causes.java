@@ -41,7 +41,7 @@ final class Causes {
         this.problems = problems;
     }
 
-    Optional<String> of(Problem problem) {
+    Optional<String> explain(Problem problem) {
         return switch (problem.kind()) {
             case LOST -> explainLoss(problem.item(), problem.fault());
             case DUPLICATED -> explainDuplicate(problem.fault());

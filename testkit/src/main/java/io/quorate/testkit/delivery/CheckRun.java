@@ -41,7 +41,7 @@ final class CheckRun implements Waiter {
     private static final Duration CATCH_UP_WINDOW = Duration.ofMillis(500);
 
     /** Longer than the default of {@code auto.commit.interval.ms}. */
-    static final Duration COMMIT = Duration.ofSeconds(6);
+    static final Duration COMMIT_WAIT = Duration.ofSeconds(6);
 
     /** How long an ACL that the test has just created may take to reach the brokers. */
     private static final Duration NEW_ACL_WAIT = Duration.ofSeconds(5);
@@ -146,7 +146,7 @@ final class CheckRun implements Waiter {
         } catch (Incomplete e) {
             throw new WorkloadException(String.valueOf(e.getMessage()), null);
         }
-        usualTopics.addAll(Footprint.topics(written()));
+        usualTopics.addAll(Footprint.topics(writtenSinceStart()));
         if (checks.stream().anyMatch(DeliveryCheck::canRestart)) {
             // Called for its side effect: it remembers which topics each group reads.
             groups.active();
@@ -166,7 +166,7 @@ final class CheckRun implements Waiter {
         List<DeliveryReport> reports = new ArrayList<>();
         for (Subject subject : subjects) {
             subject.traffic().stopSending();
-            coverage.complete(subject, phases);
+            coverage.completeEvidence(subject, phases);
             subject.evidence().log = subject.check().process().map(TestApplication::log);
             DeliveryReport report =
                     new DeliveryReport(subject.ledger(), subject.evidence(), settings.seed(), phases, incomplete);
@@ -213,7 +213,7 @@ final class CheckRun implements Waiter {
                         case KILL_GROUP_COORDINATOR -> brokers::killGroupCoordinators;
                         case KILL_TRANSACTION_COORDINATOR -> brokers::killTransactionCoordinators;
                         case FREEZE_BROKER -> brokers::freeze;
-                        case BELOW_MIN_ISR -> brokers::belowMinIsr;
+                        case BELOW_MIN_ISR -> brokers::dropBelowMinIsr;
                         case ROLLING_RESTART -> brokers::roll;
                         case RESTART_APPLICATION -> application::restart;
                         case LOST_COMMIT -> () -> application.loseCommits(settings.selected());
@@ -244,16 +244,16 @@ final class CheckRun implements Waiter {
         LOGGER.info("Delivery check: next is {} (seed: {})", fault.name(), settings.seed());
         phaseDescription = "after " + fault.name();
         long began = time.nanos();
-        subjects.forEach(subject -> subject.ledger().mark(fault.name(), began));
+        subjects.forEach(subject -> subject.ledger().beginFaultPhase(fault.name(), began));
         String done;
         try {
             done = fault.injection().inject();
         } catch (NotApplicable e) {
-            coverage.skipped(fault.name(), e);
+            coverage.noteSkipped(fault.name(), e);
             if (settings.selected() && e.failsIfSelected()) {
                 throw new Incomplete(fault.name() + " was selected, but cannot be injected: " + e.getMessage() + ".");
             }
-            subjects.forEach(subject -> subject.ledger().unmark());
+            subjects.forEach(subject -> subject.ledger().cancelFaultPhase());
             phases.add(new DeliveryReport.Phase(fault.name(), false, "skipped: " + e.getMessage()));
             return;
         } catch (Incomplete e) {
@@ -262,7 +262,7 @@ final class CheckRun implements Waiter {
         }
         long ended = time.nanos();
         phases.add(new DeliveryReport.Phase(fault.name(), true, done));
-        if (subjects.stream().anyMatch(subject -> subject.ledger().attempts(began, ended) == 0)) {
+        if (subjects.stream().anyMatch(subject -> subject.ledger().countCallsInProgress(began, ended) == 0)) {
             throw new Incomplete("No item was put in during " + fault.name() + ". Raise itemsPerSecond.");
         }
         awaitCluster();
@@ -314,8 +314,8 @@ final class CheckRun implements Waiter {
     }
 
     Duration awaitOutput(long began) throws InterruptedException {
-        catchUp(subjects, began, timeout());
-        Optional<Subject> stuck = stalled(began);
+        awaitCatchUp(subjects, began, timeout());
+        Optional<Subject> stuck = firstStalled(began);
         if (stuck.isPresent()) {
             Ledger ledger = stuck.get().ledger();
             boolean behind = ledger.isBehind(timeout().dividedBy(3), time.nanos());
@@ -336,7 +336,7 @@ final class CheckRun implements Waiter {
      * Waits until, for every key, an item that was sent since a time has reached the output, and returns whether that happened in time.
      * Meanwhile, slows the input of each application that is working off a backlog.
      */
-    boolean catchUp(List<Subject> some, long since, Duration atMost) throws InterruptedException {
+    boolean awaitCatchUp(List<Subject> some, long since, Duration atMost) throws InterruptedException {
         boolean done = await(atMost, () -> {
             subjects.forEach(subject -> subject.traffic().sender().slow = isCatchingUp(subject.ledger(), since));
             return some.stream()
@@ -366,13 +366,13 @@ final class CheckRun implements Waiter {
         }
         Set<String> active = groups.active();
         List<Partition> ends = footprint.sample();
-        await(COMMIT, () -> {
+        await(COMMIT_WAIT, () -> {
             Map<TopicPartition, Long> commits = groups.lowestCommits(active);
             return ends.stream().allMatch(end -> commits.getOrDefault(end.name(), Long.MAX_VALUE) >= end.offsets());
         });
     }
 
-    Optional<Subject> stalled(long since) {
+    Optional<Subject> firstStalled(long since) {
         return subjects.stream()
                 .filter(subject -> !subject.ledger().stalledKeys(since).isEmpty())
                 .findFirst();
@@ -383,7 +383,7 @@ final class CheckRun implements Waiter {
     }
 
     /** The partitions that have been written since the start, the internal ones too. */
-    List<Partition> written() throws InterruptedException {
+    List<Partition> writtenSinceStart() throws InterruptedException {
         return footprint.writtenSince(endOffsetsAtStart);
     }
 
@@ -391,7 +391,7 @@ final class CheckRun implements Waiter {
      * Waits until a new item of every key has reached the output, and returns the partitions that were written meanwhile, without the
      * internal ones. Throws {@link Incomplete} if there are none.
      */
-    List<Partition> beingWritten() throws InterruptedException {
+    List<Partition> awaitWrittenPartitions() throws InterruptedException {
         List<Partition> before = footprint.sample();
         awaitOutput();
         List<Partition> written = new ArrayList<>();
@@ -411,7 +411,7 @@ final class CheckRun implements Waiter {
     /** Holds once every application has had an input call in progress, from now on. */
     Condition inputFromNow() {
         long since = time.nanos();
-        return () -> subjects.stream().allMatch(subject -> subject.ledger().attempts(since, time.nanos()) > 0);
+        return () -> subjects.stream().allMatch(subject -> subject.ledger().countCallsInProgress(since, time.nanos()) > 0);
     }
 
     /**
@@ -423,10 +423,10 @@ final class CheckRun implements Waiter {
         long began = time.nanos();
         while (true) {
             subjects.forEach(subject -> subject.traffic().throwIfBroken());
-            supervisor.requireTestCluster();
+            supervisor.requireNoClientRefused();
             // With a broker down, the requests of a restart could outlast the fault.
             if (faults.open().isEmpty()) {
-                supervisor.watch();
+                supervisor.restartExitedProcesses();
             }
             if (condition.holds()) {
                 return true;
@@ -448,17 +448,17 @@ final class CheckRun implements Waiter {
     }
 
     /** The applications that are known to use a topic, or else all. */
-    List<Subject> users(String topic) {
+    List<Subject> subjectsUsing(String topic) {
         List<Subject> users =
                 subjects.stream().filter(subject -> subject.uses(topic)).toList();
         return users.isEmpty() ? subjects : users;
     }
 
     void noteRejection(String topic, DeliveryFault fault) {
-        users(topic).forEach(subject -> subject.evidence().rejections.add(fault.name()));
+        subjectsUsing(topic).forEach(subject -> subject.evidence().rejections.add(fault.name()));
     }
 
-    void record(Consumer<Evidence> note) {
+    void updateAllEvidence(Consumer<Evidence> note) {
         subjects.forEach(subject -> note.accept(subject.evidence()));
     }
 

@@ -39,7 +39,7 @@ final class Coverage {
         this.planned = planned;
     }
 
-    void skipped(String fault, NotApplicable why) {
+    void noteSkipped(String fault, NotApplicable why) {
         if (why.leavesUntested()) {
             skipped.put(fault, String.valueOf(why.getMessage()));
         }
@@ -58,9 +58,9 @@ final class Coverage {
             return;
         }
         for (String topic : Footprint.topics(
-                run.written().stream().filter(one -> !one.isReplicated()).toList())) {
+                run.writtenSinceStart().stream().filter(one -> !one.isReplicated()).toList())) {
             boolean byDefault = !earlierTopics.contains(topic) && defaultsToOneReplica(brokers.get(0));
-            for (Subject subject : run.users(topic)) {
+            for (Subject subject : run.subjectsUsing(topic)) {
                 if (subject.isProcess() && !byDefault) {
                     subject.evidence().unreplicated.add(topic);
                 } else {
@@ -86,7 +86,7 @@ final class Coverage {
                 .anyMatch(config -> "1".equals(config.get(DEFAULT_FACTOR).value()));
     }
 
-    void complete(Subject subject, List<DeliveryReport.Phase> phases) {
+    void completeEvidence(Subject subject, List<DeliveryReport.Phase> phases) {
         noteFaultsNotRun(subject, phases);
         noteTraffic(subject);
         Set<String> limits = subject.evidence().limits;
@@ -131,7 +131,7 @@ final class Coverage {
     private static void noteTraffic(Subject subject) {
         Evidence evidence = subject.evidence();
         Sender sender = subject.traffic().sender();
-        if (!subject.isProcess() && subject.check().canRestart() && !sender.yieldsRecords) {
+        if (!subject.isProcess() && subject.check().canRestart() && !sender.yieldsRecordMetadata) {
             evidence.limits.add(
                     "commits ahead of the output (the input names no offsets; use inputTopic or application)");
         }
@@ -145,7 +145,7 @@ final class Coverage {
         Set<String> outputs = subject.check().outputTopicNames();
         if (outputs.size() > 1) {
             evidence.limits.add("the order between output topics");
-            outputs.forEach(topic -> evidence.seen.add(
+            outputs.forEach(topic -> evidence.observedEffects.add(
                     Texts.count(subject.ledger().deliveredIn(topic), "item") + " came out in " + topic));
         }
         List<String> untried = evidence.detours.stream()

@@ -531,7 +531,7 @@ public final class DeliveryCheck {
         require(
                 !faults.isEmpty() || !custom.isEmpty() || !dependencies.isEmpty(),
                 "The check has no fault, so it would prove nothing.");
-        require(inputTopic != null || !aborts(), "ABORTED_TRANSACTIONS needs inputTopic.");
+        require(inputTopic != null || !abortsTransactions(), "ABORTED_TRANSACTIONS needs inputTopic.");
         for (DeliveryFault fault : List.of(DeliveryFault.RESTART_APPLICATION, DeliveryFault.LOST_COMMIT)) {
             require(
                     selected == null || !selected.contains(fault) || canRestart(),
@@ -550,8 +550,8 @@ public final class DeliveryCheck {
                 settleTime);
     }
 
-    Traffic startTraffic() {
-        return new Traffic(
+    ItemTraffic startTraffic() {
+        return new ItemTraffic(
                 Objects.requireNonNull(source).get(),
                 Objects.requireNonNull(output).get(),
                 keys,
@@ -596,7 +596,7 @@ public final class DeliveryCheck {
         }
     }
 
-    boolean aborts() {
+    boolean abortsTransactions() {
         return selected != null && selected.contains(DeliveryFault.ABORTED_TRANSACTIONS);
     }
 
@@ -605,14 +605,14 @@ public final class DeliveryCheck {
     }
 
     void stopApplication() {
-        call("stop the application", Objects.requireNonNull(stop));
+        runHook("stop the application", Objects.requireNonNull(stop));
     }
 
     void startApplication() {
-        call("start the application", Objects.requireNonNull(start));
+        runHook("start the application", Objects.requireNonNull(start));
     }
 
-    static void call(String action, Hook hook) {
+    static void runHook(String action, Hook hook) {
         try {
             hook.run();
         } catch (Exception e) {

@@ -75,7 +75,7 @@ public final class DeliveryReport {
         this.seed = seed;
         this.accepted = ledger.count(Outcome.ACKNOWLEDGED);
         this.unknown = ledger.count(Outcome.UNKNOWN);
-        this.outputIsSet = ledger.isSet();
+        this.outputIsSet = ledger.outputIsSet();
         this.splitKeys = ledger.splitKeys();
         this.problems = List.copyOf(ledger.problems());
         this.stalls = ledger.stalls();
@@ -84,7 +84,7 @@ public final class DeliveryReport {
         this.waited = evidence.waited;
         this.log = evidence.log;
         Causes known = new Causes(ledger, evidence, problems);
-        problems.forEach(problem -> causes.computeIfAbsent(problem, known::of));
+        problems.forEach(problem -> causes.computeIfAbsent(problem, known::explain));
         this.inconclusive = List.copyOf(evidence.gaps);
         this.unreplicated = List.copyOf(evidence.unreplicated);
         List<String> notTested =

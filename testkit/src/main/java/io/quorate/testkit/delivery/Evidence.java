@@ -31,7 +31,7 @@ final class Evidence {
     final Set<String> limits = new LinkedHashSet<>();
 
     /** The observed effects of faults, which the report lists as exercised. */
-    final Set<String> seen = new LinkedHashSet<>();
+    final Set<String> observedEffects = new LinkedHashSet<>();
     /** The names of the dependencies that were stopped, which are also the names of their faults. */
     final Set<String> dependencies = new HashSet<>();
 
@@ -64,7 +64,7 @@ final class Evidence {
         if (exits > 0) {
             all.add("the process exited by itself " + Texts.count(exits, "time") + " and was restarted");
         }
-        all.addAll(seen);
+        all.addAll(observedEffects);
         return all;
     }
 }

@@ -84,7 +84,7 @@ final class Footprint implements Outage.View {
     List<Partition> sample() throws InterruptedException {
         Map<TopicPartition, TopicPartitionInfo> partitions = new HashMap<>();
         for (var topic : ANSWERS.topics(admin).entrySet()) {
-            ifKnown("topic " + topic.getKey(), topic.getValue()).stream()
+            getIfVisible("topic " + topic.getKey(), topic.getValue()).stream()
                     .flatMap(description -> description.partitions().stream())
                     .filter(info -> leader(info) >= 0)
                     .forEach(info -> partitions.put(new TopicPartition(topic.getKey(), info.partition()), info));
@@ -94,7 +94,7 @@ final class Footprint implements Outage.View {
         List<Partition> sample = new ArrayList<>();
         for (Map.Entry<TopicPartition, TopicPartitionInfo> entry : partitions.entrySet()) {
             TopicPartitionInfo info = entry.getValue();
-            ifKnown("end offset of " + entry.getKey(), ends.partitionResult(entry.getKey()))
+            getIfVisible("end offset of " + entry.getKey(), ends.partitionResult(entry.getKey()))
                     .ifPresent(end -> sample.add(
                             new Partition(entry.getKey(), leader(info), ids(info.replicas()), end.offset())));
         }
@@ -131,7 +131,7 @@ final class Footprint implements Outage.View {
         List<String> groups = get("consumer groups", Consumers.groupIds(admin));
         List<Group> described = new ArrayList<>();
         for (var group : admin.describeConsumerGroups(groups).describedGroups().values()) {
-            ifKnown("consumer groups", group).map(Footprint::group).ifPresent(described::add);
+            getIfVisible("consumer groups", group).map(Footprint::group).ifPresent(described::add);
         }
         if (ClientFeature.STREAMS_GROUPS.isAvailable()) {
             described.addAll(StreamsGroups.describe(admin));
@@ -269,7 +269,7 @@ final class Footprint implements Outage.View {
      * Waits for an answer, and returns empty for an unknown topic or a denied group. A topic that has just been created is not yet known to
      * every broker, and the principal may be able to list a group but not to describe it.
      */
-    static <T> Optional<T> ifKnown(String what, KafkaFuture<T> answer) throws InterruptedException {
+    static <T> Optional<T> getIfVisible(String what, KafkaFuture<T> answer) throws InterruptedException {
         try {
             return Optional.of(get(what, answer));
         } catch (WorkloadException e) {

@@ -65,17 +65,17 @@ final class Groups {
     }
 
     /** The topics that a group has been seen to read. */
-    Set<String> topics(String group) {
+    Set<String> topicsReadBy(String group) {
         return topicsByGroup.getOrDefault(group, Set.of());
     }
 
     /** Returns the given groups without those that read the input topic of one of the other applications. */
-    Set<String> besides(Set<String> groups, List<Subject> others) {
+    Set<String> withoutGroupsOf(Set<String> groups, List<Subject> others) {
         List<String> inputs = others.stream()
                 .flatMap(other -> other.check().inputTopicName().stream())
                 .toList();
         Set<String> rest = new TreeSet<>(groups);
-        rest.removeIf(group -> !Collections.disjoint(topics(group), inputs));
+        rest.removeIf(group -> !Collections.disjoint(topicsReadBy(group), inputs));
         return rest;
     }
 
@@ -117,7 +117,7 @@ final class Groups {
     void noteCommits(Collection<String> groups, List<Subject> subjects) throws InterruptedException {
         Map<TopicPartition, Long> lowest = lowestCommits(groups);
         long now = Time.system().nanos();
-        subjects.forEach(subject -> subject.ledger().committed(lowest, now));
+        subjects.forEach(subject -> subject.ledger().recordCommits(lowest, now));
     }
 
     /** The groups whose transactions commit offsets together with records of the output, of a state store, or for another group. */
@@ -130,7 +130,7 @@ final class Groups {
                     .filter(one -> onward.contains(one.name().topic())
                             || one.name().topic().endsWith("-changelog"))
                     .toList();
-            OptionalLong producer = OffsetLog.committer(cluster.node(group.getValue()), group.getKey());
+            OptionalLong producer = OffsetLog.lastCommitProducerId(cluster.node(group.getValue()), group.getKey());
             if (producer.isPresent()
                     && !output.isEmpty()
                     && footprint.hasProducer(output, state -> state.producerId() == producer.getAsLong())) {

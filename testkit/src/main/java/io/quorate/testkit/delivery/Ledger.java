@@ -104,7 +104,7 @@ final class Ledger {
     }
 
     /** Adds and returns the next item of a key; empty if the ids are used up. Its outcome is unknown until one is recorded. */
-    synchronized Optional<Item> next(int key, long now) {
+    synchronized Optional<Item> addNextItem(int key, long now) {
         if (items.size() == IDS - 1) {
             return Optional.empty();
         }
@@ -115,28 +115,28 @@ final class Ledger {
         return Optional.of(item);
     }
 
-    synchronized void finished(Item item, Outcome outcome, long now) {
+    synchronized void recordOutcome(Item item, Outcome outcome, long now) {
         Sent sent = sent(item);
         sent.finishedAt = now - start;
         outcomes.get(sent.key).settle(sent.sequence, outcome);
         if (outcome == Outcome.ACKNOWLEDGED) {
-            inputGaps.happened(sent.key, now - start);
-            activity.note(Activity.Kind.ACKNOWLEDGED, sent.key, now - start);
+            inputGaps.recordEvent(sent.key, now - start);
+            activity.countRecord(Activity.Kind.ACKNOWLEDGED, sent.key, now - start);
         }
     }
 
     /** Notes the record with which an item went in. */
-    synchronized void written(Item item, RecordMetadata metadata) {
+    synchronized void recordInputMetadata(Item item, RecordMetadata metadata) {
         sent(item).written = metadata.hasOffset() ? metadata : null;
     }
 
     /** Requires the item to reach the output before the next item of its key, even if that one was sent before this one was accepted. */
-    synchronized void handedOverInOrder(Item item) {
+    synchronized void markHandedOverInOrder(Item item) {
         sent(item).handedOverInOrder = true;
     }
 
     /** Marks as committed the items whose input records lie below the committed offsets, so that no restart reads them again. */
-    synchronized void committed(Map<TopicPartition, Long> offsets, long now) {
+    synchronized void recordCommits(Map<TopicPartition, Long> offsets, long now) {
         for (Sent sent : items) {
             RecordMetadata at = sent.written;
             if (at != null
@@ -153,7 +153,7 @@ final class Ledger {
      * Marks the items that were committed ahead of the output: a read that began more than {@code READ_LAG} after their commit still did
      * not have them. Items that the application had skipped before the commit do not count.
      */
-    synchronized void compareWithCommits(long readBegan) {
+    synchronized void markEarlyCommits(long readBegan) {
         items.stream()
                 .filter(sent -> sent.deliveredAt.isEmpty()
                         && !sent.skippedBeforeCommit
@@ -188,7 +188,7 @@ final class Ledger {
     }
 
     /** Whether the input is known to write to a topic. */
-    synchronized boolean entersBy(String topic) {
+    synchronized boolean inputWritesTo(String topic) {
         return items.stream()
                 .anyMatch(sent -> sent.written != null && sent.written.topic().equals(topic));
     }
@@ -272,7 +272,7 @@ final class Ledger {
     }
 
     /** Records a read of the whole output. Only the last read is judged, so an item that disappears again counts as lost. */
-    synchronized void read(Output.Content latest, long now) {
+    synchronized void recordOutput(Output.Content latest, long now) {
         int[] counts = new int[items.size()];
         long own = 0;
         for (Output.Entry entry : latest.entries()) {
@@ -294,9 +294,9 @@ final class Ledger {
     private void recordDelivery(Sent sent, long at) {
         sent.deliveredAt.add(at);
         lastChange = at;
-        activity.note(Activity.Kind.DELIVERED, sent.key, at);
+        activity.countRecord(Activity.Kind.DELIVERED, sent.key, at);
         if (sent.deliveredAt.size() == 1) {
-            outputGaps.happened(sent.key, at);
+            outputGaps.recordEvent(sent.key, at);
             newestDelivered[sent.key] = Math.max(newestDelivered[sent.key], sent.sentAt);
         }
     }
@@ -327,19 +327,19 @@ final class Ledger {
                 .forEach(sent -> outcomes.get(sent.key).settle(sent.sequence, Outcome.UNKNOWN)));
     }
 
-    synchronized void mark(String fault, long now) {
+    synchronized void beginFaultPhase(String fault, long now) {
         inputGaps.mark(fault, now - start);
         outputGaps.mark(fault, now - start);
     }
 
     /** Takes back the last mark, of a fault that was skipped. */
-    synchronized void unmark() {
+    synchronized void cancelFaultPhase() {
         inputGaps.unmark();
         outputGaps.unmark();
     }
 
     /** Ends the measurement of stalls, when the input stops. */
-    synchronized void end(long now) {
+    synchronized void endStallMeasurement(long now) {
         inputGaps.end(now - start);
         outputGaps.end(now - start);
     }
@@ -353,7 +353,7 @@ final class Ledger {
     }
 
     /** How many input calls were in progress at some moment of a period. */
-    synchronized long attempts(long from, long to) {
+    synchronized long countCallsInProgress(long from, long to) {
         return items.stream()
                 .filter(sent -> sent.sentAt <= to - start && sent.finishedAt >= from - start)
                 .count();
@@ -379,7 +379,7 @@ final class Ledger {
         return Duration.ofNanos(now - start - lastChange);
     }
 
-    synchronized boolean isSet() {
+    synchronized boolean outputIsSet() {
         return content.isSet();
     }
 
@@ -463,7 +463,7 @@ final class Ledger {
     }
 
     /** Subtracts from the stalls of a fault the time for which the check itself held up the application. */
-    synchronized void discount(String fault, Duration wait) {
+    synchronized void excludeFromStalls(String fault, Duration wait) {
         excludedNanosByFault.put(fault, wait.toNanos());
     }
 

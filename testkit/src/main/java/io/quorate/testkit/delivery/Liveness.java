@@ -36,15 +36,15 @@ final class Liveness {
      * Waits for output, and restarts an application that has none after {@link #PATIENCE}, unless it was started since this object was
      * created. A newly started application is restarted only after the run's timeout too.
      */
-    void restartStalled(String faultDescription) throws InterruptedException {
+    void restartIfStalled(String faultDescription) throws InterruptedException {
         recover(faultDescription, () -> true);
     }
 
     /**
-     * Like {@link #restartStalled}, but restarts that early only if some group has lost a member. Otherwise it first waits for the run's
+     * Like {@link #restartIfStalled}, but restarts that early only if some group has lost a member. Otherwise it first waits for the run's
      * timeout too, because the application may be waiting to retry.
      */
-    void restartStopped(String faultDescription) throws InterruptedException {
+    void restartIfStoppedOrTimedOut(String faultDescription) throws InterruptedException {
         recover(faultDescription, () -> {
             Map<String, Integer> now = run.groups().sizes();
             return groupSizesBeforeFault.entrySet().stream()
@@ -54,12 +54,12 @@ final class Liveness {
 
     private void recover(String faultDescription, Waiter.Condition mayRestartEarly) throws InterruptedException {
         long ended = Time.system().nanos();
-        if (!run.catchUp(subjects, ended, PATIENCE)) {
+        if (!run.awaitCatchUp(subjects, ended, PATIENCE)) {
             if (mayRestartEarly.holds()) {
                 // A new process may still be starting.
                 restart(faultDescription, ended, subject -> !run.supervisor().startedSince(subject.check(), began));
             }
-            if (!run.catchUp(subjects, ended, run.timeout())) {
+            if (!run.awaitCatchUp(subjects, ended, run.timeout())) {
                 restart(faultDescription, ended, subject -> true);
             }
         }
@@ -71,7 +71,7 @@ final class Liveness {
             if (due.test(subject) && !subject.ledger().stalledKeys(since).isEmpty()) {
                 subjects.remove(subject);
                 run.supervisor().restart(subject);
-                subject.evidence().seen.add("the application stalled after " + faultDescription + " and was restarted");
+                subject.evidence().observedEffects.add("the application stalled after " + faultDescription + " and was restarted");
             }
         }
     }

@@ -31,12 +31,12 @@ final class OffsetLog {
     private OffsetLog() {}
 
     /** The id of the producer whose transaction has the last commit of a group; empty if that was a plain commit. */
-    static OptionalLong committer(TestNode coordinator, String group) {
+    static OptionalLong lastCommitProducerId(TestNode coordinator, String group) {
         OptionalLong last = OptionalLong.empty();
         try {
             for (Path segment : segments(coordinator)) {
                 try {
-                    last = committer(Files.readAllBytes(segment), group, last);
+                    last = lastCommitProducerId(Files.readAllBytes(segment), group, last);
                 } catch (NoSuchFileException e) {
                     // The log cleaner has replaced it. It leaves the newest segment alone.
                 }
@@ -48,7 +48,7 @@ final class OffsetLog {
         return last;
     }
 
-    private static OptionalLong committer(byte[] segment, String group, OptionalLong earlier) {
+    private static OptionalLong lastCommitProducerId(byte[] segment, String group, OptionalLong earlier) {
         // The key of a commit starts with its version, 1, and the group.
         byte[] name = group.getBytes(UTF_8);
         ByteBuffer start =

@@ -55,7 +55,7 @@ final class Outage {
      * Waits briefly for the partitions of a fenced broker to get another leader, and returns those for which none was observed. That is no
      * error: the broker may have been alone in the ISR.
      */
-    List<TopicPartition> withoutFailover(int killed, List<Partition> led) throws InterruptedException {
+    List<TopicPartition> awaitFailoverAndReturnStuck(int killed, List<Partition> led) throws InterruptedException {
         Map<TopicPartition, String> pending =
                 awaitEach(FAILOVER, led, now -> now.leader() >= 0 && now.leader() != killed);
         return led.stream()
@@ -104,7 +104,7 @@ final class Outage {
     }
 
     /** What {@link #awaitBelowMinIsr} has shown, such as {@code orders-0 below min ISR and audit-0 offline}. */
-    static String belowMinIsr(List<Partition> hosted) {
+    static String describeBelowMinIsr(List<Partition> hosted) {
         List<String> parts = new ArrayList<>();
         for (boolean replicated : List.of(true, false)) {
             List<TopicPartition> names = hosted.stream()

@@ -44,13 +44,13 @@ final class OutageFaults {
             throw new NotApplicable(
                     "it changes topic configs, which needs a cluster of the test's own, with Kafka 2.3");
         }
-        Set<String> busy = Footprint.topics(run.beingWritten());
-        Set<String> topics = Footprint.topics(run.written());
+        Set<String> busy = Footprint.topics(run.awaitWrittenPartitions());
+        Set<String> topics = Footprint.topics(run.writtenSinceStart());
         run.inputTopics().forEach(topics::remove);
         // Leave out retry and dead-letter topics that were written only during an earlier outage.
-        run.record(evidence -> topics.removeIf(topic -> evidence.detours.contains(topic) && !busy.contains(topic)));
+        run.updateAllEvidence(evidence -> topics.removeIf(topic -> evidence.detours.contains(topic) && !busy.contains(topic)));
         if (topics.isEmpty()) {
-            run.record(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
+            run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
             throw new NotApplicable(NotApplicable.Kind.NO_TARGET, "the application writes no topic");
         }
         List<String> pending = new ArrayList<>(topics);
@@ -64,7 +64,7 @@ final class OutageFaults {
                 round.stream().filter(topic -> !failed.contains(topic)).forEach(pending::add);
             }
         }
-        run.record(evidence -> evidence.sendsTried.addAll(topics));
+        run.updateAllEvidence(evidence -> evidence.sendsTried.addAll(topics));
         for (String topic : topics) {
             // A topic that is written rarely, or only at the start, cannot always be hit. Missing it is only a limit,
             // provided that a send to another topic failed.
@@ -72,33 +72,33 @@ final class OutageFaults {
             if (failed.contains(topic)) {
                 run.noteRejection(topic, DeliveryFault.FAILED_SENDS);
             } else {
-                run.users(topic).forEach(subject -> (needed ? subject.evidence().gaps : subject.evidence().limits)
+                run.subjectsUsing(topic).forEach(subject -> (needed ? subject.evidence().gaps : subject.evidence().limits)
                         .add("a failed send to " + topic + " (raise faultDuration)"));
             }
         }
-        run.record(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
+        run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
         if (!failed.isEmpty()) {
-            run.record(evidence -> evidence.seen.add("sends to " + Texts.list(failed) + " failed"));
+            run.updateAllEvidence(evidence -> evidence.observedEffects.add("sends to " + Texts.list(failed) + " failed"));
         }
         return failed.isEmpty() ? "no send was seen to fail" : "the brokers rejected sends to " + Texts.list(failed);
     }
 
     /** Makes some topics reject records for a while, lets the applications recover, and returns the topics to which a send failed. */
     private List<String> failSends(List<String> topics) throws InterruptedException {
-        Set<String> writtenBefore = Footprint.topics(run.written());
+        Set<String> writtenBefore = Footprint.topics(run.writtenSinceStart());
         Rejection rejection = Rejection.of(run, cluster, topics);
         List<String> failed = new ArrayList<>();
         Liveness liveness = new Liveness(run, run.subjects());
         long began = time.nanos();
-        rejection.during(() -> {
+        rejection.rejectDuring(() -> {
             run.sleep(run.faultDuration());
             run.await(
                     PATIENCE,
                     () -> failed.addAll(
-                            rejection.failed(subject -> run.supervisor().startedSince(subject.check(), began)
+                            rejection.topicsWithFailedSends(subject -> run.supervisor().startedSince(subject.check(), began)
                                     || subject.ledger().count(Outcome.UNKNOWN, began) > 0)));
         });
-        liveness.restartStalled("a failed send");
+        liveness.restartIfStalled("a failed send");
         noteDetours(writtenBefore, run.subjects());
         return failed;
     }
@@ -111,7 +111,7 @@ final class OutageFaults {
         List<Subject> subjects = run.subjects().stream()
                 .filter(subject -> subject.check().dependencies().containsKey(name))
                 .toList();
-        Set<String> writtenBefore = Footprint.topics(run.written());
+        Set<String> writtenBefore = Footprint.topics(run.writtenSinceStart());
         // An application that writes rarely must meet the outage too.
         Duration duration = run.faultDuration().plus(run.awaitOutput());
         List<Dependency> dependencies = subjects.stream()
@@ -138,7 +138,7 @@ final class OutageFaults {
                 subject.evidence().dependencies.add(name);
                 if (!Collections.disjoint(diverted, subject.check().outputTopicNames())) {
                     subject.evidence()
-                            .seen
+                            .observedEffects
                             .add("items went to " + Texts.list(diverted) + " while " + name + " was down");
                 } else if (subject.ledger().stalledKeys(since).isEmpty()
                         && subject.ledger().count(Outcome.UNKNOWN, since) == 0) {
@@ -149,7 +149,7 @@ final class OutageFaults {
                 } else {
                     boolean readable = subject.traffic().lastReadBegan() - since > 0;
                     subject.evidence()
-                            .seen
+                            .observedEffects
                             .add((readable ? "items were held up" : "the output was unreadable") + " while " + name
                                     + " was down");
                 }
@@ -159,9 +159,9 @@ final class OutageFaults {
         // An early restart kills the process, which can cause duplicates. Only a test that crashes the application
         // anyway has to expect those.
         if (run.hasCrashes()) {
-            liveness.restartStalled("the outage of " + name);
+            liveness.restartIfStalled("the outage of " + name);
         } else {
-            liveness.restartStopped("the outage of " + name);
+            liveness.restartIfStoppedOrTimedOut("the outage of " + name);
         }
         noteDetours(writtenBefore, subjects);
         return "stopped it for " + Texts.seconds(down);
@@ -215,13 +215,13 @@ final class OutageFaults {
         }
         run.awaitCommitOfSkipped();
         Set<String> groups = run.groups().active();
-        Set<String> writtenBefore = Footprint.topics(run.written());
+        Set<String> writtenBefore = Footprint.topics(run.writtenSinceStart());
         CheckRun.Step crash = () -> runWhileStopped(dependencies, () -> crashAfterCommit(subjects, groups));
         if (topics.isEmpty()) {
             crash.run();
         } else {
             Rejection rejection = Rejection.of(run, cluster, topics);
-            rejection.during(() -> {
+            rejection.rejectDuring(() -> {
                 run.await(PATIENCE, () -> subjectsWithoutRejection(subjects, rejection).isEmpty());
                 crash.run();
             });
@@ -240,7 +240,7 @@ final class OutageFaults {
      * application from writing its other topics.
      */
     private static List<Subject> subjectsWithoutRejection(List<Subject> subjects, Rejection rejection) {
-        List<String> counted = rejection.counted();
+        List<String> counted = rejection.topicsWithRejections();
         return subjects.stream()
                 .filter(subject -> !subject.check().outputTopicNames().isEmpty()
                         && Collections.disjoint(counted, subject.check().outputTopicNames()))
@@ -266,7 +266,7 @@ final class OutageFaults {
         crashAfterCommit(subjects, groups);
         Duration held = Duration.ofNanos(time.nanos() - began);
         for (Subject subject : subjects) {
-            subject.ledger().discount(DeliveryFault.CRASH_WHILE_SENDS_HANG.name(), held);
+            subject.ledger().excludeFromStalls(DeliveryFault.CRASH_WHILE_SENDS_HANG.name(), held);
             if (!subject.process().clients().hasNoted(ClientAgent.HANG)) {
                 subject.evidence().limits.add("a crash while sends hang (the application sent nothing in that time)");
             }
@@ -278,7 +278,7 @@ final class OutageFaults {
 
     private void crashAfterCommit(List<Subject> subjects, Set<String> groups) throws InterruptedException {
         long since = time.nanos();
-        run.await(groups.isEmpty() ? run.faultDuration() : CheckRun.COMMIT, () -> {
+        run.await(groups.isEmpty() ? run.faultDuration() : CheckRun.COMMIT_WAIT, () -> {
             run.groups().noteCommits(groups, subjects);
             return subjects.stream().allMatch(subject -> subject.ledger().hasCommitted(since));
         });
@@ -287,7 +287,7 @@ final class OutageFaults {
 
     /** Records as detours the topics that have been written for the first time since {@code writtenBefore} was read. */
     private void noteDetours(Set<String> writtenBefore, List<Subject> subjects) throws InterruptedException {
-        Set<String> detours = Footprint.topics(run.written());
+        Set<String> detours = Footprint.topics(run.writtenSinceStart());
         detours.removeAll(writtenBefore);
         subjects.forEach(subject -> subject.evidence().detours.addAll(detours));
     }
@@ -304,10 +304,10 @@ final class OutageFaults {
         }
         Dependency first = dependencies.get(0);
         try {
-            DeliveryCheck.call("stop " + first.name(), first.stop());
+            DeliveryCheck.runHook("stop " + first.name(), first.stop());
             runWhileStopped(dependencies.subList(1, dependencies.size()), step);
         } finally {
-            DeliveryCheck.call("start " + first.name(), first.start());
+            DeliveryCheck.runHook("start " + first.name(), first.start());
         }
     }
 }

@@ -53,7 +53,7 @@ final class Redeployment {
         Set<String> done = new LinkedHashSet<>();
         for (Subject subject : subjects) {
             Redeployment one = new Redeployment(run, cluster, subject);
-            run.supervisor().release(subject);
+            run.supervisor().stopSupervising(subject);
             done.add(
                     subject.check().allowsSecondInstance()
                             ? one.redeployWithSecondInstance()
@@ -99,15 +99,15 @@ final class Redeployment {
         if (!second.isAlive() || !joined) {
             String why = second.isAlive()
                     ? "it joined no consumer group in " + Texts.seconds(limit)
-                    : "it " + second.end() + "; give each its own ports and files with ${quorate.instance}";
-            TestApplication.end(second);
+                    : "it " + second.describeExit() + "; give each its own ports and files with ${quorate.instance}";
+            TestApplication.killWithDescendants(second);
             return stopAndStart(why);
         }
         if (!application.isAlive()) {
             // The first instance was fenced, for example. The new instance gets the SIGTERM in its place.
             subject.evidence().exits++;
             promoteSecondInstance(oldMemberIds, started, liveness);
-            run.supervisor().release(subject);
+            run.supervisor().stopSupervising(subject);
             return stopAndStart(
                     "the first exited when it started; check that they share no transactional.id or group.instance.id");
         }
@@ -117,7 +117,7 @@ final class Redeployment {
                     .add(
                             "partitions that move between running instances (no group had members of both; check that they share the group.id, and no group.instance.id)");
         } else if (moved) {
-            subject.evidence().seen.add("a second instance took partitions from the first");
+            subject.evidence().observedEffects.add("a second instance took partitions from the first");
         } else {
             subject.evidence().limits.add("partitions that move between running instances (the second got none)");
         }
@@ -133,7 +133,7 @@ final class Redeployment {
     private void requireProgress(Predicate<Member> isNew, Waiter.Condition exited) throws InterruptedException {
         List<Partition> before = run.footprint().sample();
         long since = time.nanos();
-        if (run.catchUp(List.of(subject), since, Liveness.PATIENCE)) {
+        if (run.awaitCatchUp(List.of(subject), since, Liveness.PATIENCE)) {
             return;
         }
         List<Partition> ends = run.footprint().sample().stream()
@@ -179,7 +179,7 @@ final class Redeployment {
 
     private void promoteSecondInstance(Set<String> oldMemberIds, long started, Liveness liveness) throws InterruptedException {
         subject.process().promoteSecond();
-        run.supervisor().adopt(subject, started);
+        run.supervisor().resumeSupervising(subject, started);
         // An old member that did not leave holds its partitions until its session expires. Kafka can only remove all
         // members of the group, and the live ones rejoin.
         for (String group : groupsWith(member -> oldMemberIds.contains(member.id()))) {
@@ -187,7 +187,7 @@ final class Redeployment {
                 run.groups().removeMembers(group);
             }
         }
-        liveness.restartStopped("a rebalance");
+        liveness.restartIfStoppedOrTimedOut("a rebalance");
     }
 
     private List<String> groupsWith(Predicate<Member> member) throws InterruptedException {
@@ -235,12 +235,12 @@ final class Redeployment {
             return;
         }
         subject.evidence()
-                .seen
+                .observedEffects
                 .add(
                         subject.process().terminate()
                                 ? "the process ended on SIGTERM"
-                                : "the process still ran " + Texts.seconds(TestApplication.EXIT)
+                                : "the process still ran " + Texts.seconds(TestApplication.EXIT_TIMEOUT)
                                         + " after SIGTERM, and was killed");
-        subject.ledger().discount(DeliveryFault.REDEPLOY_APPLICATION.name(), Duration.ofNanos(time.nanos() - began));
+        subject.ledger().excludeFromStalls(DeliveryFault.REDEPLOY_APPLICATION.name(), Duration.ofNanos(time.nanos() - began));
     }
 }

@@ -61,7 +61,7 @@ final class Rejection {
     }
 
     static Rejection of(CheckRun run, TestCluster cluster, Collection<String> topics) throws InterruptedException {
-        List<Partition> written = run.written();
+        List<Partition> written = run.writtenSinceStart();
         Set<String> withMarkers = new HashSet<>();
         for (String topic : run.footprint().usesTransactions(written) ? topics : List.<String>of()) {
             List<Partition> partitions = written.stream()
@@ -80,7 +80,7 @@ final class Rejection {
     }
 
     /** Runs a step while records get an error that producers do not retry. */
-    void during(CheckRun.Step step) throws InterruptedException {
+    void rejectDuring(CheckRun.Step step) throws InterruptedException {
         Map<String, Map<String, String>> configs = new HashMap<>();
         initialCountByTopic.keySet().forEach(topic -> configs.put(topic, sizeLimitedTopics.contains(topic) ? BY_SIZE : BY_AGE));
         withConfigs(cluster.admin(), configs, () -> {
@@ -90,7 +90,7 @@ final class Rejection {
             // The timestamp limits admit very young records, so note each topic that has grown despite them.
             for (String topic : topicsAppendedTo()) {
                 if (configs.containsKey(topic) && !sizeLimitedTopics.contains(topic)) {
-                    run.users(topic).forEach(subject -> subject.evidence()
+                    run.subjectsUsing(topic).forEach(subject -> subject.evidence()
                             .limits
                             .add("a complete outage of " + topic
                                     + " (records younger than 1 ms got through; raise linger.ms)"));
@@ -100,7 +100,7 @@ final class Rejection {
     }
 
     /** The topics for which a broker has counted a rejection. */
-    List<String> counted() {
+    List<String> topicsWithRejections() {
         return initialCountByTopic.keySet().stream()
                 .filter(topic -> readRejectionMeter(topic) > initialCountByTopic.getOrDefault(topic, 0.0))
                 .toList();
@@ -110,15 +110,15 @@ final class Rejection {
      * The topics with a rejection that made a send fail. A rejection by size is not enough, because older producers split a batch without
      * end. It also takes a transaction marker, or an application that has {@code reacted} to the failure.
      */
-    List<String> failed(Predicate<Subject> reacted) throws InterruptedException {
+    List<String> topicsWithFailedSends(Predicate<Subject> reacted) throws InterruptedException {
         // A producer that has given up has written its marker at once, and its transaction is still listed as aborted.
         // Without such a transaction, look for topics that have grown: only markers fit the size limit.
         boolean aborted = sizeLimitedTopics.isEmpty() || run.footprint().hasTransaction(TransactionState.COMPLETE_ABORT::equals);
         Set<String> marked = aborted ? sizeLimitedTopics : topicsAppendedTo();
-        return counted().stream()
+        return topicsWithRejections().stream()
                 .filter(topic -> !sizeLimitedTopics.contains(topic)
                         || marked.contains(topic)
-                        || run.users(topic).stream().anyMatch(reacted))
+                        || run.subjectsUsing(topic).stream().anyMatch(reacted))
                 .toList();
     }
 

@@ -60,7 +60,7 @@ final class Sender {
     volatile boolean aborting;
     volatile boolean firstKeyOnly;
     volatile boolean slow;
-    volatile boolean yieldsRecords;
+    volatile boolean yieldsRecordMetadata;
 
     /** The topics with {@code LogAppendTime}, whose timestamps do not show when a record was created. */
     volatile Set<String> appendTimeTopics = Set.of();
@@ -97,14 +97,14 @@ final class Sender {
                 continue;
             }
             long began = time.nanos();
-            Item item = ledger.next(key, began)
+            Item item = ledger.addNextItem(key, began)
                     .orElseThrow(() -> new WorkloadException(
                             "A delivery check sends fewer than " + Ledger.IDS + " items. Lower itemsPerSecond.", null));
             Overlap mode = overlap;
             try {
                 if (aborting && count % 2 == 0 && source instanceof TopicSource topic) {
                     topic.putAndAbort(item);
-                    ledger.finished(item, Outcome.ABORTED, time.nanos());
+                    ledger.recordOutcome(item, Outcome.ABORTED, time.nanos());
                 } else {
                     Future<?> answer = source.put(item);
                     calls.add(new Call(
@@ -127,7 +127,7 @@ final class Sender {
             boolean atOnce = backlog-- > 0 || (mode == Overlap.TRIAL && --burst > 0);
             long next = atOnce ? began : began + interval.toNanos();
             boolean overlaps = (atOnce && source instanceof TopicSource)
-                    || (mode == Overlap.OF_RECORDS ? yieldsRecords : mode != Overlap.NONE);
+                    || (mode == Overlap.OF_RECORDS ? yieldsRecordMetadata : mode != Overlap.NONE);
             collectAnswers(calls, overlaps ? IN_FLIGHT - 1 : 0, next);
             time.sleep(Duration.ofNanos(next - time.nanos()));
         }
@@ -161,14 +161,14 @@ final class Sender {
         Optional<RecordMetadata> written = metadata(result);
         boolean inOrder = call.overlap() == Overlap.ORDERED;
         if (written.isPresent()) {
-            yieldsRecords = true;
+            yieldsRecordMetadata = true;
             inOrder |= judgeHandedOverInOrder(call, written.get());
-            ledger.written(call.item(), written.get());
+            ledger.recordInputMetadata(call.item(), written.get());
         }
         if (inOrder) {
-            ledger.handedOverInOrder(call.item());
+            ledger.markHandedOverInOrder(call.item());
         }
-        ledger.finished(call.item(), Outcome.ACKNOWLEDGED, time.nanos());
+        ledger.recordOutcome(call.item(), Outcome.ACKNOWLEDGED, time.nanos());
     }
 
     /**
@@ -198,7 +198,7 @@ final class Sender {
 
     private void recordFailed(Item item, Throwable e) {
         error = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-        ledger.finished(item, Outcome.UNKNOWN, time.nanos());
+        ledger.recordOutcome(item, Outcome.UNKNOWN, time.nanos());
     }
 
     /** Returns the metadata in the result of a plain producer's future, or in Spring's {@code SendResult}. */

@@ -54,7 +54,7 @@ final class StartUp {
                 chooseOverlap(subject);
             }
         }
-        run.supervisor().restartFromNow();
+        run.supervisor().enableRestartOnExit();
     }
 
     private boolean isReady(DeliveryCheck check) throws InterruptedException {
@@ -76,16 +76,16 @@ final class StartUp {
                             "The input accepted no item in " + Texts.seconds(FAILING_INPUT) + ": " + error, error);
                 }
             }
-            return run.stalled(began).isEmpty();
+            return run.firstStalled(began).isEmpty();
         });
-        Optional<Subject> silent = run.stalled(began);
+        Optional<Subject> silent = run.firstStalled(began);
         if (silent.isPresent()) {
             throw new WorkloadException(describeMissingOutput(silent.get(), began), null);
         }
         run.subjects().stream().filter(subject -> !subject.isProcess()).forEach(subject -> subject.ledger()
                 .excuseStartUp());
         // Called as a check: it throws if the items pass through no topic of the test cluster.
-        run.beingWritten();
+        run.awaitWrittenPartitions();
     }
 
     /**
@@ -94,7 +94,7 @@ final class StartUp {
      */
     private void chooseOverlap(Subject subject) throws InterruptedException {
         Sender sender = subject.traffic().sender();
-        if (sender.yieldsRecords) {
+        if (sender.yieldsRecordMetadata) {
             readTimestampTypes(subject);
             sender.overlap = Overlap.OF_RECORDS;
             if (sender.isPooled()) {
@@ -123,7 +123,7 @@ final class StartUp {
     private void readTimestampTypes(Subject subject) throws InterruptedException {
         Evidence evidence = subject.evidence();
         for (String topic : run.footprint().topicNames()) {
-            if (subject.ledger().entersBy(topic)) {
+            if (subject.ledger().inputWritesTo(topic)) {
                 Optional<String> type = run.footprint().timestampType(topic);
                 if (type.equals(Optional.of("LogAppendTime"))) {
                     evidence.appendTimeTopics.add(topic);
@@ -138,7 +138,7 @@ final class StartUp {
 
     private String describeMissingOutput(Subject subject, long since) throws InterruptedException {
         Ledger ledger = subject.ledger();
-        Set<String> topics = Footprint.topics(run.written());
+        Set<String> topics = Footprint.topics(run.writtenSinceStart());
         List<Long> foreign = subject.traffic().unexpectedIds();
         return "Before any fault, the input accepted " + Texts.count(ledger.count(Outcome.ACKNOWLEDGED), "item")
                 + ", but none of " + Texts.list(ledger.stalledKeys(since)) + " reached the output within "

@@ -28,7 +28,7 @@ final class StreamsGroups {
         List<Group> groups = new ArrayList<>();
         for (var answer : admin.describeStreamsGroups(ids).describedGroups().values()) {
             try {
-                Footprint.ifKnown("streams groups", answer)
+                Footprint.getIfVisible("streams groups", answer)
                         .map(StreamsGroups::group)
                         .ifPresent(groups::add);
             } catch (WorkloadException e) {

@@ -2,7 +2,7 @@
 package io.quorate.testkit.delivery;
 
 /** One application under test in a {@link CheckRun}: its settings, its running traffic, and the evidence about it. */
-record Subject(DeliveryCheck check, Traffic traffic, Evidence evidence) {
+record Subject(DeliveryCheck check, ItemTraffic traffic, Evidence evidence) {
     Ledger ledger() {
         return traffic.ledger();
     }
@@ -16,7 +16,7 @@ record Subject(DeliveryCheck check, Traffic traffic, Evidence evidence) {
     }
 
     boolean uses(String topic) {
-        return ledger().entersBy(topic) || check.outputTopicNames().contains(topic);
+        return ledger().inputWritesTo(topic) || check.outputTopicNames().contains(topic);
     }
 
     /**

@@ -66,11 +66,11 @@ final class Supervisor {
     }
 
     /** From now on, a process that exits is restarted. Before this call, an exit means that the application cannot start. */
-    void restartFromNow() {
+    void enableRestartOnExit() {
         restartsOnExit = true;
     }
 
-    void requireTestCluster() {
+    void requireNoClientRefused() {
         launched.forEach(process -> process.clients().requireNoneRefused());
     }
 
@@ -80,13 +80,13 @@ final class Supervisor {
     }
 
     /** Restarts each supervised process that has exited, or throws if restarts are not enabled yet. */
-    void watch() throws InterruptedException {
+    void restartExitedProcesses() throws InterruptedException {
         for (DeliveryCheck check : List.copyOf(startTimeOfRunning.keySet())) {
             TestApplication process = check.process().orElse(null);
             if (process == null || process.isAlive() || startedSince(check, time.nanos() - START_UP.toNanos())) {
                 continue;
             }
-            requireTestCluster();
+            requireNoClientRefused();
             if (!restartsOnExit) {
                 throw new WorkloadException(
                         "The application exited before the first fault. The end of its log:\n" + process.logTail(),
@@ -118,13 +118,13 @@ final class Supervisor {
         stopped.add(subject);
     }
 
-    /** Leaves a process to the caller: it is not restarted until {@link #start} or {@link #adopt}. */
-    void release(Subject subject) {
+    /** Leaves a process to the caller: it is not restarted until {@link #start} or {@link #resumeSupervising}. */
+    void stopSupervising(Subject subject) {
         startTimeOfRunning.remove(subject.check());
         stopped.add(subject);
     }
 
-    void adopt(Subject subject, long startedAt) {
+    void resumeSupervising(Subject subject, long startedAt) {
         stopped.remove(subject);
         startTimeOfRunning.put(subject.check(), startedAt);
     }
@@ -133,7 +133,7 @@ final class Supervisor {
     Map<String, Collection<Member>> members(Subject subject) throws InterruptedException {
         Map<String, Collection<Member>> members = groups.members();
         members.keySet()
-                .retainAll(groups.besides(
+                .retainAll(groups.withoutGroupsOf(
                         members.keySet(),
                         subjects.stream()
                                 .filter(other -> !other.equals(subject))
@@ -167,7 +167,7 @@ final class Supervisor {
                 .filter(subject ->
                         subject.check().process().map(TestApplication::isAlive).orElse(true))
                 .toList();
-        for (String group : groups.besides(groups.active(), alive)) {
+        for (String group : groups.withoutGroupsOf(groups.active(), alive)) {
             if (!earlierGroups.containsKey(group)) {
                 groups.removeMembers(group);
             }

@@ -68,7 +68,7 @@ public final class TestApplication {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^}]+)}");
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC");
-    static final Duration EXIT = Duration.ofSeconds(30);
+    static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<String> launch;
     private final List<String> args = new ArrayList<>();
@@ -258,7 +258,7 @@ public final class TestApplication {
         NodeProcess started = NodeProcess.start(command, Path.of("").toAbsolutePath(), log().file(), variables);
         // Windows has no shell for the watchdog, which leaves the shutdown hook.
         if (File.separatorChar == '/') {
-            PausedProcess.watch(started.pid());
+            PausedProcess.killWhenThisJvmExits(started.pid());
         }
         return started;
     }
@@ -273,26 +273,26 @@ public final class TestApplication {
         NodeProcess running = Objects.requireNonNull(process);
         List<ProcessHandle> descendants = running.handle().descendants().toList();
         running.askToStop();
-        boolean ended = running.awaitEnd(EXIT);
-        end(running);
+        boolean ended = running.awaitEnd(EXIT_TIMEOUT);
+        killWithDescendants(running);
         descendants.forEach(ProcessHandle::destroyForcibly);
         return ended;
     }
 
     /** Sends SIGKILL to each instance that runs and the processes that it started, and waits for its exit. */
     synchronized void kill() {
-        end(second);
-        end(process);
+        killWithDescendants(second);
+        killWithDescendants(process);
     }
 
-    static void end(@Nullable NodeProcess running) {
+    static void killWithDescendants(@Nullable NodeProcess running) {
         if (running == null || !running.isAlive()) {
             return;
         }
         List<ProcessHandle> descendants = running.handle().descendants().toList();
         running.kill();
         descendants.forEach(ProcessHandle::destroyForcibly);
-        if (!running.awaitEnd(EXIT)) {
+        if (!running.awaitEnd(EXIT_TIMEOUT)) {
             throw new WorkloadException(
                     "Process " + running.pid() + " of the application did not exit on SIGKILL.", null);
         }

@@ -13,13 +13,13 @@ abstract class AdminFault implements Fault {
         this.whenClosed = whenClosed;
     }
 
-    abstract void putBack();
+    abstract void restoreMetadata();
 
     @Override
     public void undo() {
         if (closed.compareAndSet(false, true)) {
             whenClosed.accept(this);
-            putBack();
+            restoreMetadata();
         }
     }
 

@@ -24,7 +24,7 @@ final class FailedLogDir {
         this.aside = logDir.resolveSibling(logDir.getFileName() + ".failed");
     }
 
-    static FailedLogDir take(TestCluster cluster, int nodeId) {
+    static FailedLogDir moveAside(TestCluster cluster, int nodeId) {
         List<Path> logDirs = cluster.node(nodeId).logDirs();
         FailedLogDir failed = new FailedLogDir(cluster, nodeId, logDirs.get(logDirs.size() - 1));
         try {

@@ -54,7 +54,7 @@ public final class Faults implements AutoCloseable {
     public Fault kill(Target target) {
         int nodeId = requireRunningNode(target);
         cluster.kill(nodeId);
-        return opened(nodeId, "killed node " + nodeId, () -> cluster.start(nodeId));
+        return register(nodeId, "killed node " + nodeId, () -> cluster.start(nodeId));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class Faults implements AutoCloseable {
                     "Did not kill " + what + ": no node is running. Start one first, or name another rack.", null);
         }
         cluster.kill(nodeIds);
-        return opened(nodeIds[0], "killed " + what + ": " + Arrays.toString(nodeIds), () -> cluster.start(nodeIds));
+        return register(nodeIds[0], "killed " + what + ": " + Arrays.toString(nodeIds), () -> cluster.start(nodeIds));
     }
 
     /**
@@ -99,7 +99,7 @@ public final class Faults implements AutoCloseable {
     public Fault stop(Target target) {
         int nodeId = requireRunningNode(target);
         cluster.stop(nodeId);
-        return opened(nodeId, "stopped node " + nodeId, () -> cluster.start(nodeId));
+        return register(nodeId, "stopped node " + nodeId, () -> cluster.start(nodeId));
     }
 
     /**
@@ -113,7 +113,7 @@ public final class Faults implements AutoCloseable {
     public Fault pause(Target target) {
         int nodeId = requireRunningNode(target);
         cluster.pause(nodeId);
-        return opened(nodeId, "paused node " + nodeId, () -> cluster.resume(nodeId));
+        return register(nodeId, "paused node " + nodeId, () -> cluster.resume(nodeId));
     }
 
     /**
@@ -163,7 +163,7 @@ public final class Faults implements AutoCloseable {
      */
     public Fault fillDisk(Target target) {
         int nodeId = requireRunningNode(target);
-        return opened(nodeId, "filled the disks of node " + nodeId, FullDisk.fill(cluster, nodeId)::undo);
+        return register(nodeId, "filled the disks of node " + nodeId, FullDisk.fill(cluster, nodeId)::undo);
     }
 
     /**
@@ -175,8 +175,8 @@ public final class Faults implements AutoCloseable {
      */
     public Fault failLogDir(Target target) {
         int nodeId = requireRunningNode(target);
-        FailedLogDir failed = FailedLogDir.take(cluster, nodeId);
-        return opened(nodeId, "took log dir " + failed + " of node " + nodeId, failed::undo);
+        FailedLogDir failed = FailedLogDir.moveAside(cluster, nodeId);
+        return register(nodeId, "took log dir " + failed + " of node " + nodeId, failed::undo);
     }
 
     /**
@@ -193,7 +193,7 @@ public final class Faults implements AutoCloseable {
         int nodeId = requireRunningNode(target);
         ShiftedClock clock = new ShiftedClock(cluster, nodeId);
         clock.set(offset);
-        return opened(nodeId, "clock of node " + nodeId + " shifted by " + offset, () -> clock.undo(offset));
+        return register(nodeId, "clock of node " + nodeId + " shifted by " + offset, () -> clock.undo(offset));
     }
 
     /**
@@ -287,7 +287,7 @@ public final class Faults implements AutoCloseable {
         return cluster;
     }
 
-    Fault opened(int nodeId, String description, Runnable undo) {
+    Fault register(int nodeId, String description, Runnable undo) {
         OpenFault fault = new OpenFault(nodeId, description, undo, open::remove);
         open.addLast(fault);
         return fault;

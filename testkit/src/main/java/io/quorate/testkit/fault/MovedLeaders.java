@@ -110,7 +110,7 @@ final class MovedLeaders extends AdminFault {
 
     /** Restores the replica orders and the preferred leaders. Skips a partition whose replicas somebody else has changed since. */
     @Override
-    void putBack() {
+    void restoreMetadata() {
         Map<TopicPartition, TopicPartitionInfo> now = partitions(admin);
         reorderAndElect(originalOrders.entrySet().stream()
                 .filter(order -> {

@@ -62,7 +62,7 @@ final class ThrottledClients extends AdminFault {
     }
 
     @Override
-    void putBack() {
+    void restoreMetadata() {
         alter(RATES.stream()
                 .map(rate -> new ClientQuotaAlteration.Op(
                         rate, Optional.ofNullable(before.get(rate)).orElse(null)))

@@ -76,7 +76,7 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
         beans.registerSingleton(NAME + "OfTests", started);
         // With @DirtiesContext, the context can close before JUnit closes the objects that were injected into the test.
         // Close those objects first, so that no fault keeps a broker hanging while the application shuts down.
-        application.addApplicationListener((ApplicationListener<ContextClosedEvent>) event -> started.endUsers());
+        application.addApplicationListener((ApplicationListener<ContextClosedEvent>) event -> started.closeInjectedObjects());
         // Spring destroys beans in reverse order of registration, so the cluster is closed last.
         beans.registerDisposableBean(NAME, started::close);
         return started;

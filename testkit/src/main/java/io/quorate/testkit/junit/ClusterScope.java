@@ -45,7 +45,7 @@ final class ClusterScope {
             if (annotation.isPresent()) {
                 return new ClusterScope(context, owner, annotation.get(), version);
             }
-            if (defaultOwner.equals(context) && owner.getTestMethod().isEmpty() && ReleaseRuns.areNamedBy(owner)) {
+            if (defaultOwner.equals(context) && owner.getTestMethod().isEmpty() && ReleaseRuns.hasKafkaVersions(owner)) {
                 defaultOwner = owner;
             }
             current = owner.getParent();
@@ -87,7 +87,7 @@ final class ClusterScope {
     }
 
     private boolean usesSpringApplicationCluster() {
-        return SpringPresence.isAround(test) && isInAnnotatedClass(test);
+        return SpringPresence.isSpringTest(test) && isInAnnotatedClass(test);
     }
 
     private static boolean isInAnnotatedClass(ExtensionContext context) {

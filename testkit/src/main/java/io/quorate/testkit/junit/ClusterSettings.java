@@ -30,7 +30,7 @@ record ClusterSettings(
                 version == null ? asked.version() : version,
                 asked.security(),
                 asked.links(),
-                KeyValues.of("@KafkaTest", asked.properties()),
+                KeyValues.parse("@KafkaTest", asked.properties()),
                 DeclaredTopics.of(asked));
         return asked.applicationDefaults() ? settings.forApplication() : settings;
     }
@@ -42,7 +42,7 @@ record ClusterSettings(
     ClusterSettings forApplication() {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("auto.create.topics.enable", "true");
-        all.put("default.replication.factor", String.valueOf(Math.min(SharedCluster.MOST_REPLICAS, nodes)));
+        all.put("default.replication.factor", String.valueOf(Math.min(SharedCluster.MAX_DEFAULT_REPLICAS, nodes)));
         all.putAll(properties);
         return new ClusterSettings(nodes, controllers, layout, racks, version, security, links, all, topics);
     }

@@ -33,7 +33,7 @@ final class InjectedClients {
 
     static Object consumer(InjectionPoint point) {
         Map<String, Object> config = point.cluster().clientConfig();
-        config.put(ConsumerConfig.GROUP_ID_CONFIG, point.name("group"));
+        config.put(ConsumerConfig.GROUP_ID_CONFIG, point.uniqueName("group"));
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         configure(point, config);
         Consumer<?, ?> consumer = new KafkaConsumer<>(
@@ -44,7 +44,7 @@ final class InjectedClients {
     private static void configure(InjectionPoint point, Map<String, Object> config) {
         point.annotation(ClientProperties.class)
                 .ifPresent(given -> config.putAll(
-                        KeyValues.of("@ClientProperties of " + point.parameter().getName(), given.value())));
+                        KeyValues.parse("@ClientProperties of " + point.parameter().getName(), given.value())));
     }
 
     private static Serde<?> serde(InjectionPoint point, int index) {

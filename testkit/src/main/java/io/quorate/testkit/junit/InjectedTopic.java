@@ -9,12 +9,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 final class InjectedTopic {
     private InjectedTopic() {}
 
-    static Object name(InjectionPoint point) {
+    static Object createFromAnnotation(InjectionPoint point) {
         KafkaTopic asked = point.annotation(KafkaTopic.class).orElseThrow();
-        int replicas = asked.replicas() == 0 ? point.shared().replicas() : asked.replicas();
+        int replicas = asked.replicas() == 0 ? point.shared().defaultReplicas() : asked.replicas();
         String prefix = asked.value().isEmpty() ? point.parameter().getName() : asked.value();
-        Map<String, String> configs = KeyValues.of("@KafkaTopic of " + prefix, asked.properties());
-        return create(point, new NewTopic(point.name(prefix), asked.partitions(), (short) replicas).configs(configs));
+        Map<String, String> configs = KeyValues.parse("@KafkaTopic of " + prefix, asked.properties());
+        return create(point, new NewTopic(point.uniqueName(prefix), asked.partitions(), (short) replicas).configs(configs));
     }
 
     static String create(InjectionPoint point, NewTopic topic) {

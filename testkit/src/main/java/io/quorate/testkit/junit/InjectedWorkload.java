@@ -20,26 +20,26 @@ final class InjectedWorkload {
         return newBuilder(point);
     }
 
-    static Object running(InjectionPoint point) {
+    static Object startWorkload(InjectionPoint point) {
         String topic = (String)
-                (point.annotation(KafkaTopic.class).isPresent() ? InjectedTopic.name(point) : createDefaultTopic(point));
+                (point.annotation(KafkaTopic.class).isPresent() ? InjectedTopic.createFromAnnotation(point) : createDefaultTopic(point));
         Workload workload = newBuilder(point)
                 .topics(topic)
                 .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", LINGER_MS))
                 .producer(
-                        ProducerSpec.transactional(point.name("transactional")).with("linger.ms", LINGER_MS))
+                        ProducerSpec.transactional(point.uniqueName("transactional")).with("linger.ms", LINGER_MS))
                 .start();
         return point.closedAfterwards(workload, workload::close);
     }
 
     private static WorkloadBuilder newBuilder(InjectionPoint point) {
-        return Workload.builder(point.cluster().clientConfig()).group(point.name("workload"), 2);
+        return Workload.builder(point.cluster().clientConfig()).group(point.uniqueName("workload"), 2);
     }
 
     /** Creates a topic with one replica per broker, up to 3. With two or more replicas, its min ISR allows one of them to be missing. */
     private static String createDefaultTopic(InjectionPoint point) {
-        int replicas = point.shared().replicas();
-        NewTopic topic = new NewTopic(point.name("workload"), PARTITIONS, (short) replicas)
+        int replicas = point.shared().defaultReplicas();
+        NewTopic topic = new NewTopic(point.uniqueName("workload"), PARTITIONS, (short) replicas)
                 .configs(Map.of("min.insync.replicas", String.valueOf(Math.max(1, replicas - 1))));
         return InjectedTopic.create(point, topic);
     }

@@ -25,7 +25,7 @@ interface Injection {
             KafkaProducer.class, InjectedClients::producer,
             Consumer.class, InjectedClients::consumer,
             KafkaConsumer.class, InjectedClients::consumer,
-            Workload.class, InjectedWorkload::running,
+            Workload.class, InjectedWorkload::startWorkload,
             WorkloadBuilder.class, InjectedWorkload::builder,
             Faults.class, Injection::faults);
 
@@ -40,7 +40,7 @@ interface Injection {
     static Optional<Injection> of(ParameterContext parameter) {
         Class<?> type = parameter.getParameter().getType();
         if (type == String.class) {
-            return parameter.isAnnotated(KafkaTopic.class) ? Optional.of(InjectedTopic::name) : Optional.empty();
+            return parameter.isAnnotated(KafkaTopic.class) ? Optional.of(InjectedTopic::createFromAnnotation) : Optional.empty();
         }
         return Optional.ofNullable(BY_TYPE.get(type));
     }

@@ -24,15 +24,15 @@ record InjectionPoint(ParameterContext context, ExtensionContext test, SharedClu
     }
 
     /** Returns a new topic or group name that is unique in the cluster and contains the name of the test. */
-    String name(String what) {
+    String uniqueName(String what) {
         String place = test.getTestMethod().map(Method::getName).orElseGet(() -> test.getRequiredTestClass()
                 .getSimpleName());
-        return shared.name(what, place);
+        return shared.uniqueName(what, place);
     }
 
     /** Registers {@code close} to run when the test or class that receives the value has ended, and returns the value. */
     <T> T closedAfterwards(T value, Runnable close) {
-        Closing closing = shared.closedWithTest(close);
+        StoreCloseable closing = shared.registerCleanup(close);
         test.getStore(ClusterScope.NAMESPACE).put(closing, closing);
         return value;
     }

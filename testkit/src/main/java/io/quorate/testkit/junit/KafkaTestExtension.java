@@ -56,7 +56,7 @@ final class KafkaTestExtension
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         return (isResponsible(context) || isOutsideReleaseRunsOfClass(context))
                 && Injection.of(parameter).isPresent()
-                && !SpringPresence.resolves(parameter, context);
+                && !SpringPresence.isResolvedBySpring(parameter, context);
     }
 
     /**
@@ -65,7 +65,7 @@ final class KafkaTestExtension
      * to fail with an explanation.
      */
     private boolean isOutsideReleaseRunsOfClass(ExtensionContext context) {
-        return version == null && context.getTestMethod().isEmpty() && ReleaseRuns.areNamedBy(context);
+        return version == null && context.getTestMethod().isEmpty() && ReleaseRuns.hasKafkaVersions(context);
     }
 
     @Override
@@ -98,7 +98,7 @@ final class KafkaTestExtension
 
     /** Whether this instance handles the context: one with a version inside {@link KafkaVersions} runs, one without outside them. */
     private boolean isResponsible(ExtensionContext context) {
-        return ReleaseRuns.include(context) == (version != null);
+        return ReleaseRuns.isWithinKafkaVersions(context) == (version != null);
     }
 
     private void keepFilesIfFailed(ExtensionContext context) {

@@ -18,7 +18,7 @@ final class KafkaVersionsProvider
         implements TestTemplateInvocationContextProvider, ClassTemplateInvocationContextProvider {
     @Override
     public boolean supportsTestTemplate(ExtensionContext context) {
-        return ReleaseRuns.areNamedBy(context);
+        return ReleaseRuns.hasKafkaVersions(context);
     }
 
     @Override
@@ -28,7 +28,7 @@ final class KafkaVersionsProvider
 
     @Override
     public boolean supportsClassTemplate(ExtensionContext context) {
-        return ReleaseRuns.areNamedBy(context);
+        return ReleaseRuns.hasKafkaVersions(context);
     }
 
     @Override
@@ -46,7 +46,7 @@ final class KafkaVersionsProvider
                     "%s would never run: its @KafkaVersions is empty. List at least one release, such as \"4.3.1\"."
                             .formatted(element));
         }
-        if (ReleaseRuns.include(context.getParent())) {
+        if (ReleaseRuns.isWithinKafkaVersions(context.getParent())) {
             throw new ExtensionConfigurationException(
                     "%s was not run on %s: its enclosing class also has @KafkaVersions, and the two cannot be combined. Remove one of them."
                             .formatted(element, Arrays.toString(versions)));

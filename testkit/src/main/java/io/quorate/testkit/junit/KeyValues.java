@@ -11,7 +11,7 @@ final class KeyValues {
     private KeyValues() {}
 
     /** Parses the pairs, keeping their order. Reports all malformed pairs and repeated keys in one exception. */
-    static Map<String, String> of(String where, String... pairs) {
+    static Map<String, String> parse(String where, String... pairs) {
         Map<String, String> values = new LinkedHashMap<>();
         List<String> problems = new ArrayList<>();
         for (String pair : pairs) {

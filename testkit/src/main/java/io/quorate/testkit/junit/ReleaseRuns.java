@@ -13,15 +13,15 @@ final class ReleaseRuns {
     private ReleaseRuns() {}
 
     /** Whether the context runs once per release, because its own method or class, or an enclosing class, has {@link KafkaVersions}. */
-    static boolean include(ExtensionContext context) {
-        return areNamedBy(context) || include(context.getParent());
+    static boolean isWithinKafkaVersions(ExtensionContext context) {
+        return hasKafkaVersions(context) || isWithinKafkaVersions(context.getParent());
     }
 
-    static boolean include(Optional<ExtensionContext> context) {
-        return context.filter(ReleaseRuns::include).isPresent();
+    static boolean isWithinKafkaVersions(Optional<ExtensionContext> context) {
+        return context.filter(ReleaseRuns::isWithinKafkaVersions).isPresent();
     }
 
-    static boolean areNamedBy(ExtensionContext context) {
+    static boolean hasKafkaVersions(ExtensionContext context) {
         return AnnotationSupport.isAnnotated(context.getElement(), KafkaVersions.class);
     }
 }

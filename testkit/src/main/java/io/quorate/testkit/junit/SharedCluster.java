@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
  * The running cluster of a {@link KafkaTest}, which several tests may share. It hands out unique topic and group names, and tracks the
  * injected objects that are still open, so that they are closed before the cluster.
  */
-final class SharedCluster implements Closing {
-    static final int MOST_REPLICAS = 3;
+final class SharedCluster implements StoreCloseable {
+    static final int MAX_DEFAULT_REPLICAS = 3;
 
     private final ClusterSettings settings;
     private final TestCluster cluster;
@@ -31,9 +31,9 @@ final class SharedCluster implements Closing {
         this.settings = settings;
         this.cluster = settings.builder().start();
         try {
-            topics.create(cluster, replicas());
+            topics.create(cluster, defaultReplicas());
         } catch (RuntimeException e) {
-            Closing.undisturbed(cluster::close).close();
+            StoreCloseable.withInterruptCleared(cluster::close).close();
             throw e;
         }
     }
@@ -47,7 +47,7 @@ final class SharedCluster implements Closing {
     }
 
     /** Returns a name that no other topic or group of this cluster has. */
-    String name(String what, String test) {
+    String uniqueName(String what, String test) {
         // Topic names have at most 249 characters. Shorten before appending the number, which makes the name unique.
         String readable = (what + "-" + test).replaceAll("[^a-zA-Z0-9._-]", "_");
         return readable.substring(0, Math.min(200, readable.length())) + "-" + nameCounter.incrementAndGet();
@@ -59,17 +59,17 @@ final class SharedCluster implements Closing {
                 .count();
     }
 
-    int replicas() {
-        return Math.min(MOST_REPLICAS, brokers());
+    int defaultReplicas() {
+        return Math.min(MAX_DEFAULT_REPLICAS, brokers());
     }
 
     /**
      * Registers the cleanup of an injected object. It runs once: when the returned handle is closed at the end of the test, or in
-     * {@link #endUsers}, whichever comes first.
+     * {@link #closeInjectedObjects}, whichever comes first.
      */
-    Closing closedWithTest(Runnable close) {
+    StoreCloseable registerCleanup(Runnable close) {
         pendingCleanups.addLast(close);
-        return Closing.undisturbed(() -> {
+        return StoreCloseable.withInterruptCleared(() -> {
             if (pendingCleanups.remove(close)) {
                 close.run();
             }
@@ -79,20 +79,20 @@ final class SharedCluster implements Closing {
     @Override
     public void close() {
         try {
-            endUsers();
+            closeInjectedObjects();
         } finally {
             cluster.close();
         }
     }
 
     /** Undoes the faults and closes the workloads and clients that are still open, newest first. Continues if one of them throws. */
-    void endUsers() {
+    void closeInjectedObjects() {
         Runnable last = pendingCleanups.pollLast();
         if (last != null) {
             try {
                 last.run();
             } finally {
-                endUsers();
+                closeInjectedObjects();
             }
         }
     }

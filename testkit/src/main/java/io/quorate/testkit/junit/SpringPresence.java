@@ -22,12 +22,12 @@ final class SpringPresence {
         }
     }
 
-    static boolean isAround(ExtensionContext test) {
-        return ON_CLASS_PATH && SpringTests.include(test);
+    static boolean isSpringTest(ExtensionContext test) {
+        return ON_CLASS_PATH && SpringTests.usesSpringExtension(test);
     }
 
     /** Whether Spring resolves this parameter, for example because it is {@code @Autowired}. JUnit allows only one resolver for it. */
-    static boolean resolves(ParameterContext parameter, ExtensionContext test) {
-        return isAround(test) && SpringTests.resolve(parameter, test);
+    static boolean isResolvedBySpring(ParameterContext parameter, ExtensionContext test) {
+        return isSpringTest(test) && SpringTests.supportsParameter(parameter, test);
     }
 }

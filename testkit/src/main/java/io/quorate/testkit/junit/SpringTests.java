@@ -21,11 +21,11 @@ final class SpringTests {
     private SpringTests() {}
 
     /** Whether the test, or a class around it, is run with Spring's extension. */
-    static boolean include(ExtensionContext context) {
+    static boolean usesSpringExtension(ExtensionContext context) {
         return AnnotationSupport.findRepeatableAnnotations(context.getElement(), ExtendWith.class).stream()
                         .flatMap(extended -> Arrays.stream(extended.value()))
                         .anyMatch(SpringExtension.class::isAssignableFrom)
-                || context.getParent().filter(SpringTests::include).isPresent();
+                || context.getParent().filter(SpringTests::usesSpringExtension).isPresent();
     }
 
     /** Returns the cluster of the test's application. Spring starts the application, and thereby the cluster, if it is not running. */
@@ -49,7 +49,7 @@ final class SpringTests {
                 .map(Asked::cluster);
     }
 
-    static boolean resolve(ParameterContext parameter, ExtensionContext context) {
+    static boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         return new SpringExtension().supportsParameter(parameter, context);
     }
 

@@ -81,9 +81,9 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
     public void afterAll(ExtensionContext context) {
         keepFilesIfFailed(context);
         if (cluster != null && context.getUniqueId().equals(owner)) {
-            if (SpringPresence.isAround(context)) {
+            if (SpringPresence.isSpringTest(context)) {
                 // Spring has yet to finish with the class, and needs its application for that.
-                context.getStore(ClusterScope.NAMESPACE).put(this, Closing.undisturbed(() -> {
+                context.getStore(ClusterScope.NAMESPACE).put(this, StoreCloseable.withInterruptCleared(() -> {
                     SpringTests.closeApplication(context.getRequiredTestClass());
                     close();
                 }));

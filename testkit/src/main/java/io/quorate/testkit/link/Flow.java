@@ -60,7 +60,7 @@ final class Flow {
         if (count > 0) {
             byte[] copy = new byte[count];
             scratch.flip().get(copy);
-            chunks.addLast(new Chunk(ByteBuffer.wrap(copy), lane.arrival(now, count)));
+            chunks.addLast(new Chunk(ByteBuffer.wrap(copy), lane.scheduleArrival(now, count)));
             queuedBytes += count;
         }
     }
@@ -69,7 +69,7 @@ final class Flow {
     void reschedule(long now) {
         for (int i = chunks.size(); i > 0; i--) {
             Chunk chunk = chunks.removeFirst();
-            long arrival = lane.arrival(now, chunk.bytes().remaining());
+            long arrival = lane.scheduleArrival(now, chunk.bytes().remaining());
             chunks.addLast(new Chunk(chunk.bytes(), Math.min(chunk.due(), arrival)));
         }
     }

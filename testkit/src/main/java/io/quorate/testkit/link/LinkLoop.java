@@ -187,7 +187,7 @@ final class LinkLoop implements Runnable {
 
     private void updateLinkConditions() {
         Set<LinkState> changed = links.values().stream()
-                .filter(state -> state.condition(conditionOf(state.link())))
+                .filter(state -> state.updateCondition(conditionOf(state.link())))
                 .collect(Collectors.toSet());
         long now = now();
         connections.stream()

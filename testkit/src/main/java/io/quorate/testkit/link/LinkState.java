@@ -22,7 +22,7 @@ final class LinkState {
     }
 
     /** Sets the condition, and returns whether it changed. If it did, the caller must reschedule the link's queued bytes. */
-    boolean condition(LinkCondition next) {
+    boolean updateCondition(LinkCondition next) {
         boolean changed = !condition.equals(next);
         if (changed) {
             condition = next;
@@ -41,7 +41,7 @@ final class LinkState {
         }
 
         /** Reserves bandwidth for bytes that are sent now, and returns the time at which they arrive at the other end. */
-        long arrival(long now, int bytes) {
+        long scheduleArrival(long now, int bytes) {
             long free = now;
             if (condition.bytesPerSecond().isPresent()) {
                 free = Math.max(now, freeAt)

@@ -5,7 +5,7 @@ import io.quorate.testkit.load.WorkloadReport.Timing;
 import io.quorate.testkit.load.internal.history.Gaps.Phase;
 import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.PartitionHistory;
-import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.history.LoadTimings;
 import io.quorate.testkit.load.internal.judge.Judge;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,12 +19,12 @@ import org.apache.kafka.common.TopicPartition;
 final class Reporter {
     private final WorkloadHistory history;
     private final LoadHistory records;
-    private final Service timings;
+    private final LoadTimings timings;
 
     Reporter(WorkloadHistory history) {
         this.history = history;
         this.records = history.records();
-        this.timings = history.service();
+        this.timings = history.timings();
     }
 
     WorkloadReport report() {
@@ -37,7 +37,7 @@ final class Reporter {
             incomplete.add("the workload stopped early: it reached its limit of records."
                     + " Raise maxRecords, or lower the rate");
         }
-        if (records.hasUnreadRecords()) {
+        if (records.hasDroppedReads()) {
             incomplete.add("more than twice maxRecords was read, so not all of it was recorded:"
                     + " something else writes to the topics");
         }

@@ -74,7 +74,7 @@ public final class ThroughputProbe {
         byte[] payload = new byte[recordBytes];
         // The fixed seed gives the same bytes in every run. Random bytes keep compression from shrinking the records.
         new SplittableRandom(recordBytes).nextBytes(payload);
-        try (Closed closed = new Closed(new KafkaProducer<>(config))) {
+        try (CloseWithTimeout closed = new CloseWithTimeout(new KafkaProducer<>(config))) {
             send(closed.producer, payload, Math.max(1, records / 10));
             return send(closed.producer, payload, records);
         } catch (KafkaException e) {
@@ -112,7 +112,7 @@ public final class ThroughputProbe {
     }
 
     /** Closes the producer with a timeout, because {@code Producer.close()} would wait without a limit. */
-    private record Closed(Producer<byte[], byte[]> producer) implements AutoCloseable {
+    private record CloseWithTimeout(Producer<byte[], byte[]> producer) implements AutoCloseable {
         @Override
         public void close() {
             producer.close(CLOSE_TIMEOUT);

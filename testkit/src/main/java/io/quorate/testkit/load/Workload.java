@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.load;
 
-import io.quorate.testkit.load.internal.client.GroupMember;
+import io.quorate.testkit.load.internal.client.LoadConsumer;
 import io.quorate.testkit.load.internal.client.LoadContext;
 import io.quorate.testkit.load.internal.client.LoadProducer;
 import io.quorate.testkit.load.internal.client.LoadThreads;
 import io.quorate.testkit.load.internal.client.LogEnds;
 import io.quorate.testkit.load.internal.client.Pace;
-import io.quorate.testkit.load.internal.client.Passage;
+import io.quorate.testkit.load.internal.client.PassageReader;
 import io.quorate.testkit.load.internal.client.PlainProducer;
 import io.quorate.testkit.load.internal.client.TransactionalProducer;
 import io.quorate.testkit.load.internal.history.LoadHistory;
@@ -89,7 +89,7 @@ public final class Workload implements AutoCloseable {
     static Workload start(WorkloadSpec spec) {
         LogEnds logEnds = new LogEnds(spec.clients().logEnds(spec.group().id()), spec.time());
         try {
-            Map<TopicPartition, Long> baselines = logEnds.begin(spec.topics(), spec.startTimeout());
+            Map<TopicPartition, Long> baselines = logEnds.commitStartOffsets(spec.topics(), spec.startTimeout());
             List<String> names =
                     spec.producers().stream().map(ProducerSpec::name).toList();
             LoadHistory history =
@@ -120,9 +120,9 @@ public final class Workload implements AutoCloseable {
                             ? new TransactionalProducer(context, index, config, producer.shape(), pace)
                             : new PlainProducer(context, index, config, pace));
         }
-        List<GroupMember> members = IntStream.range(0, spec.group().members())
+        List<LoadConsumer> members = IntStream.range(0, spec.group().members())
                 .mapToObj(index -> spec.group().id() + "-" + index)
-                .map(name -> new GroupMember(
+                .map(name -> new LoadConsumer(
                         context,
                         name,
                         spec.clients()
@@ -235,12 +235,12 @@ public final class Workload implements AutoCloseable {
         Map<TopicPartition, Duration> sinceLastAck = new HashMap<>();
         for (int index = 0; index < history.size(); index++) {
             sinceLastAck.put(
-                    history.partition(index).partition(), context.gaps().sinceLast(index, now));
+                    history.partition(index).partition(), context.ackGaps().sinceLast(index, now));
         }
         return new WorkloadSnapshot(
-                context.gaps().length(now),
+                context.ackGaps().length(now),
                 history.acknowledged(),
-                history.read(),
+                history.readCount(),
                 history.lag(),
                 context.failures().count(),
                 sinceLastAck);
@@ -293,7 +293,7 @@ public final class Workload implements AutoCloseable {
             List<String> problems = new ArrayList<>();
             logEnds.awaitReadToEnd(context.history(), drain)
                     .ifPresent(failure -> problems.add("end offsets could not be read: " + failure));
-            logEnds.lookAtCommitted(context)
+            logEnds.checkCommitsAndAddedPartitions(context)
                     .ifPresent(failure -> problems.add("committed offsets could not be read: " + failure));
             return problems;
         } catch (KafkaException e) {
@@ -320,7 +320,7 @@ public final class Workload implements AutoCloseable {
                     + ": the workload is still running. Stop it first.");
         }
         try {
-            return new Passage(context.history(), context.codecs(), spec.time(), atMost)
+            return new PassageReader(context.history(), context.codecs(), spec.time(), atMost)
                     .read(spec.clients().passage(applicationId), topic);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

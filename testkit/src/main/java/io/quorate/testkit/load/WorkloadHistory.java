@@ -5,7 +5,7 @@ import io.quorate.testkit.load.internal.client.LoadContext;
 import io.quorate.testkit.load.internal.history.Activity;
 import io.quorate.testkit.load.internal.history.Gaps;
 import io.quorate.testkit.load.internal.history.LoadHistory;
-import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.history.LoadTimings;
 import io.quorate.testkit.load.internal.history.Wire;
 import io.quorate.testkit.load.internal.judge.Judge;
 import java.io.BufferedInputStream;
@@ -41,14 +41,14 @@ public final class WorkloadHistory {
     private static final int VERSION = 2;
 
     private final LoadHistory records;
-    private final Service timings;
+    private final LoadTimings timings;
     private final List<ClientFailure> failures;
     private final Judge.Isolation isolation;
     private final List<String> problems;
 
     WorkloadHistory(
             LoadHistory records,
-            Service timings,
+            LoadTimings timings,
             List<ClientFailure> failures,
             Judge.Isolation isolation,
             List<String> problems) {
@@ -61,7 +61,7 @@ public final class WorkloadHistory {
 
     /** Collects what a workload has recorded. Call it after the workload has ended. */
     static WorkloadHistory of(LoadContext context, Judge.Isolation isolation, List<String> problems) {
-        Service timings = context.service();
+        LoadTimings timings = context.drainTimings();
         List<ClientFailure> failures =
                 context.failures().toList(timings.acknowledgements().startedAt());
         return new WorkloadHistory(context.history(), timings, failures, isolation, problems);
@@ -139,18 +139,18 @@ public final class WorkloadHistory {
     private static WorkloadHistory read(DataInput in) throws IOException {
         Judge.Isolation isolation = Judge.Isolation.valueOf(Wire.readText(in));
         LoadHistory records = LoadHistory.read(in);
-        Service timings = new Service(
+        LoadTimings timings = new LoadTimings(
                 Gaps.read(in),
                 Gaps.read(in),
                 Activity.read(in),
                 LatencyPercentiles.read(in),
                 LatencyPercentiles.read(in));
         List<ClientFailure> failures = new ArrayList<>();
-        for (int left = Wire.count(in); left > 0; left--) {
+        for (int left = Wire.readCount(in); left > 0; left--) {
             failures.add(ClientFailure.read(in));
         }
         List<String> problems = new ArrayList<>();
-        for (int left = Wire.count(in); left > 0; left--) {
+        for (int left = Wire.readCount(in); left > 0; left--) {
             problems.add(Wire.readText(in));
         }
         return new WorkloadHistory(records, timings, failures, isolation, problems);
@@ -160,7 +160,7 @@ public final class WorkloadHistory {
         return records;
     }
 
-    Service service() {
+    LoadTimings timings() {
         return timings;
     }
 

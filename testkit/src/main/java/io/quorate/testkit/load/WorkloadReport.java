@@ -205,7 +205,7 @@ public final class WorkloadReport {
 
     /** {@return the timeline of the workload, which can be rendered as text or SVG} */
     public Timeline timeline() {
-        return new Timeline(this, history.service().activity());
+        return new Timeline(this, history.timings().activity());
     }
 
     /**

@@ -32,8 +32,8 @@ class ClusterMessagesTest {
                         .spec(),
                 () -> builder("3.4.1").security(Security.saslScram()).spec(),
                 () -> builder("2.8.2").quorum(Quorum.STATIC).spec(),
-                () -> builder("3.8.1").spec().failIfNotToAdd(NodeSpec.controller(4)),
-                () -> builder("2.8.2").spec().failIfNotToAdd(NodeSpec.controller(4)),
+                () -> builder("3.8.1").spec().failIfCannotAdd(NodeSpec.controller(4)),
+                () -> builder("2.8.2").spec().failIfCannotAdd(NodeSpec.controller(4)),
                 () -> builder("4.3.1")
                         .backEnd(BackEnd.CONTAINERS)
                         .links()

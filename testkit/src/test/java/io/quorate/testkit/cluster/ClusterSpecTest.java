@@ -112,8 +112,8 @@ class ClusterSpecTest {
     @Test
     void aStaticQuorumTakesABrokerButNoController() {
         ClusterSpec fixed = TestCluster.builder().quorum(Quorum.STATIC).spec();
-        fixed.failIfNotToAdd(NodeSpec.broker(4));
-        assertThatThrownBy(() -> fixed.failIfNotToAdd(NodeSpec.combined(4)))
+        fixed.failIfCannotAdd(NodeSpec.broker(4));
+        assertThatThrownBy(() -> fixed.failIfCannotAdd(NodeSpec.combined(4)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("static quorum")
                 .hasMessageContaining("NodeSpec.broker(4)");
@@ -123,12 +123,12 @@ class ClusterSpecTest {
     void besideZooKeeperThereIsRoomForABrokerAndForAControllerThatCanTakeOver() {
         ClusterSpec zooKeeper =
                 TestCluster.builder().layout(Layout.ZOOKEEPER).version("3.9.2").spec();
-        zooKeeper.failIfNotToAdd(NodeSpec.broker(4));
-        zooKeeper.failIfNotToAdd(NodeSpec.controller(101));
-        assertThatThrownBy(() -> zooKeeper.failIfNotToAdd(NodeSpec.combined(101)))
+        zooKeeper.failIfCannotAdd(NodeSpec.broker(4));
+        zooKeeper.failIfCannotAdd(NodeSpec.controller(101));
+        assertThatThrownBy(() -> zooKeeper.failIfCannotAdd(NodeSpec.combined(101)))
                 .hasMessageContaining("NodeSpec.controller(101)");
         assertThatThrownBy(
-                        () -> zooKeeper.failIfNotToAdd(NodeSpec.controller(101).withVersion("3.4.1")))
+                        () -> zooKeeper.failIfCannotAdd(NodeSpec.controller(101).withVersion("3.4.1")))
                 .hasMessageContaining("3.5");
     }
 

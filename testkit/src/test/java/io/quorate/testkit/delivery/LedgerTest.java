@@ -27,8 +27,8 @@ class LedgerTest {
     private long now;
 
     private int put(int key, Outcome outcome) {
-        Item item = ledger.next(key, now).orElseThrow();
-        ledger.finished(item, outcome, now);
+        Item item = ledger.addNextItem(key, now).orElseThrow();
+        ledger.recordOutcome(item, outcome, now);
         return item.id();
     }
 
@@ -40,17 +40,17 @@ class LedgerTest {
         for (long id : ids) {
             output.add(new Output.Entry(id, 0));
         }
-        ledger.read(new Output.Content(List.copyOf(output), false), now);
+        ledger.recordOutput(new Output.Content(List.copyOf(output), false), now);
         now += SECOND;
     }
 
     private void fault(DeliveryFault fault, String detail) {
-        ledger.mark(fault.name(), now);
+        ledger.beginFaultPhase(fault.name(), now);
         phases.add(new DeliveryReport.Phase(fault.name(), true, detail));
     }
 
     private DeliveryReport report() {
-        ledger.end(now);
+        ledger.endStallMeasurement(now);
         return new DeliveryReport(ledger, evidence, 7, phases, Optional.empty());
     }
 
@@ -75,13 +75,13 @@ class LedgerTest {
         now += 3 * SECOND;
         deliver(accept(0), accept(1));
         RecordMetadata twice = new RecordMetadata(new TopicPartition("orders", 0), 2, 0, 0, 0, 0);
-        ledger.written(new Item(inFlight, "key-0"), twice);
-        ledger.written(new Item(inFlight + 1, "key-0"), twice);
+        ledger.recordInputMetadata(new Item(inFlight, "key-0"), twice);
+        ledger.recordInputMetadata(new Item(inFlight + 1, "key-0"), twice);
         fault(DeliveryFault.LOST_COMMIT, "took back the last commits of shop");
         deliver(101, 102, accept(0), accept(1));
         evidence.gaps.retainAll(List.of(Evidence.FAILED_SEND));
         evidence.kills++;
-        evidence.seen.add("commits of shop were taken back");
+        evidence.observedEffects.add("commits of shop were taken back");
         DeliveryReport report = report();
 
         assertThat(report.lost())
@@ -162,7 +162,7 @@ class LedgerTest {
 
     @Test
     void aSetProvesNeitherExactlyOnceNorOrder() throws Exception {
-        ledger.read(Output.of(() -> Set.of(accept(0))).read(), now);
+        ledger.recordOutput(Output.of(() -> Set.of(accept(0))).read(), now);
 
         DeliveryReport report = report().assertAtLeastOnce();
         assertThatThrownBy(report::assertExactlyOnce).hasMessageContaining("is a Set");
@@ -203,15 +203,15 @@ class LedgerTest {
 
     @Test
     void itemsThatOverlapHaveAnOrderOnlyIfTheyWereHandedOverInOrder() {
-        Item first = ledger.next(0, now).orElseThrow();
-        Item second = ledger.next(0, now + 1).orElseThrow();
-        ledger.finished(first, Outcome.ACKNOWLEDGED, now + 2);
-        ledger.finished(second, Outcome.ACKNOWLEDGED, now + 2);
+        Item first = ledger.addNextItem(0, now).orElseThrow();
+        Item second = ledger.addNextItem(0, now + 1).orElseThrow();
+        ledger.recordOutcome(first, Outcome.ACKNOWLEDGED, now + 2);
+        ledger.recordOutcome(second, Outcome.ACKNOWLEDGED, now + 2);
         deliver(second.id(), first.id());
         assertThat(ledger.problems()).isEmpty();
         assertThat(ledger.isInOrder()).isFalse();
 
-        ledger.handedOverInOrder(first);
+        ledger.markHandedOverInOrder(first);
 
         assertThat(report().reordered())
                 .extracting(DeliveryReport.Problem::item)
@@ -220,7 +220,7 @@ class LedgerTest {
 
     @Test
     void aLossDuringAFaultOfTheTestsOwnHasNoLikelyCause() {
-        ledger.mark("database down", now);
+        ledger.beginFaultPhase("database down", now);
         accept(0);
         deliver(accept(0));
 
@@ -249,13 +249,13 @@ class LedgerTest {
     void anEarlyCommitIsBlamedOnlyIfOneWasSeen() {
         fault(DeliveryFault.RESTART_APPLICATION, "killed the application");
         TopicPartition orders = new TopicPartition("orders", 0);
-        ledger.written(new Item(accept(0), "key-0"), new RecordMetadata(orders, 5, 0, 0, 0, 0));
-        ledger.committed(Map.of(orders, 5L), now);
-        ledger.compareWithCommits(now + SECOND);
+        ledger.recordInputMetadata(new Item(accept(0), "key-0"), new RecordMetadata(orders, 5, 0, 0, 0, 0));
+        ledger.recordCommits(Map.of(orders, 5L), now);
+        ledger.markEarlyCommits(now + SECOND);
         assertThatThrownBy(report()::assertAtLeastOnce).hasMessageNotContainingAny("Likely cause", "Seen:");
 
-        ledger.committed(Map.of(orders, 6L), now);
-        ledger.compareWithCommits(now + SECOND);
+        ledger.recordCommits(Map.of(orders, 6L), now);
+        ledger.markEarlyCommits(now + SECOND);
 
         assertThatThrownBy(report()::assertAtLeastOnce)
                 .hasMessageContaining("committed while they were not in the output");
@@ -304,7 +304,7 @@ class LedgerTest {
     void theWaitForGroupsToEmptyIsNoStall() {
         fault(DeliveryFault.LOST_COMMIT, "took back the last commits of shop");
         now += 52 * SECOND;
-        ledger.discount("LOST_COMMIT", Duration.ofSeconds(50));
+        ledger.excludeFromStalls("LOST_COMMIT", Duration.ofSeconds(50));
         deliver(accept(0), accept(1));
 
         assertThat(report().longestStall().duration()).isEqualTo(Duration.ofSeconds(2));
@@ -313,9 +313,9 @@ class LedgerTest {
     @Test
     void aCallInProgressCrossesAFault() {
         accept(0);
-        assertThat(ledger.attempts(SECOND, 2 * SECOND)).isZero();
+        assertThat(ledger.countCallsInProgress(SECOND, 2 * SECOND)).isZero();
 
-        assertThat(ledger.next(1, now)).isPresent();
-        assertThat(ledger.attempts(SECOND, 2 * SECOND)).isOne();
+        assertThat(ledger.addNextItem(1, now)).isPresent();
+        assertThat(ledger.countCallsInProgress(SECOND, 2 * SECOND)).isOne();
     }
 }

@@ -91,8 +91,8 @@ class OutageTest {
 
         outage.awaitBelowMinIsr(1, List.of(AUDIT, ORDERS));
 
-        assertThat(Outage.belowMinIsr(List.of(AUDIT, ORDERS))).isEqualTo("orders-0 below min ISR and audit-0 offline");
-        assertThat(Outage.belowMinIsr(List.of(AUDIT))).isEqualTo("audit-0 offline");
+        assertThat(Outage.describeBelowMinIsr(List.of(AUDIT, ORDERS))).isEqualTo("orders-0 below min ISR and audit-0 offline");
+        assertThat(Outage.describeBelowMinIsr(List.of(AUDIT))).isEqualTo("audit-0 offline");
     }
 
     @Test
@@ -102,7 +102,7 @@ class OutageTest {
         described.put(INVOICES.name(), new Replication(-1, List.of(1), 1));
         described.put(stale.name(), new Replication(1, List.of(1, 2), 1));
 
-        assertThat(outage.withoutFailover(1, List.of(ORDERS, INVOICES, AUDIT, stale)))
+        assertThat(outage.awaitFailoverAndReturnStuck(1, List.of(ORDERS, INVOICES, AUDIT, stale)))
                 .containsExactly(INVOICES.name(), AUDIT.name(), stale.name());
     }
 

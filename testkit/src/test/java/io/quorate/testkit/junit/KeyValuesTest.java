@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 class KeyValuesTest {
     @Test
     void readsKeysAndValuesOfWhichTheValueMayHoldAnEqualsSign() {
-        assertThat(KeyValues.of("a test", "a=1", " b = x=y ", "c="))
+        assertThat(KeyValues.parse("a test", "a=1", " b = x=y ", "c="))
                 .containsExactly(entry("a", "1"), entry("b", "x=y"), entry("c", ""));
     }
 
     @Test
     void tellsAllThatAreWrongAtOnce() {
-        assertThatThrownBy(() -> KeyValues.of("@KafkaTest", "a=1", "b", "=2", "a=3"))
+        assertThatThrownBy(() -> KeyValues.parse("@KafkaTest", "a=1", "b", "=2", "a=3"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Invalid properties in @KafkaTest")
                 .hasMessageContaining("\"b\" is not key=value")

@@ -66,8 +66,8 @@ class LinkTest {
         LinkState.Lane lane = new LinkState(
                         new Link(OptionalInt.empty(), 1, Traffic.CLIENT), LinkCondition.bandwidth(1_000))
                 .requests();
-        assertThat(lane.arrival(0, 500)).isEqualTo(500_000_000);
-        assertThat(lane.arrival(0, 500)).isEqualTo(1_000_000_000);
-        assertThat(lane.arrival(5_000_000_000L, 500)).isEqualTo(5_500_000_000L);
+        assertThat(lane.scheduleArrival(0, 500)).isEqualTo(500_000_000);
+        assertThat(lane.scheduleArrival(0, 500)).isEqualTo(1_000_000_000);
+        assertThat(lane.scheduleArrival(5_000_000_000L, 500)).isEqualTo(5_500_000_000L);
     }
 }

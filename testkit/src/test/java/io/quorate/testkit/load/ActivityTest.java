@@ -36,6 +36,6 @@ class ActivityTest {
     }
 
     private void note(Kind kind, int partition, long millis) {
-        activity.note(kind, partition, Duration.ofMillis(millis).toNanos());
+        activity.countRecord(kind, partition, Duration.ofMillis(millis).toNanos());
     }
 }

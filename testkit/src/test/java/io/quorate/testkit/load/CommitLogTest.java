@@ -11,9 +11,9 @@ class CommitLogTest {
 
     @Test
     void anAnswerAtOrAboveTheFloorIsNoRegression() {
-        commits.acknowledged(20);
-        commits.seen(20, 20);
-        commits.seen(20, 25);
+        commits.raiseFloor(20);
+        commits.recordFetchedOffset(20, 20);
+        commits.recordFetchedOffset(20, 25);
         assertThat(commits.floor()).isEqualTo(25);
         assertThat(commits.regressions()).isZero();
     }
@@ -21,33 +21,33 @@ class CommitLogTest {
     @Test
     void aCommitThatIsAcknowledgedWhileSomebodyAsksDoesNotMakeTheAnswerARegression() {
         long floor = commits.floor();
-        commits.acknowledged(20);
-        commits.seen(floor, 12);
+        commits.raiseFloor(20);
+        commits.recordFetchedOffset(floor, 12);
         assertThat(commits.regressions()).isZero();
         assertThat(commits.floor()).isEqualTo(20);
     }
 
     @Test
     void anOffsetThatIsGoneIsARegressionAndIsCountedOnce() {
-        commits.seen(10, -1);
-        commits.seen(10, -1);
-        commits.seen(commits.floor(), -1);
+        commits.recordFetchedOffset(10, -1);
+        commits.recordFetchedOffset(10, -1);
+        commits.recordFetchedOffset(commits.floor(), -1);
         assertThat(commits.regressions()).isEqualTo(1);
-        assertThat(commits.told()).containsExactly(-1L);
+        assertThat(commits.regressedOffsets()).containsExactly(-1L);
     }
 
     @Test
     void theNextRegressionIsCountedAgain() {
-        commits.seen(10, 5);
-        commits.acknowledged(30);
-        commits.seen(30, 6);
-        assertThat(commits.told()).containsExactly(5L, 6L);
+        commits.recordFetchedOffset(10, 5);
+        commits.raiseFloor(30);
+        commits.recordFetchedOffset(30, 6);
+        assertThat(commits.regressedOffsets()).containsExactly(5L, 6L);
     }
 
     @Test
     void acknowledgementsThatComeLateDoNotLowerTheFloor() {
-        commits.acknowledged(30);
-        commits.acknowledged(20);
+        commits.raiseFloor(30);
+        commits.raiseFloor(20);
         assertThat(commits.floor()).isEqualTo(30);
     }
 }

@@ -15,8 +15,8 @@ class GapsTest {
     @Test
     void measuresFromTheStartAndBetweenAcknowledgementsAndToTheEnd() {
         gaps.start("start", 100);
-        gaps.happened(0, 130);
-        gaps.happened(0, 150);
+        gaps.recordEvent(0, 130);
+        gaps.recordEvent(0, 150);
         gaps.end(160);
         assertThat(gaps.longest(0)).isEqualTo(nanos(30));
         assertThat(gaps.longest(1))
@@ -28,7 +28,7 @@ class GapsTest {
     @Test
     void countsTheOpenGapAtTheEnd() {
         gaps.start("start", 0);
-        gaps.happened(0, 10);
+        gaps.recordEvent(0, 10);
         gaps.end(100);
         assertThat(gaps.longest(0)).isEqualTo(nanos(90));
         assertThat(onlyPhase().longest(0)).isEqualTo(nanos(90));
@@ -37,10 +37,10 @@ class GapsTest {
     @Test
     void cutsAGapAtTheMarksForThePhasesButNotForTheRun() {
         gaps.start("start", 0);
-        gaps.happened(0, 95);
+        gaps.recordEvent(0, 95);
         gaps.mark("kill", 100);
         gaps.mark("restart", 300);
-        gaps.happened(0, 450);
+        gaps.recordEvent(0, 450);
         gaps.end(460);
         assertThat(gaps.longest(0)).isEqualTo(nanos(355));
         assertThat(gaps.phases().stream().map(phase -> phase.longest(0)))
@@ -51,10 +51,10 @@ class GapsTest {
 
     @Test
     void ignoresAcknowledgementsOutsideTheRun() {
-        gaps.happened(0, 5);
+        gaps.recordEvent(0, 5);
         gaps.start("start", 10);
         gaps.end(20);
-        gaps.happened(0, 500);
+        gaps.recordEvent(0, 500);
         assertThat(gaps.longest(0)).isEqualTo(nanos(10));
         assertThat(gaps.sinceLast(0, 1000)).isEqualTo(Duration.ZERO);
     }
@@ -62,8 +62,8 @@ class GapsTest {
     @Test
     void toleratesAcknowledgementsThatArriveInAnotherOrderThanTheyWereTimed() {
         gaps.start("start", 0);
-        gaps.happened(0, 20);
-        gaps.happened(0, 19);
+        gaps.recordEvent(0, 20);
+        gaps.recordEvent(0, 19);
         assertThat(gaps.sinceLast(0, 30)).isEqualTo(nanos(10));
         gaps.end(30);
         assertThat(gaps.longest(0)).isEqualTo(nanos(20));

@@ -21,7 +21,7 @@ final class HistoryBuilder {
 
     /** Sends a record, which goes to the end of the log unless it is taken away again, and returns it. */
     Decoded send(int producer, int incarnation, Outcome outcome) {
-        int sequence = history.send(producer);
+        int sequence = history.takeNextSequence(producer);
         history.settle(producer, sequence, outcome);
         return record(producer, incarnation, sequence);
     }
@@ -48,11 +48,11 @@ final class HistoryBuilder {
     Judge.Verdict judge(int chunk, int back) {
         for (int from = 0; from < log.size(); from += chunk) {
             for (int offset = Math.max(0, from - back); offset < Math.min(log.size(), from + chunk); offset++) {
-                history.read(offset, log.get(offset));
+                history.recordRead(offset, log.get(offset));
             }
         }
-        history.reached(log.size(), OptionalLong.empty());
-        history.endsAt(log.size());
+        history.recordPosition(log.size(), OptionalLong.empty());
+        history.recordEndOffset(log.size());
         return verdict();
     }
 

@@ -57,7 +57,7 @@ class JudgeProperties {
         List<Decoded> victims = run.everyNth(run.acknowledged, every);
         run.run.log().removeAll(victims);
         run.run.judge();
-        run.run.history().endsAt(run.run.log().size() + 1L);
+        run.run.history().recordEndOffset(run.run.log().size() + 1L);
         assertThat(run.run.verdict().faults()).isEqualTo(RecordFaults.NONE);
         assertThat(run.run.verdict().counts().unverified()).isEqualTo(victims.size());
     }
@@ -111,11 +111,11 @@ class JudgeProperties {
         long rewritten = 0;
         for (int offset = 0; offset < log.size(); offset++) {
             if (offset % every == 0) {
-                run.run.history().read(offset, Decoded.FOREIGN);
+                run.run.history().recordRead(offset, Decoded.FOREIGN);
                 rewritten++;
             }
         }
-        run.run.history().reached(log.size(), OptionalLong.empty());
+        run.run.history().recordPosition(log.size(), OptionalLong.empty());
         assertThat(run.run.judge().faults()).isEqualTo(new RecordFaults(0, 0, 0, 0, 0, rewritten, 0));
     }
 
@@ -128,11 +128,11 @@ class JudgeProperties {
         for (int step : steps) {
             long floor = history.committedFloor();
             long seen = Math.max(-1, floor + step);
-            history.committedSeen(floor, seen);
+            history.recordFetchedCommit(floor, seen);
             regressions += seen < floor ? 1 : 0;
             // Two members may have asked at the same time: what one found the other finds no second time.
-            history.committedSeen(floor, seen);
-            history.committed(seen + 3);
+            history.recordFetchedCommit(floor, seen);
+            history.recordCommit(seen + 3);
         }
         assertThat(run.run.judge().faults()).isEqualTo(new RecordFaults(0, 0, 0, 0, 0, 0, regressions));
     }
@@ -145,8 +145,8 @@ class JudgeProperties {
         log.removeAll(run.everyNth(run.acknowledged, every));
         log.addAll(List.copyOf(log));
         log.add(Decoded.CORRUPT);
-        run.run.history().committed(7);
-        run.run.history().committedSeen(7, 2);
+        run.run.history().recordCommit(7);
+        run.run.history().recordFetchedCommit(7, 2);
         Judge.Verdict verdict = run.run.judge(3, 2);
 
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

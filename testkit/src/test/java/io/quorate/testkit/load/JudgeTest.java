@@ -37,9 +37,9 @@ class JudgeTest {
 
     @Test
     void doesNotCallARecordLostThatWasNotReadYet() {
-        run.history().read(0, first);
-        run.history().reached(1, OptionalLong.of(1));
-        run.history().endsAt(2);
+        run.history().recordRead(0, first);
+        run.history().recordPosition(1, OptionalLong.of(1));
+        run.history().recordEndOffset(2);
         Judge.Verdict verdict = run.verdict();
         assertThat(verdict.faults()).isEqualTo(RecordFaults.NONE);
         assertThat(verdict.counts().unverified()).isEqualTo(1);
@@ -98,12 +98,12 @@ class JudgeTest {
 
     @Test
     void countsARereadOffsetAsRedeliveredIfItHoldsTheSameAndAsRewrittenIfNot() {
-        run.history().read(0, first);
-        run.history().read(1, second);
-        run.history().read(1, second);
-        run.history().read(0, second);
-        run.history().reached(2, OptionalLong.empty());
-        run.history().endsAt(2);
+        run.history().recordRead(0, first);
+        run.history().recordRead(1, second);
+        run.history().recordRead(1, second);
+        run.history().recordRead(0, second);
+        run.history().recordPosition(2, OptionalLong.empty());
+        run.history().recordEndOffset(2);
         Judge.Verdict verdict = run.verdict();
         assertThat(verdict.counts().redelivered()).isEqualTo(1);
         assertThat(verdict.faults()).isEqualTo(new RecordFaults(1, 1, 0, 0, 0, 1, 0));
@@ -123,13 +123,13 @@ class JudgeTest {
         }
         Judge.Verdict verdict = run.log(second).judge();
         assertThat(verdict.faults().duplicated()).isEqualTo(49);
-        assertThat(verdict.anomalies()).hasSize(PartitionHistory.LISTED);
+        assertThat(verdict.anomalies()).hasSize(PartitionHistory.MAX_LISTED_ANOMALIES);
     }
 
     @Test
     void doesNotLookAtWhatWasInThePartitionBefore() {
         PartitionHistory history = new PartitionHistory(PARTITION, 1, 100);
-        history.read(99, Decoded.CORRUPT);
+        history.recordRead(99, Decoded.CORRUPT);
         assertThat(Judge.judge(history, NAMES, Judge.Isolation.READ_COMMITTED)
                         .counts()
                         .read())

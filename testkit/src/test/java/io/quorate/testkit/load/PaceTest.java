@@ -15,18 +15,18 @@ class PaceTest {
     @Test
     void spacesRecordsEvenly() throws InterruptedException {
         Pace pace = new Pace(clock, 10);
-        assertThat(pace.next(() -> false)).isZero();
-        assertThat(pace.next(() -> false)).isEqualTo(100 * MILLI);
+        assertThat(pace.awaitNextDue(() -> false)).isZero();
+        assertThat(pace.awaitNextDue(() -> false)).isEqualTo(100 * MILLI);
         assertThat(clock.nanos()).isEqualTo(100 * MILLI);
     }
 
     @Test
     void catchesUpAfterAStallAndSaysWhenTheRecordsWereDue() throws InterruptedException {
         Pace pace = new Pace(clock, 10);
-        pace.next(() -> false);
+        pace.awaitNextDue(() -> false);
         clock.sleep(Duration.ofSeconds(5));
-        assertThat(pace.next(() -> false)).isEqualTo(100 * MILLI);
-        assertThat(pace.next(() -> false)).isEqualTo(200 * MILLI);
+        assertThat(pace.awaitNextDue(() -> false)).isEqualTo(100 * MILLI);
+        assertThat(pace.awaitNextDue(() -> false)).isEqualTo(200 * MILLI);
         assertThat(clock.nanos()).as("nothing was waited for").isEqualTo(5000 * MILLI);
     }
 
@@ -34,21 +34,21 @@ class PaceTest {
     void doesNotCountTheTimeBeforeTheFirstRecord() throws InterruptedException {
         Pace pace = new Pace(clock, 10);
         clock.sleep(Duration.ofSeconds(5));
-        assertThat(pace.next(() -> false)).isEqualTo(5000 * MILLI);
+        assertThat(pace.awaitNextDue(() -> false)).isEqualTo(5000 * MILLI);
     }
 
     @Test
     void stopsWaitingWhenItIsGivenUp() throws InterruptedException {
         Pace pace = new Pace(clock, 1);
-        pace.next(() -> true);
-        pace.next(() -> true);
+        pace.awaitNextDue(() -> true);
+        pace.awaitNextDue(() -> true);
         assertThat(clock.nanos()).isZero();
     }
 
     @Test
     void doesNotWaitFlatOut() throws InterruptedException {
         Pace pace = new Pace(clock, 0);
-        pace.next(() -> false);
-        assertThat(pace.next(() -> false)).isZero();
+        pace.awaitNextDue(() -> false);
+        assertThat(pace.awaitNextDue(() -> false)).isZero();
     }
 }

@@ -13,47 +13,47 @@ class PartitionHistoryTest {
 
     @Test
     void isReadToEndWhenTheGroupHasReachedTheEndOfTheLog() {
-        history.endsAt(20);
-        history.reached(20, OptionalLong.of(0));
+        history.recordEndOffset(20);
+        history.recordPosition(20, OptionalLong.of(0));
         assertThat(history.isReadToEnd()).isTrue();
     }
 
     @Test
     void isNotReadToEndAsLongAsTheEndIsUnknown() {
-        history.reached(20, OptionalLong.of(0));
+        history.recordPosition(20, OptionalLong.of(0));
         assertThat(history.whyNotReadToEnd())
                 .hasValueSatisfying(why -> assertThat(why).contains("could not be read"));
     }
 
     @Test
     void isNotReadToEndWhileTheGroupIsBehind() {
-        history.endsAt(20);
-        history.reached(19, OptionalLong.of(1));
+        history.recordEndOffset(20);
+        history.recordPosition(19, OptionalLong.of(1));
         assertThat(history.whyNotReadToEnd()).hasValue("the group read up to offset 19 of 20");
     }
 
     @Test
     void doesNotBelieveAnEndBelowAnAcknowledgedOffset() {
-        history.stored(20);
-        history.endsAt(20);
-        history.reached(20, OptionalLong.of(0));
+        history.recordStoredOffset(20);
+        history.recordEndOffset(20);
+        history.recordPosition(20, OptionalLong.of(0));
         assertThat(history.whyNotReadToEnd())
                 .hasValueSatisfying(why -> assertThat(why).contains("high watermark"));
     }
 
     @Test
     void doesNotBelieveAnEndBelowAnOffsetThatWasRead() {
-        history.read(20, Decoded.FOREIGN);
-        history.endsAt(20);
-        history.reached(20, OptionalLong.of(0));
+        history.recordRead(20, Decoded.FOREIGN);
+        history.recordEndOffset(20);
+        history.recordPosition(20, OptionalLong.of(0));
         assertThat(history.isReadToEnd()).isFalse();
     }
 
     @Test
     void takesAnAcknowledgementWithoutAnOffset() {
-        history.stored(-1);
-        history.endsAt(10);
-        history.reached(10, OptionalLong.of(0));
+        history.recordStoredOffset(-1);
+        history.recordEndOffset(10);
+        history.recordPosition(10, OptionalLong.of(0));
         assertThat(history.isReadToEnd()).isTrue();
     }
 }

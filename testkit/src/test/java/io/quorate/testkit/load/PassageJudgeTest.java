@@ -37,7 +37,7 @@ class PassageJudgeTest {
 
     private void acknowledge(int partition) {
         PartitionHistory one = history.partition(partition);
-        one.settle(0, one.send(0), Outcome.ACKNOWLEDGED);
+        one.settle(0, one.takeNextSequence(0), Outcome.ACKNOWLEDGED);
     }
 
     private byte[] record(int partition, int sequence) {
@@ -46,12 +46,12 @@ class PassageJudgeTest {
 
     @Test
     void recordsMayComeToAnyPartitionInAnyOrderOfTheirSources() {
-        judge.read(OUT_1, 0, record(0, 0));
-        judge.read(OUT_1, 1, record(0, 2));
-        judge.read(OUT_1, 2, record(1, 0));
-        judge.read(OUT_0, 0, record(0, 1));
+        judge.judgeOutputRecord(OUT_1, 0, record(0, 0));
+        judge.judgeOutputRecord(OUT_1, 1, record(0, 2));
+        judge.judgeOutputRecord(OUT_1, 2, record(1, 0));
+        judge.judgeOutputRecord(OUT_0, 0, record(0, 1));
 
-        assertThat(judge.awaited()).isZero();
+        assertThat(judge.missingCount()).isZero();
         PassageReport report = judge.report(List.of());
         assertThat(report.isClean()).isTrue();
         report.throwIfNotClean();
@@ -61,7 +61,7 @@ class PassageJudgeTest {
 
     @Test
     void anApplicationThatTreatsValuesAsStringsIsNotAccusedOfLoss() {
-        judge.read(OUT_0, 0, new String(record(0, 0), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
+        judge.judgeOutputRecord(OUT_0, 0, new String(record(0, 0), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
 
         PassageReport report = judge.report(List.of());
 
@@ -72,7 +72,7 @@ class PassageJudgeTest {
 
     @Test
     void whatIsMissingIsLostOnlyIfTheEndWasSeen() {
-        judge.read(OUT_0, 0, record(0, 0));
+        judge.judgeOutputRecord(OUT_0, 0, record(0, 0));
 
         PassageReport unseen = judge.report(List.of("out-0 was read up to offset 1 of 4"));
         assertThat(unseen.faults().isNone()).isTrue();
@@ -90,15 +90,15 @@ class PassageJudgeTest {
 
     @Test
     void aSecondCopyIsADuplicateWhereverItIs() {
-        judge.read(OUT_0, 0, record(0, 0));
-        judge.read(OUT_1, 0, record(0, 0));
+        judge.judgeOutputRecord(OUT_0, 0, record(0, 0));
+        judge.judgeOutputRecord(OUT_1, 0, record(0, 0));
         assertThat(judge.report(List.of()).faults().duplicated()).isEqualTo(1);
     }
 
     @Test
     void theOrderOfOneSourceInOnePartitionCounts() {
-        judge.read(OUT_0, 0, record(0, 1));
-        judge.read(OUT_0, 1, record(0, 0));
+        judge.judgeOutputRecord(OUT_0, 0, record(0, 1));
+        judge.judgeOutputRecord(OUT_0, 1, record(0, 0));
         assertThat(judge.report(List.of()).faults().reordered()).isEqualTo(1);
     }
 
@@ -106,11 +106,11 @@ class PassageJudgeTest {
     void whatWasNeverSentOrIsDamagedIsCorruptAndWhatAnotherWorkloadSentIsForeign() {
         byte[] damaged = record(0, 0);
         damaged[damaged.length - 1]++;
-        judge.read(OUT_0, 0, damaged);
-        judge.read(OUT_0, 1, null);
-        judge.read(OUT_0, 2, record(0, 3));
-        judge.read(OUT_0, 3, codecs.get(0).encode(new Stamp(1, 0, 0, 0)));
-        judge.read(OUT_0, 4, new RecordCodec(8, IN_1, 50).encode(new Stamp(0, 0, 0, 0)));
+        judge.judgeOutputRecord(OUT_0, 0, damaged);
+        judge.judgeOutputRecord(OUT_0, 1, null);
+        judge.judgeOutputRecord(OUT_0, 2, record(0, 3));
+        judge.judgeOutputRecord(OUT_0, 3, codecs.get(0).encode(new Stamp(1, 0, 0, 0)));
+        judge.judgeOutputRecord(OUT_0, 4, new RecordCodec(8, IN_1, 50).encode(new Stamp(0, 0, 0, 0)));
 
         PassageReport report = judge.report(List.of());
         assertThat(report.faults().corrupt()).isEqualTo(4);
@@ -121,11 +121,11 @@ class PassageJudgeTest {
     @Test
     void anAbortedRecordIsNotToBeThereAndOneWithoutAnswerMayBe() {
         PartitionHistory source = history.partition(0);
-        int aborted = source.send(0);
+        int aborted = source.takeNextSequence(0);
         source.settle(0, aborted, Outcome.ABORTED);
-        int unknown = source.send(0);
-        judge.read(OUT_0, 0, record(0, aborted));
-        judge.read(OUT_0, 1, record(0, unknown));
+        int unknown = source.takeNextSequence(0);
+        judge.judgeOutputRecord(OUT_0, 0, record(0, aborted));
+        judge.judgeOutputRecord(OUT_0, 1, record(0, unknown));
 
         RecordFaults faults = judge.report(List.of("not to its end")).faults();
         assertThat(faults.abortedRead()).isEqualTo(1);
@@ -135,13 +135,13 @@ class PassageJudgeTest {
     @Test
     void theSourceEndsBehindItsLastAcknowledgedRecord() {
         PartitionHistory source = history.partition(0);
-        int aborted = source.send(0);
+        int aborted = source.takeNextSequence(0);
         source.settle(0, aborted, Outcome.ABORTED);
-        assertThat(PassageJudge.end(source)).isZero();
-        source.read(10, codecs.get(0).decode(record(0, 0)));
-        source.read(11, codecs.get(0).decode(record(0, aborted)));
-        source.read(12, RecordCodec.Decoded.FOREIGN);
-        assertThat(PassageJudge.end(source)).isEqualTo(11);
+        assertThat(PassageJudge.acknowledgedEndOffset(source)).isZero();
+        source.recordRead(10, codecs.get(0).decode(record(0, 0)));
+        source.recordRead(11, codecs.get(0).decode(record(0, aborted)));
+        source.recordRead(12, RecordCodec.Decoded.FOREIGN);
+        assertThat(PassageJudge.acknowledgedEndOffset(source)).isEqualTo(11);
     }
 
     @Test

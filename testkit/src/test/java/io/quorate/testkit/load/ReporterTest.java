@@ -37,7 +37,7 @@ class ReporterTest {
 
     @Test
     void isNotGreenWhenNothingWasAcknowledged() {
-        history.partition(0).endsAt(0);
+        history.partition(0).recordEndOffset(0);
         WorkloadReport report = report();
         assertThat(report.faults()).isEqualTo(RecordFaults.NONE);
         assertThat(report.isClean()).isFalse();
@@ -49,7 +49,7 @@ class ReporterTest {
     @Test
     void isNotGreenWhenAPartitionWasNotReadToItsEnd() {
         run();
-        history.partition(0).endsAt(2);
+        history.partition(0).recordEndOffset(2);
         WorkloadReport report = report();
         assertThat(report.isComplete()).isFalse();
         assertThat(report.incompleteBecause())
@@ -70,29 +70,29 @@ class ReporterTest {
     void isNotGreenWhenMoreWasReadThanCouldBeNoted() {
         run();
         for (int offset = 1; offset < 30; offset++) {
-            history.read(0, offset, Decoded.FOREIGN);
+            history.recordRead(0, offset, Decoded.FOREIGN);
         }
-        history.partition(0).endsAt(30);
-        history.partition(0).reached(30, OptionalLong.empty());
+        history.partition(0).recordEndOffset(30);
+        history.partition(0).recordPosition(30, OptionalLong.empty());
         assertThat(report().incompleteBecause()).singleElement().asString().contains("something else writes");
-        assertThat(history.read()).isEqualTo(20);
+        assertThat(history.readCount()).isEqualTo(20);
     }
 
     @Test
     void isNotGreenWhenTheBoundOnRecordsWasMet() {
         run();
         for (int record = 0; record < 10; record++) {
-            assertThat(history.takeRoom()).isTrue();
+            assertThat(history.tryReserveRecord()).isTrue();
         }
-        assertThat(history.takeRoom()).isFalse();
+        assertThat(history.tryReserveRecord()).isFalse();
         assertThat(report().incompleteBecause()).singleElement().asString().contains("Raise maxRecords");
     }
 
     @Test
     void describesWhatItFound() {
         run();
-        context.failed("p1", "send", new TimeoutException("no leader"));
-        context.failed("p1", "send", new TimeoutException("no leader again"));
+        context.recordFailure("p1", "send", new TimeoutException("no leader"));
+        context.recordFailure("p1", "send", new TimeoutException("no leader again"));
         assertThat(report().describe())
                 .startsWith("acknowledged / lost / duplicated / reordered = 1 / 0 / 0 / 0\n")
                 .contains("phase start: 3.0 s, acknowledged 1, longest time without an acknowledgement 2000.0 ms")
@@ -119,14 +119,14 @@ class ReporterTest {
     /** A load of three seconds that has one record acknowledged after two, and read. */
     private void run() {
         context.begin("start");
-        int sequence = history.partition(0).send(0);
+        int sequence = history.partition(0).takeNextSequence(0);
         clock.sleep(Duration.ofSeconds(2));
-        history.partition(0).stored(0);
+        history.partition(0).recordStoredOffset(0);
         history.partition(0).settle(0, sequence, Outcome.ACKNOWLEDGED);
-        context.acknowledged(0, 0);
-        history.read(0, 0, new Decoded(Decoded.Kind.OWN, new Stamp(0, 0, sequence, 0)));
-        history.partition(0).reached(1, OptionalLong.of(0));
-        history.partition(0).endsAt(1);
+        context.recordAcknowledgement(0, 0);
+        history.recordRead(0, 0, new Decoded(Decoded.Kind.OWN, new Stamp(0, 0, sequence, 0)));
+        history.partition(0).recordPosition(1, OptionalLong.of(0));
+        history.partition(0).recordEndOffset(1);
         clock.sleep(Duration.ofSeconds(1));
         context.end();
     }

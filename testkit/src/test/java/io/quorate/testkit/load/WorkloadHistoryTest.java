@@ -57,7 +57,7 @@ class WorkloadHistoryTest {
         assertThat(none.partitionsAddedLater()).isEmpty();
         assertThat(none.describe()).doesNotContain("added after the start");
 
-        records.partitionsAtTheEnd(List.of(HistoryBuilder.PARTITION, added, PAYMENTS));
+        records.recordAddedPartitions(List.of(HistoryBuilder.PARTITION, added, PAYMENTS));
         Path file = directory.resolve("history");
         none.history().save(file);
         WorkloadReport again = WorkloadHistory.load(file).judge();
@@ -140,26 +140,26 @@ class WorkloadHistoryTest {
             write(1, step);
             clock.sleep(Duration.ofMillis(50));
         }
-        context.failed("p1", "send", new TimeoutException("no leader"));
+        context.recordFailure("p1", "send", new TimeoutException("no leader"));
         context.end();
-        records.partition(0).committed(9);
-        records.partition(0).committedSeen(9, 4);
+        records.partition(0).recordCommit(9);
+        records.partition(0).recordFetchedCommit(9, 4);
         for (PartitionHistory one : records.partitions()) {
-            one.reached(100, OptionalLong.of(0));
-            one.endsAt(100);
+            one.recordPosition(100, OptionalLong.of(0));
+            one.recordEndOffset(100);
         }
         return WorkloadHistory.of(context, Judge.Isolation.READ_COMMITTED, List.of())
                 .judge();
     }
 
     private void write(int partition, int offset) {
-        int sequence = records.partition(partition).send(0);
-        records.partition(partition).stored(offset);
+        int sequence = records.partition(partition).takeNextSequence(0);
+        records.partition(partition).recordStoredOffset(offset);
         records.partition(partition).settle(0, sequence, Outcome.ACKNOWLEDGED);
-        context.acknowledged(partition, clock.nanos());
+        context.recordAcknowledgement(partition, clock.nanos());
         if (partition == 1 || sequence > 0) {
-            records.read(partition, offset, HistoryBuilder.record(0, 0, sequence));
-            context.delivered(partition, clock.nanos(), clock.nanos());
+            records.recordRead(partition, offset, HistoryBuilder.record(0, 0, sequence));
+            context.recordDelivery(partition, clock.nanos(), clock.nanos());
         }
     }
 }

@@ -28,9 +28,9 @@ public final class AbandonedFiles {
     private AbandonedFiles() {}
 
     /** Creates a temporary directory that this JVM owns. The first call in a JVM also deletes the abandoned directories. */
-    static Path directoryOfThisProcess() throws IOException {
+    static Path createOwnedDirectory() throws IOException {
         Path made = Files.createTempDirectory(PREFIX);
-        own(made, ProcessId.of(ProcessHandle.current()));
+        recordOwner(made, ProcessId.of(ProcessHandle.current()));
         if (CLEANUP_STARTED.compareAndSet(false, true)) {
             deleteIn(Path.of(System.getProperty("java.io.tmpdir")));
         }
@@ -38,7 +38,7 @@ public final class AbandonedFiles {
     }
 
     /** Records the process that owns the directory, so that a later test run deletes the directory once that process has ended. */
-    static void own(Path directory, ProcessId owner) {
+    static void recordOwner(Path directory, ProcessId owner) {
         try {
             Files.writeString(directory.resolve(OWNER), owner.toString(), UTF_8);
         } catch (IOException e) {

@@ -27,7 +27,7 @@ public final class ClusterFiles {
     public static ClusterFiles in(@Nullable Path chosen) {
         try {
             return chosen == null
-                    ? new ClusterFiles(AbandonedFiles.directoryOfThisProcess(), false)
+                    ? new ClusterFiles(AbandonedFiles.createOwnedDirectory(), false)
                     : new ClusterFiles(
                             Files.createDirectories(chosen.toAbsolutePath().normalize()), true);
         } catch (IOException e) {
@@ -36,15 +36,15 @@ public final class ClusterFiles {
     }
 
     /** Makes this JVM the owner of the directory of a shared cluster that its previous user left running. */
-    public static ClusterFiles takenOver(Path directory) {
+    public static ClusterFiles takeOver(Path directory) {
         ClusterFiles files = new ClusterFiles(directory, false);
-        files.leaveTo(ProcessId.of(ProcessHandle.current()));
+        files.recordOwner(ProcessId.of(ProcessHandle.current()));
         return files;
     }
 
     /** Records the process that owns the directory, so that a later test run deletes the directory once that process has ended. */
-    public void leaveTo(ProcessId owner) {
-        AbandonedFiles.own(directory, owner);
+    public void recordOwner(ProcessId owner) {
+        AbandonedFiles.recordOwner(directory, owner);
     }
 
     public Path directory() {

@@ -42,7 +42,7 @@ final class ClusterProbe {
     }
 
     /** Whether all the given brokers are registered and unfenced. */
-    boolean areBrokers(Collection<Integer> nodeIds) {
+    boolean areUnfencedBrokers(Collection<Integer> nodeIds) {
         return get(admin.describeCluster().nodes())
                 .map(nodes ->
                         nodes.stream().map(Node::id).collect(Collectors.toSet()).containsAll(nodeIds))

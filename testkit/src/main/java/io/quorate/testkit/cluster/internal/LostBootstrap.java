@@ -43,7 +43,7 @@ public final class LostBootstrap {
      * @param start formats the nodes that have no storage, starts all, and waits until they have joined
      * @param kill kills all nodes, and waits until they have exited
      */
-    public static void avoidIn(Collection<? extends TestNode> nodes, Runnable start, Runnable kill) {
+    public static void startWithRetries(Collection<? extends TestNode> nodes, Runnable start, Runnable kill) {
         if (nodes.stream().allMatch(node -> node.release().isAtLeast(4, 1))
                 || !nodes.stream().allMatch(LostBootstrap::expectsBootstrap)) {
             start.run();

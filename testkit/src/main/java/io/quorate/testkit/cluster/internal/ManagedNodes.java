@@ -24,7 +24,7 @@ public final class ManagedNodes<N extends ManagedNode> {
     }
 
     /** Forgets and kills a node that failed to start, and releases its ports. */
-    public void remove(N node) {
+    public void killAndRemove(N node) {
         byId.remove(node.nodeId());
         node.kill();
         node.awaitGone();
@@ -36,11 +36,11 @@ public final class ManagedNodes<N extends ManagedNode> {
     }
 
     public N one(int nodeId) {
-        return ById.one(byId, nodeId);
+        return NodeLookup.one(byId, nodeId);
     }
 
     public List<N> some(int... nodeIds) {
-        return ById.some(byId, nodeIds);
+        return NodeLookup.some(byId, nodeIds);
     }
 
     public List<N> runningBrokers() {

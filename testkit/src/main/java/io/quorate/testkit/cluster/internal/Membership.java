@@ -61,7 +61,7 @@ public final class Membership {
     }
 
     /** Waits until each broker accepts a login with the credentials of a newly created principal. */
-    public void awaitLetIn(Collection<? extends ManagedNode> running, Map<String, Object> identity) {
+    public void awaitLoginAccepted(Collection<? extends ManagedNode> running, Map<String, Object> identity) {
         for (ManagedNode node : running) {
             node.clientEndpoint()
                     .ifPresent(endpoint -> await(List.of(node), () -> {
@@ -75,13 +75,13 @@ public final class Membership {
     }
 
     /** Waits until each broker presents the latest certificate on {@link #NETWORK_THREADS} connections in a row. */
-    public void awaitShown(Collection<? extends ManagedNode> running, ClusterSecurity clusterSecurity) {
+    public void awaitNewCertificate(Collection<? extends ManagedNode> running, ClusterSecurity clusterSecurity) {
         for (ManagedNode node : running) {
             node.ports()
                     .boundClient()
                     .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.port()))
                     .ifPresent(address -> await(List.of(node), () -> IntStream.range(0, NETWORK_THREADS)
-                            .allMatch(connection -> clusterSecurity.isShownAt(address))));
+                            .allMatch(connection -> clusterSecurity.isLatestCertificateServedAt(address))));
         }
     }
 
@@ -111,7 +111,7 @@ public final class Membership {
     }
 
     /** Waits until the cluster reports its id. In ZooKeeper mode the first broker generates the id. */
-    public String clusterId(Collection<? extends ManagedNode> started, Admin admin) {
+    public String awaitClusterId(Collection<? extends ManagedNode> started, Admin admin) {
         ClusterProbe probe = new ClusterProbe(admin);
         AtomicReference<@Nullable String> found = new AtomicReference<>();
         await(started, () -> {
@@ -132,12 +132,12 @@ public final class Membership {
         ClusterProbe probe = new ClusterProbe(admin);
         List<Integer> brokers = ids(starting, NodeSpec::isBroker);
         List<Integer> controllers = ids(starting, NodeSpec::isController);
-        await(starting, () -> probe.areBrokers(brokers) && probe.followQuorum(controllers, since));
+        await(starting, () -> probe.areUnfencedBrokers(brokers) && probe.followQuorum(controllers, since));
     }
 
     /** Waits like {@link #await(Collection, Admin, Instant)} for a new cluster, which has no admin client yet. Uses a temporary client. */
-    public void awaitFirst(Collection<? extends ManagedNode> starting, Instant since) {
-        FirstClient.prepare();
+    public void awaitNewCluster(Collection<? extends ManagedNode> starting, Instant since) {
+        AdminWarmUp.loadClassesOnce();
         // Send no request until all brokers listen: it would only take CPU time from the nodes that are still starting.
         await(starting, () -> starting.stream()
                 .flatMap(node -> node.ports().boundClient().stream())
@@ -155,12 +155,12 @@ public final class Membership {
      * is first queried directly, because other brokers may still list its previous registration, while the broker itself serves no request
      * until it has read its new registration.
      */
-    public void awaitAgain(Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
+    public void awaitInRunningCluster(Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
         for (ManagedNode node : starting) {
             if (node.spec().isBroker()) {
                 try (Admin own = connect(List.of(node))) {
                     ClusterProbe probe = new ClusterProbe(own);
-                    await(starting, () -> probe.areBrokers(List.of(node.nodeId())));
+                    await(starting, () -> probe.areUnfencedBrokers(List.of(node.nodeId())));
                 }
             }
         }
@@ -172,13 +172,13 @@ public final class Membership {
      * brokers cannot describe a quorum then, so the controllers' readiness is read from their metrics. Finally waits for
      * {@code migrationSettled}, which is false while the controllers copy the metadata.
      */
-    public void awaitBeside(
+    public void awaitInZooKeeperCluster(
             BooleanSupplier migrationSettled, Collection<? extends ManagedNode> starting, Admin admin, Instant since) {
         List<? extends ManagedNode> brokers =
                 starting.stream().filter(node -> node.spec().isBroker()).toList();
         awaitQuorum(starting);
         if (!brokers.isEmpty()) {
-            awaitAgain(brokers, admin, since);
+            awaitInRunningCluster(brokers, admin, since);
             awaitController(brokers, admin);
         }
         await(starting, migrationSettled);

@@ -79,14 +79,14 @@ public final class ClusterSecurity {
     }
 
     /** Saves the secrets that {@link #reopen} needs for the next user of a shared cluster, in files that only their owner can read. */
-    public synchronized void keep() {
+    public synchronized void saveForReuse() {
         authority.ifPresent(ca -> ca.write(authorityFile(directory), storePassword));
         QuorateCache.write(
                 directory.resolve(SECRETS), (storePassword + "\n" + passwords.get(SUPER_USER)).getBytes(UTF_8));
     }
 
     /**
-     * Loads the secrets that {@link #keep} saved. Only the super user remains: with SASL/PLAIN, the users file is rewritten without the
+     * Loads the secrets that {@link #saveForReuse} saved. Only the super user remains: with SASL/PLAIN, the users file is rewritten without the
      * others.
      */
     public static ClusterSecurity reopen(Security security, Path directory, Time time) {
@@ -128,7 +128,7 @@ public final class ClusterSecurity {
     /**
      * Whether a new connection to the address gets the latest node certificate. False also if there is no response, or it is not trusted.
      */
-    public synchronized boolean isShownAt(InetSocketAddress address) {
+    public synchronized boolean isLatestCertificateServedAt(InetSocketAddress address) {
         return ServedCertificate.at(address, trustStore(), storePassword)
                 .filter(certificate -> certificate.equals(nodeCertificate))
                 .isPresent();

@@ -92,7 +92,7 @@ class LostBootstrapTest {
     /** The first node logs one of these lines at each start. */
     private void start(List<TestNode> nodes, String... lines) {
         Queue<String> left = new ArrayDeque<>(List.of(lines));
-        LostBootstrap.avoidIn(nodes, () -> startOnce(nodes, left.remove()), () -> steps.add("kill"));
+        LostBootstrap.startWithRetries(nodes, () -> startOnce(nodes, left.remove()), () -> steps.add("kill"));
     }
 
     private void startOnce(List<TestNode> nodes, String line) {

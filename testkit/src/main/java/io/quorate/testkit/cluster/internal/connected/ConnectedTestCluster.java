@@ -6,7 +6,7 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.TestNode;
-import io.quorate.testkit.cluster.internal.ById;
+import io.quorate.testkit.cluster.internal.NodeLookup;
 import io.quorate.testkit.cluster.internal.ClosedFirst;
 import io.quorate.testkit.cluster.internal.Membership;
 import io.quorate.testkit.cluster.internal.OpenClusters;
@@ -164,7 +164,7 @@ public class ConnectedTestCluster implements TestCluster {
 
     @Override
     public TestNode node(int nodeId) {
-        return ById.one(nodes().stream().collect(Collectors.toMap(TestNode::nodeId, node -> node)), nodeId);
+        return NodeLookup.one(nodes().stream().collect(Collectors.toMap(TestNode::nodeId, node -> node)), nodeId);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.quorate.testkit.cluster.Endpoint;
 import io.quorate.testkit.cluster.NodeState;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
-import io.quorate.testkit.cluster.internal.ById;
+import io.quorate.testkit.cluster.internal.NodeLookup;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import io.quorate.testkit.cluster.internal.connected.ConnectedNode;
 import io.quorate.testkit.cluster.internal.connected.ConnectedTestCluster;
@@ -129,13 +129,13 @@ public final class AdoptedCluster extends ConnectedTestCluster {
     /** Checks all ids before the caller changes any container. */
     private List<Adopted> containersOf(int[] nodeIds, String action) {
         failIfClosed();
-        for (TestNode node : ById.some(nodes, nodeIds)) {
+        for (TestNode node : NodeLookup.some(nodes, nodeIds)) {
             if (!containers.containsKey(node.nodeId())) {
                 throw new UnsupportedOperationException("Cannot " + action + " node " + node.nodeId()
                         + ": its container was not passed to KafkaContainers.connect");
             }
         }
-        return ById.some(containers, nodeIds);
+        return NodeLookup.some(containers, nodeIds);
     }
 
     @Override

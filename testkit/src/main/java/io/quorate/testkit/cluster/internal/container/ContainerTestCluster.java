@@ -64,7 +64,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
 
     private void startNewCluster() {
         Instant since = launch(nodes.all());
-        membership.awaitFirst(nodes.all(), since);
+        membership.awaitNewCluster(nodes.all(), since);
         connect(membership, since);
     }
 
@@ -114,11 +114,11 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
         failIfAny("Node " + added.nodeId() + " cannot run in a container", plan.problems(added));
         ContainerNode node = place(added);
         try {
-            membership.awaitAgain(List.of(node), admin(), launch(List.of(node)));
+            membership.awaitInRunningCluster(List.of(node), admin(), launch(List.of(node)));
             return node;
         } catch (RuntimeException e) {
             runOrWarn(node::remove);
-            nodes.remove(node);
+            nodes.killAndRemove(node);
             keepFiles();
             throw e;
         }
@@ -128,7 +128,7 @@ public final class ContainerTestCluster extends ManagedCluster<ContainerNode> {
     public synchronized void start(int... nodeIds) {
         failIfClosed();
         List<ContainerNode> starting = nodes.stopped(nodeIds);
-        membership.awaitAgain(starting, admin(), launch(starting));
+        membership.awaitInRunningCluster(starting, admin(), launch(starting));
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class ClassData {
      * Returns the JVM arguments that select the archive, or none if there is no archive. If the archive is missing and no training run has
      * failed recently, first calls {@code training} with the JVM arguments that record it.
      */
-    public List<String> arguments(KafkaDistribution distribution, Consumer<List<String>> training) {
+    public List<String> prepareJvmArguments(KafkaDistribution distribution, Consumer<List<String>> training) {
         Path directory = cache.directory("class-data");
         Path archive = directory.resolve(key(distribution) + (aheadOfTime ? ".aot" : ".jsa"));
         Path failed = directory.resolve(archive.getFileName() + ".failed");
@@ -129,7 +129,7 @@ public final class ClassData {
     private String key(KafkaDistribution distribution) {
         StringBuilder text = new StringBuilder(jvm.java().home().toString())
                 .append(jvm.java().buildId())
-                .append(jvm.plain().command(distribution, List.of(), List.of()));
+                .append(jvm.withoutArguments().command(distribution, List.of(), List.of()));
         try {
             for (Path jar : distribution.jars()) {
                 text.append(Files.size(jar))

@@ -74,7 +74,7 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
         arguments = List.copyOf(arguments);
     }
 
-    public NodeJvm with(List<String> more) {
+    public NodeJvm withArguments(List<String> more) {
         return new NodeJvm(
                 java, launcher, Stream.concat(arguments.stream(), more.stream()).toList());
     }
@@ -82,7 +82,7 @@ public record NodeJvm(NodeJava java, Path launcher, List<String> arguments) {
     /**
      * A copy without extra arguments. One archive serves all of a user's arguments, because the JVM ignores an archive that does not fit.
      */
-    public NodeJvm plain() {
+    public NodeJvm withoutArguments() {
         return new NodeJvm(java, launcher, List.of());
     }
 

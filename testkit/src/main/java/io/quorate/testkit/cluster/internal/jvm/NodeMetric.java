@@ -18,7 +18,7 @@ import javax.management.ObjectName;
 /**
  * Passes MBean values from a node to the test's JVM without a JMX port. The request is a line on the node's standard input with three
  * tab-separated fields: an MBean name or pattern, the attribute, and the response file. The response has one line per MBean, with the value
- * and the name. {@link #answer} runs in the node, and {@link #read} in the test's JVM.
+ * and the name. {@link #answer} runs in the node, and {@link #readAndDelete} in the test's JVM.
  */
 final class NodeMetric {
     private NodeMetric() {}
@@ -52,7 +52,7 @@ final class NodeMetric {
     }
 
     /** Reads a response file, and deletes it. */
-    static SortedMap<String, Double> read(Path answer) throws IOException {
+    static SortedMap<String, Double> readAndDelete(Path answer) throws IOException {
         SortedMap<String, Double> values = new TreeMap<>();
         for (String line : Files.readAllLines(answer, UTF_8)) {
             String[] parts = line.split("\t", 2);

@@ -108,14 +108,14 @@ public final class NodeProcess {
             send(child, String.join("\t", pattern, attribute, answer.toString()));
             // A node answers within milliseconds, and some tests read thousands of metrics.
             Await.until(Time.system(), METRIC_TIMEOUT, Duration.ofMillis(2), () -> Files.exists(answer) || !isAlive());
-            return Files.exists(answer) ? NodeMetric.read(answer) : Collections.emptySortedMap();
+            return Files.exists(answer) ? NodeMetric.readAndDelete(answer) : Collections.emptySortedMap();
         } catch (IOException e) {
             return Collections.emptySortedMap(); // it has ended
         }
     }
 
     /** Describes the exit, for messages. Waits briefly, because the JDK gets the exit code a moment after the process has exited. */
-    public String end() {
+    public String describeExit() {
         return child != null && awaitEnd(EXIT_CODE_TIMEOUT) ? "exited with code " + child.exitValue() : "has exited";
     }
 

@@ -29,7 +29,7 @@ public final class PausedProcess {
      * Starts only the watchdog, so that a process that does not watch this JVM itself is killed when this JVM exits. Does not pause the
      * process, and does nothing without signals or a shell.
      */
-    public static void watch(long pid) {
+    public static void killWhenThisJvmExits(long pid) {
         if (Signal.isSupported()) {
             startWatchdog(pid).dismissWatchdogOnExit();
         }
@@ -75,7 +75,7 @@ public final class PausedProcess {
         return pid;
     }
 
-    public void goOn() {
+    public void resume() {
         Signal.send("CONT", pid);
         dismissWatchdog();
     }

@@ -46,7 +46,7 @@ final class ClusterLinks {
     }
 
     /** Opens a proxy on each advertised port of the node, and leases other ports for the node to bind. Without links, changes nothing. */
-    NodePorts front(int nodeId, NodePorts advertised, Function<String, Endpoint> lease) {
+    NodePorts openProxies(int nodeId, NodePorts advertised, Function<String, Endpoint> lease) {
         Links open = links;
         if (open == null) {
             return advertised;
@@ -54,13 +54,13 @@ final class ClusterLinks {
         return new NodePorts(
                 advertised.client(),
                 advertised.controller(),
-                front(open, nodeId, advertised.client(), Traffic.BROKER, lease),
-                front(open, nodeId, advertised.controller(), Traffic.CONTROLLER, lease),
+                openProxies(open, nodeId, advertised.client(), Traffic.BROKER, lease),
+                openProxies(open, nodeId, advertised.controller(), Traffic.CONTROLLER, lease),
                 advertised.directoryId());
     }
 
     /** Returns the endpoint at which brokers reach ZooKeeper: a newly opened proxy or, without links, ZooKeeper itself. */
-    Endpoint frontOfZooKeeper(Endpoint bound, Supplier<Endpoint> lease) {
+    Endpoint openZooKeeperProxy(Endpoint bound, Supplier<Endpoint> lease) {
         Links open = links;
         if (open == null) {
             return bound;
@@ -71,7 +71,7 @@ final class ClusterLinks {
         return advertised;
     }
 
-    private static Optional<Endpoint> front(
+    private static Optional<Endpoint> openProxies(
             Links open, int nodeId, Optional<Endpoint> advertised, Traffic traffic, Function<String, Endpoint> lease) {
         return advertised.map(endpoint -> {
             Endpoint bound = lease.apply(endpoint.listener());

@@ -56,7 +56,7 @@ final class ClusterStore {
     }
 
     /** Records the cluster id, which the first broker generates in ZooKeeper mode. */
-    void named(String newClusterId) {
+    void setClusterId(String newClusterId) {
         clusterId = newClusterId;
     }
 
@@ -64,26 +64,26 @@ final class ClusterStore {
      * Whether the cluster was built with ZooKeeper, and either no node has started yet or some node last started with
      * {@code zookeeper.connect}.
      */
-    boolean isZooKeeper() {
+    boolean usesZooKeeper() {
         return zooKeeper.isPresent()
                 && nodes.all().stream()
-                        .map(ProcessNode::started)
+                        .map(ProcessNode::lastStartProperties)
                         .flatMap(Optional::stream)
-                        .map(read -> read.containsKey(NodeProperties.ZOOKEEPER))
+                        .map(read -> read.containsKey(NodeProperties.ZOOKEEPER_CONNECT))
                         .reduce(Boolean::logicalOr)
                         .orElse(true);
     }
 
     Optional<Endpoint> endpoint() {
-        return zooKeeper.filter(any -> isZooKeeper()).map(ZooKeeperNode::endpoint);
+        return zooKeeper.filter(any -> usesZooKeeper()).map(ZooKeeperNode::endpoint);
     }
 
     /** The spec of the cluster as it is now. After a migration from ZooKeeper, that is a KRaft spec with the current nodes and releases. */
     ClusterSpec spec() {
         ClusterSpec named = built.withClusterId(clusterId);
-        return zooKeeper.isEmpty() || isZooKeeper()
+        return zooKeeper.isEmpty() || usesZooKeeper()
                 ? named
-                : named.withQuorum(nodes.all().stream()
+                : named.migratedToKraft(nodes.all().stream()
                         .map(node -> node.spec().withDistribution(node.distribution()))
                         .toList());
     }
@@ -102,7 +102,7 @@ final class ClusterStore {
                 spec(),
                 nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::ports)),
                 new Releases(nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::release))),
-                isZooKeeper() ? zooKeeperEndpointForNodes : Optional.empty(),
+                usesZooKeeper() ? zooKeeperEndpointForNodes : Optional.empty(),
                 security);
     }
 
@@ -111,7 +111,7 @@ final class ClusterStore {
      * topic can be changed until it ends. So this is true if no controller runs, if some broker is not ready to migrate yet, or if a
      * controller reports that the copy is complete.
      */
-    boolean isSettled() {
+    boolean isMigrationSettled() {
         List<ProcessNode> controllers = nodes.all().stream()
                 .filter(node -> node.spec().isController() && node.isRunning())
                 .toList();
@@ -124,7 +124,7 @@ final class ClusterStore {
 
     /** Whether the broker last started in KRaft mode, or with the migration enabled. */
     private static boolean isReadyToMigrate(ProcessNode broker) {
-        return broker.started()
+        return broker.lastStartProperties()
                 .filter(read ->
                         read.containsKey(NodeProperties.ROLES) || "true".equals(read.get(NodeProperties.MIGRATION)))
                 .isPresent();
@@ -133,9 +133,9 @@ final class ClusterStore {
     /**
      * If any of the starting nodes will use ZooKeeper, starts ZooKeeper and waits until their previous broker registrations have expired.
      */
-    void prepare(Collection<ProcessNode> starting, NodeProperties properties, ProcessSettings settings, Time time) {
+    void prepareZooKeeperFor(Collection<ProcessNode> starting, NodeProperties properties, ProcessSettings settings, Time time) {
         List<ProcessNode> zooKeeperClients = starting.stream()
-                .filter(node -> node.properties(properties).containsKey(NodeProperties.ZOOKEEPER))
+                .filter(node -> node.properties(properties).containsKey(NodeProperties.ZOOKEEPER_CONNECT))
                 .toList();
         zooKeeper.filter(any -> !zooKeeperClients.isEmpty()).ifPresent(process -> {
             process.startUnlessRunning(settings);
@@ -143,12 +143,12 @@ final class ClusterStore {
                 process.kill(); // another thread closed the cluster, perhaps the shutdown hook
                 throw new IllegalStateException("The cluster has been closed");
             }
-            zooKeeperClients.forEach(node -> process.awaitForgotten(node.nodeId(), time, settings.startTimeout()));
+            zooKeeperClients.forEach(node -> process.awaitBrokerUnregistered(node.nodeId(), time, settings.startTimeout()));
         });
     }
 
     /** Applies the action to ZooKeeper if the ids include {@link Link#ZOOKEEPER}, and returns the remaining ids, those of Kafka nodes. */
-    int[] besides(int[] nodeIds, Consumer<ZooKeeperNode> action) {
+    int[] applyToZooKeeperAndReturnOthers(int[] nodeIds, Consumer<ZooKeeperNode> action) {
         if (zooKeeper.isPresent() && Arrays.stream(nodeIds).anyMatch(id -> id == Link.ZOOKEEPER)) {
             action.accept(zooKeeper.get());
         }

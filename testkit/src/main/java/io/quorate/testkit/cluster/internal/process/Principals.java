@@ -49,7 +49,7 @@ final class Principals {
             storeScramUser(admin, name, password);
         }
         Map<String, Object> identity = clusterSecurity.clientConfig(name);
-        membership.awaitLetIn(brokers, identity);
+        membership.awaitLoginAccepted(brokers, identity);
         return identity;
     }
 
@@ -58,7 +58,7 @@ final class Principals {
                 "Cannot renew certificates: the cluster does not use TLS. Build it with security(Security.tls())."));
         Path keyStore = clusterSecurity.renewNodeCertificate();
         brokers.forEach(node -> reloadKeyStore(admin, node.nodeId(), clientListener, keyStore));
-        membership.awaitShown(brokers, clusterSecurity);
+        membership.awaitNewCertificate(brokers, clusterSecurity);
     }
 
     private static void storeScramUser(Admin admin, String name, String password) {

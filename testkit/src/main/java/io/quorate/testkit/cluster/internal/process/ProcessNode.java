@@ -79,7 +79,7 @@ public final class ProcessNode extends ManagedNode {
         Optional<Endpoint> client = spec.isBroker() ? Optional.of(lease(clientListener)) : Optional.empty();
         Optional<Endpoint> controller =
                 spec.isController() ? Optional.of(lease(NodeProperties.CONTROLLER_LISTENER)) : Optional.empty();
-        this.ports = links.front(
+        this.ports = links.openProxies(
                 spec.nodeId(),
                 new NodePorts(
                         client,
@@ -103,7 +103,7 @@ public final class ProcessNode extends ManagedNode {
      * Returns what the next user of a shared cluster needs to take this node over. Returns empty if the node is stopped or paused, or if
      * its distribution or its properties were changed.
      */
-    public Optional<SharedState.Node> asBuilt() {
+    public Optional<SharedState.Node> reusableState() {
         NodeProcess current = process;
         return current == null || !current.isAlive() || isPaused() || distribution != originalDistribution || !propertyOverrides.isEmpty()
                 ? Optional.empty()
@@ -144,7 +144,7 @@ public final class ProcessNode extends ManagedNode {
     }
 
     /** The properties of the node's last start, or empty if this object has not started the node. */
-    Optional<SortedMap<String, String>> started() {
+    Optional<SortedMap<String, String>> lastStartProperties() {
         return Optional.ofNullable(lastStartProperties);
     }
 
@@ -193,15 +193,15 @@ public final class ProcessNode extends ManagedNode {
         }
         StorageLayout.write(
                 dataDirectory(),
-                properties.meta(spec()),
+                properties.metaProperties(spec()),
                 template.get(),
-                properties.plainVoters(spec()).orElseThrow(),
+                properties.votersForTemplate(spec()).orElseThrow(),
                 Time.system().now());
         return true;
     }
 
     private Optional<StorageTemplate> template(NodeProperties properties) {
-        return home.logDirs() == 1 && properties.plainVoters(spec()).isPresent()
+        return home.logDirs() == 1 && properties.votersForTemplate(spec()).isPresent()
                 ? StorageTemplate.of(QuorateCache.ofUser(), distribution)
                 : Optional.empty();
     }
@@ -260,7 +260,7 @@ public final class ProcessNode extends ManagedNode {
         PausedProcess hung = paused;
         paused = null;
         if (hung != null && current != null && current.isAlive() && current.pid() == hung.pid()) {
-            hung.goOn();
+            hung.resume();
         }
     }
 
@@ -281,7 +281,7 @@ public final class ProcessNode extends ManagedNode {
         NodeProcess current = process;
         String state = current == null
                 ? "was not started"
-                : current.isAlive() ? "is running as process " + current.pid() : current.end();
+                : current.isAlive() ? "is running as process " + current.pid() : current.describeExit();
         return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + readRedactedProperties() + "\n  log: "
                 + logFile() + ", which ends with\n" + home.redact().apply(LogTail.of(logFile()));
     }

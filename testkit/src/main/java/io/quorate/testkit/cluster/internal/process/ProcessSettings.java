@@ -39,7 +39,7 @@ public record ProcessSettings(
                 startTimeout,
                 wiring,
                 1,
-                distribution -> classData.arguments(
+                distribution -> classData.prepareJvmArguments(
                         distribution, dump -> TrainingRun.run(distribution, jvm.recording(dump), startTimeout)),
                 Optional.empty());
     }
@@ -51,7 +51,7 @@ public record ProcessSettings(
     /** A copy for a shared cluster, whose nodes watch the lease's state file instead of exiting with this JVM. */
     public ProcessSettings withLease(SharedLease newLease) {
         return new ProcessSettings(
-                jvm.with(List.of("-D" + SharedLife.STATE + "=" + newLease.state())),
+                jvm.withArguments(List.of("-D" + SharedLife.STATE + "=" + newLease.state())),
                 directory,
                 startTimeout,
                 wiring,

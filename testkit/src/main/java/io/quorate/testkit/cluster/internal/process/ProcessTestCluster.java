@@ -40,7 +40,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     private final Principals principals;
 
     private ProcessTestCluster(ClusterSpec spec, ProcessSettings settings, Optional<SharedState> sharedState) {
-        super(sharedState.map(former -> ClusterFiles.takenOver(former.directory()))
+        super(sharedState.map(former -> ClusterFiles.takeOver(former.directory()))
                 .orElseGet(() -> ClusterFiles.in(settings.directory())));
         this.spec = spec;
         this.settings = settings;
@@ -70,7 +70,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     /** Checks and starts a new cluster. If the start fails, the processes are killed and their files are kept. */
     public static ProcessTestCluster start(ClusterSpec spec, ProcessSettings settings) {
-        spec.failIfUnfit(
+        spec.failIfIncompatible(
                 spec.nodes().stream().map(spec::distributionOf).toList(),
                 settings.jvm().java());
         ProcessTestCluster cluster = new ProcessTestCluster(spec, settings, Optional.empty());
@@ -79,20 +79,20 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     }
 
     private void startNewCluster() {
-        LostBootstrap.avoidIn(nodes.all(), this::startAll, () -> {
+        LostBootstrap.startWithRetries(nodes.all(), this::startAll, () -> {
             disconnect();
             nodes.kill();
             nodes.awaitGone();
         });
-        if (store.isZooKeeper()) {
-            store.named(membership.clusterId(nodes.all(), admin()));
+        if (store.usesZooKeeper()) {
+            store.setClusterId(membership.awaitClusterId(nodes.all(), admin()));
             membership.awaitController(nodes.all(), admin());
         }
     }
 
     private void startAll() {
         Instant since = launchAll();
-        membership.awaitFirst(nodes.all(), since);
+        membership.awaitNewCluster(nodes.all(), since);
         // Open a new client: the temporary one may know only one broker, and would fail once that broker stops.
         connect(membership, since);
     }
@@ -150,11 +150,11 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 .collect(Collectors.toMap(
                         Function.identity(), node -> settings.classData().apply(node.distribution())));
         NodeProperties properties = store.properties();
-        store.prepare(starting, properties, settings, time);
+        store.prepareZooKeeperFor(starting, properties, settings, time);
         Instant since = time.now();
         for (ProcessNode node : starting) {
             node.start(
-                    settings.jvm().with(links.jvmArguments(node.nodeId())),
+                    settings.jvm().withArguments(links.jvmArguments(node.nodeId())),
                     properties,
                     classData.getOrDefault(node, List.of()));
             if (closed) {
@@ -174,8 +174,8 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         failIfClosed();
         nodes.failIfTaken(added.nodeId());
         ClusterSpec now = store.spec();
-        now.failIfUnfit(List.of(now.distributionOf(added)), settings.jvm().java());
-        now.failIfNotToAdd(added);
+        now.failIfIncompatible(List.of(now.distributionOf(added)), settings.jvm().java());
+        now.failIfCannotAdd(added);
         if (added.isController() && now.store() == MetadataStore.ZOOKEEPER) {
             nodes.failIfQuorumRuns(added.nodeId());
         }
@@ -189,7 +189,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
             startInRunningCluster(List.of(node));
             return node;
         } catch (RuntimeException e) {
-            nodes.remove(node);
+            nodes.killAndRemove(node);
             keepFiles();
             throw e;
         }
@@ -197,12 +197,12 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     @Override
     public synchronized void start(int... nodeIds) {
-        startInRunningCluster(stopped(store.besides(nodeIds, process -> process.startUnlessRunning(settings))));
+        startInRunningCluster(stopped(store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
     }
 
     @Override
     public synchronized void launch(int... nodeIds) {
-        launch(stopped(store.besides(nodeIds, process -> process.startUnlessRunning(settings))));
+        launch(stopped(store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
     }
 
     private List<ProcessNode> stopped(int... nodeIds) {
@@ -222,23 +222,23 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     private void startInRunningCluster(List<ProcessNode> starting) {
         Instant since = launch(starting);
-        if (store.isZooKeeper()) {
-            membership.awaitBeside(store::isSettled, starting, admin(), since);
+        if (store.usesZooKeeper()) {
+            membership.awaitInZooKeeperCluster(store::isMigrationSettled, starting, admin(), since);
         } else {
-            membership.awaitAgain(starting, admin(), since);
+            membership.awaitInRunningCluster(starting, admin(), since);
         }
     }
 
     @Override
     public synchronized void stop(int... nodeIds) {
         failIfClosed();
-        nodes.stop(store.besides(nodeIds, ZooKeeperNode::end));
+        nodes.stop(store.applyToZooKeeperAndReturnOthers(nodeIds, ZooKeeperNode::killAndAwait));
     }
 
     @Override
     public synchronized void kill(int... nodeIds) {
         failIfClosed();
-        nodes.killAndAwait(store.besides(nodeIds, ZooKeeperNode::end));
+        nodes.killAndAwait(store.applyToZooKeeperAndReturnOthers(nodeIds, ZooKeeperNode::killAndAwait));
     }
 
     @Override
@@ -248,7 +248,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
             throw new IllegalStateException(
                     "Cannot install " + distribution + " on node " + nodeId + " while it is running: stop it first");
         }
-        store.spec().failIfUnfit(List.of(distribution), settings.jvm().java());
+        store.spec().failIfIncompatible(List.of(distribution), settings.jvm().java());
         node.install(distribution);
     }
 
@@ -314,7 +314,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 boolean sharedAndFaultsUndone = !isOwn() && closedFirst.close();
                 closed = true;
                 closedFirst.close();
-                Optional<SharedState> sharedState = sharedAndFaultsUndone ? SharedState.left(spec, files, reusableNodeStates()) : Optional.empty();
+                Optional<SharedState> sharedState = sharedAndFaultsUndone ? SharedState.ifReusable(spec, files, reusableNodeStates()) : Optional.empty();
                 sharedState.ifPresentOrElse(this::giveBack, this::killAndCleanUp);
             }
         } finally {
@@ -325,12 +325,12 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     }
 
     private Map<Integer, Optional<SharedState.Node>> reusableNodeStates() {
-        return nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::asBuilt));
+        return nodes.all().stream().collect(Collectors.toMap(ProcessNode::nodeId, ProcessNode::reusableState));
     }
 
     private void giveBack(SharedState sharedState) {
-        security.ifPresent(ClusterSecurity::keep);
-        files.leaveTo(sharedState.nodes().values().iterator().next().process());
+        security.ifPresent(ClusterSecurity::saveForReuse);
+        files.recordOwner(sharedState.nodes().values().iterator().next().process());
         releaseClientAndPorts();
         settings.lease().orElseThrow().giveBack(sharedState);
     }

@@ -49,7 +49,7 @@ final class TrainingRun {
                     .createTopics(List.of(new NewTopic("training", 1, (short) 1)))
                     .all()
                     .get(CREATE_TOPIC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            StorageTemplate.keep(
+            StorageTemplate.saveToCache(
                     QuorateCache.ofUser(), distribution, cluster.node(1).dataDirectory());
             cluster.admin().close();
             cluster.stop(1); // the JVM writes the archive when it exits

@@ -68,7 +68,7 @@ final class ZooKeeperNode {
 
     /** Returns the endpoint for the brokers. If the cluster has links, opens a proxy for it, so call this method only once. */
     Endpoint endpointForBrokers(ClusterLinks links) {
-        return links.frontOfZooKeeper(endpoint(), () -> {
+        return links.openZooKeeperProxy(endpoint(), () -> {
             PortLease front = PortLease.take();
             leaseForBrokers = front;
             return endpoint(front);
@@ -81,7 +81,7 @@ final class ZooKeeperNode {
 
     void startUnlessRunning(ProcessSettings settings) {
         if (!isRunning()) {
-            start(settings.jvm().plain(), settings.classData().apply(distribution));
+            start(settings.jvm().withoutArguments(), settings.classData().apply(distribution));
         }
     }
 
@@ -118,7 +118,7 @@ final class ZooKeeperNode {
     }
 
     /** Waits until ZooKeeper is serving and holds no registration of this broker, so that the broker can start. */
-    void awaitForgotten(int brokerId, Time time, Duration atMost) {
+    void awaitBrokerUnregistered(int brokerId, Time time, Duration atMost) {
         boolean forgotten = Await.until(time, atMost, () -> {
             if (!isRunning()) {
                 throw new TestClusterException("Broker " + brokerId + " was not started: " + describe());
@@ -156,7 +156,7 @@ final class ZooKeeperNode {
     }
 
     /** Kills the server and waits for its exit. It can be restarted with its data. */
-    void end() {
+    void killAndAwait() {
         kill();
         awaitGone();
     }
@@ -185,7 +185,7 @@ final class ZooKeeperNode {
         NodeProcess current = process;
         String state = current == null
                 ? "was not started"
-                : current.isAlive() ? "is running as process " + current.pid() : current.end();
+                : current.isAlive() ? "is running as process " + current.pid() : current.describeExit();
         return "ZooKeeper (from " + distribution + ") " + state + "\n  log: " + logFile() + ", which ends with\n"
                 + LogTail.of(logFile());
     }

@@ -71,8 +71,8 @@ public final class SharedClusters {
 
     /** Takes over and empties an unused cluster with the same settings. If there is none, starts a new shared cluster. */
     public TestCluster take(ClusterSpec spec, ProcessSettings settings) {
-        String fingerprint = ClusterKind.of(spec, settings, idleTimeout);
-        for (Path state : SharedLease.known(cache, fingerprint)) {
+        String fingerprint = ClusterFingerprint.of(spec, settings, idleTimeout);
+        for (Path state : SharedLease.listStateFiles(cache, fingerprint)) {
             Optional<TestCluster> found =
                     SharedLease.tryTake(state, idleTimeout).flatMap(lease -> reuse(spec, settings, lease));
             if (found.isPresent()) {
@@ -82,7 +82,7 @@ public final class SharedClusters {
         SharedLease lease = SharedLease.create(cache, fingerprint, idleTimeout);
         try {
             ProcessTestCluster started = ProcessTestCluster.start(spec, settings.withLease(lease));
-            Files.writeString(baselineFile(started), PropertiesFile.text(new EmptiedCluster(started).asBuilt()), UTF_8);
+            Files.writeString(baselineFile(started), PropertiesFile.text(new ClusterCleaner(started).readBaseline()), UTF_8);
             return started;
         } catch (IOException e) {
             lease.end();
@@ -94,7 +94,7 @@ public final class SharedClusters {
     }
 
     private static Optional<TestCluster> reuse(ClusterSpec spec, ProcessSettings settings, SharedLease lease) {
-        Optional<SharedState> left = lease.takeOver().filter(SharedState::isThere);
+        Optional<SharedState> left = lease.takeOver().filter(SharedState::isAlive);
         if (left.isEmpty()) {
             lease.end();
             return Optional.empty();
@@ -103,7 +103,7 @@ public final class SharedClusters {
         try {
             cluster = ProcessTestCluster.takeOver(spec, settings.withLease(lease), left.get());
             Map<String, String> baseline = PropertiesFile.read(baselineFile(cluster));
-            new EmptiedCluster(cluster).empty(ClusterSecurity.SUPER_USER, baseline);
+            new ClusterCleaner(cluster).empty(ClusterSecurity.SUPER_USER, baseline);
             return Optional.of(cluster);
         } catch (TestClusterException | IOException e) {
             LOGGER.info("Cannot reuse a shared cluster; starting another one", e);

@@ -52,7 +52,7 @@ public final class SharedLease {
     }
 
     /** Lists the state files of the clusters with this fingerprint, whether in use or not. */
-    static List<Path> known(QuorateCache cache, String fingerprint) {
+    static List<Path> listStateFiles(QuorateCache cache, String fingerprint) {
         List<Path> known = new ArrayList<>();
         try (DirectoryStream<Path> states = Files.newDirectoryStream(cache.directory("shared"), fingerprint + "-*.state")) {
             states.forEach(known::add);
@@ -122,7 +122,7 @@ public final class SharedLease {
      */
     public Optional<SharedState> takeOver() {
         try {
-            Optional<SharedState> left = SharedState.of(Files.readString(state, UTF_8));
+            Optional<SharedState> left = SharedState.parse(Files.readString(state, UTF_8));
             write("");
             return left;
         } catch (IOException e) {

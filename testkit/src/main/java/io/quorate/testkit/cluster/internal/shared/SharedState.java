@@ -29,7 +29,7 @@ public record SharedState(String clusterId, Path directory, Map<Integer, Node> n
      * Returns the state of a cluster that is being closed. Returns empty if the cluster cannot be reused: a node was added, a node has no
      * reusable state, or the files are to be kept.
      */
-    public static Optional<SharedState> left(ClusterSpec spec, ClusterFiles files, Map<Integer, Optional<Node>> nodes) {
+    public static Optional<SharedState> ifReusable(ClusterSpec spec, ClusterFiles files, Map<Integer, Optional<Node>> nodes) {
         Map<Integer, Node> asBuilt = new TreeMap<>();
         nodes.forEach((nodeId, node) -> node.ifPresent(known -> asBuilt.put(nodeId, known)));
         boolean complete =
@@ -54,14 +54,14 @@ public record SharedState(String clusterId, Path directory, Map<Integer, Node> n
     }
 
     /** Whether the directory still exists and the processes of all nodes are alive. */
-    public boolean isThere() {
+    public boolean isAlive() {
         return Files.isDirectory(directory)
                 && nodes.values().stream()
                         .allMatch(node -> node.process().find().isPresent());
     }
 
     /** Parses a state file. Returns empty if the last user did not give the cluster back. */
-    static Optional<SharedState> of(String text) {
+    static Optional<SharedState> parse(String text) {
         Map<String, String> values = text.lines()
                 .map(line -> line.split("=", 2))
                 .filter(parts -> parts.length == 2)

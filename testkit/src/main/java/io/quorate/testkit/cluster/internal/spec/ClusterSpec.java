@@ -43,7 +43,7 @@ public record ClusterSpec(
     }
 
     /** Returns the KRaft spec of this cluster after its migration from ZooKeeper, with the given nodes and their oldest release. */
-    public ClusterSpec withQuorum(List<NodeSpec> all) {
+    public ClusterSpec migratedToKraft(List<NodeSpec> all) {
         KafkaDistribution oldest = all.stream()
                 .map(this::distributionOf)
                 .min(Comparator.comparing(KafkaDistribution::release))
@@ -66,7 +66,7 @@ public record ClusterSpec(
     }
 
     /** Throws, with all reasons, if any of these distributions cannot run in this cluster or on this Java. */
-    public void failIfUnfit(Collection<KafkaDistribution> distributions, NodeJava java) {
+    public void failIfIncompatible(Collection<KafkaDistribution> distributions, NodeJava java) {
         List<String> problems = problems(distributions, java);
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(
@@ -78,7 +78,7 @@ public record ClusterSpec(
      * Throws if the node is a controller that this cluster cannot add. A ZooKeeper cluster accepts only dedicated controllers of 3.5 or
      * later, for a migration. A KRaft cluster needs a dynamic quorum.
      */
-    public void failIfNotToAdd(NodeSpec added) {
+    public void failIfCannotAdd(NodeSpec added) {
         if (added.isController() && store == MetadataStore.ZOOKEEPER) {
             KafkaRelease release = distributionOf(added).release();
             if (added.isBroker() || !release.isAtLeast(3, 5)) {

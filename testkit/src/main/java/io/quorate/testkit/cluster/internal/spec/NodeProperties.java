@@ -25,7 +25,7 @@ public final class NodeProperties {
     public static final String CONTROLLER_LISTENER = "CONTROLLER";
 
     /** Only nodes that use ZooKeeper have this key. */
-    public static final String ZOOKEEPER = "zookeeper.connect";
+    public static final String ZOOKEEPER_CONNECT = "zookeeper.connect";
 
     public static final String MIGRATION = "zookeeper.metadata.migration.enable";
 
@@ -139,14 +139,14 @@ public final class NodeProperties {
         all.put("listener.security.protocol.map", CLIENT_LISTENER + ":PLAINTEXT");
         all.put("broker.id", Integer.toString(node.nodeId()));
         all.put("broker.id.generation.enable", "false");
-        all.put(ZOOKEEPER, endpoint.address());
+        all.put(ZOOKEEPER_CONNECT, endpoint.address());
         all.put("zookeeper.connection.timeout.ms", "30000");
-        releases.olderThan(node.nodeId()).ifPresent(line -> all.put("inter.broker.protocol.version", line));
+        releases.oldestLineIfOlderThan(node.nodeId()).ifPresent(line -> all.put("inter.broker.protocol.version", line));
     }
 
     /** Adds the properties with which a controller in a ZooKeeper cluster migrates the metadata to KRaft (KIP-866). */
     private void addMigrationProperties(Endpoint endpoint, SortedMap<String, String> all) {
-        all.put(ZOOKEEPER, endpoint.address());
+        all.put(ZOOKEEPER_CONNECT, endpoint.address());
         all.put(MIGRATION, "true");
         all.put("inter.broker.listener.name", cluster.clientListener());
     }
@@ -198,7 +198,7 @@ public final class NodeProperties {
         List<String> arguments = new ArrayList<>(List.of("kafka.tools.StorageTool", "format"));
         arguments.addAll(List.of("--config", properties.toString(), "--cluster-id", cluster.clusterId()));
         arguments.add("--ignore-formatted");
-        releases.olderThan(node.nodeId()).ifPresent(line -> arguments.addAll(List.of("--release-version", line)));
+        releases.oldestLineIfOlderThan(node.nodeId()).ifPresent(line -> arguments.addAll(List.of("--release-version", line)));
         // Controllers that migrate from ZooKeeper copy the SCRAM users from there.
         security.filter(clusterSecurity -> zooKeeper.isEmpty()).ifPresent(clusterSecurity -> arguments.addAll(clusterSecurity.formatArguments()));
         if (cluster.quorum() == Quorum.DYNAMIC) {
@@ -218,9 +218,9 @@ public final class NodeProperties {
      * list if the node needs the tool: it was added to a dynamic quorum later, the cluster has an older release line, SCRAM users must be
      * bootstrapped, or a property affects formatting.
      */
-    public Optional<List<StorageLayout.Voter>> plainVoters(NodeSpec node) {
+    public Optional<List<StorageLayout.Voter>> votersForTemplate(NodeSpec node) {
         boolean canUseTemplate = (cluster.quorum() == Quorum.STATIC || cluster.nodes().contains(node))
-                && releases.olderThan(node.nodeId()).isEmpty()
+                && releases.oldestLineIfOlderThan(node.nodeId()).isEmpty()
                 && security.filter(clusterSecurity -> !clusterSecurity.formatArguments().isEmpty()).isEmpty()
                 && Stream.concat(cluster.properties().keySet().stream(), node.properties().keySet().stream())
                         .noneMatch(key -> AFFECTS_FORMATTING.matcher(key).find());
@@ -251,7 +251,7 @@ public final class NodeProperties {
     }
 
     /** The content of the node's {@code meta.properties}: the ids of the cluster, the node and its log directory. */
-    public String meta(NodeSpec node) {
+    public String metaProperties(NodeSpec node) {
         return StorageLayout.meta(cluster.clusterId(), node.nodeId(), own(node).directoryId());
     }
 

@@ -13,7 +13,7 @@ public record Releases(Map<Integer, KafkaRelease> installed) {
     }
 
     /** The oldest release line in the cluster, such as {@code 2.1}, if it is older than the node's own line. */
-    Optional<String> olderThan(int nodeId) {
+    Optional<String> oldestLineIfOlderThan(int nodeId) {
         KafkaRelease own = installed.get(nodeId);
         return installed.values().stream()
                 .min(Comparator.naturalOrder())

@@ -95,7 +95,7 @@ public final class StorageLayout {
         int offset = first.size();
         if (levels.isPresent()) {
             snapshot.writeBytes(levels.get().putLong(0, offset).array()); // the CRC excludes the base offset
-            offset += levels.get().getInt(StorageTemplate.COUNT);
+            offset += levels.get().getInt(StorageTemplate.RECORD_COUNT_POSITION);
         }
         snapshot.writeBytes(batch(offset, timestamp, List.of(controlRecord(0, SNAPSHOT_FOOTER, value(out -> {})))));
         return snapshot.toByteArray();

@@ -24,7 +24,7 @@ public final class StorageTemplate {
     static final String SNAPSHOT = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
     /** The position of the record count in a record batch. */
-    static final int COUNT = 57;
+    static final int RECORD_COUNT_POSITION = 57;
 
     private static final int ATTRIBUTES = 21;
     private static final int CONTROL = 0x20;
@@ -47,7 +47,7 @@ public final class StorageTemplate {
     }
 
     /** Copies the checkpoint to the cache, if the release is supported. The node must have been formatted with default settings. */
-    public static void keep(QuorateCache cache, KafkaDistribution distribution, Path dataDirectory) {
+    public static void saveToCache(QuorateCache cache, KafkaDistribution distribution, Path dataDirectory) {
         Path written = dataDirectory.resolve(isInSnapshot(distribution) ? SNAPSHOT : BOOTSTRAP);
         try {
             if (isSupported(distribution) && Files.exists(written)) {

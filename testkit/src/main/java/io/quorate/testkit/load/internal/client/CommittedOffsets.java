@@ -45,7 +45,7 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-        look(partitions);
+        checkForRegressions(partitions);
     }
 
     @Override
@@ -53,17 +53,17 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
         // Each batch is committed as soon as it is read, so there is nothing left to commit.
     }
 
-    void lookIfDue() {
+    void checkIfDue() {
         if (context.time().nanos() - lastCheckNanos >= CHECK_INTERVAL.toNanos()) {
-            look(client.assignment());
+            checkForRegressions(client.assignment());
         }
     }
 
-    private void look(Collection<TopicPartition> partitions) {
+    private void checkForRegressions(Collection<TopicPartition> partitions) {
         try {
-            look(context, client, partitions, FETCH_TIMEOUT);
+            checkForRegressions(context, client, partitions, FETCH_TIMEOUT);
         } catch (KafkaException e) {
-            context.failed(member, "reading committed offsets", e);
+            context.recordFailure(member, "reading committed offsets", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -74,7 +74,7 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
      * Fetches the committed offsets, and records them in the history, which counts the regressions. Each offset is compared with the
      * partition's floor (see {@code CommitLog}) from before the first request. Partitions added after the workload's start are ignored.
      */
-    static void look(
+    static void checkForRegressions(
             LoadContext context,
             Consumer<byte[], byte[]> client,
             Collection<TopicPartition> partitions,
@@ -94,7 +94,7 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
             answer = client.committed(asked, timeout);
         }
         for (TopicPartition partition : asked) {
-            partitionHistory(history, partition).committedSeen(floor(floors, partition), offset(answer, partition));
+            partitionHistory(history, partition).recordFetchedCommit(floor(floors, partition), offset(answer, partition));
         }
     }
 

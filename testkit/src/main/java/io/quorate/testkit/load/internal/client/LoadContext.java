@@ -7,7 +7,7 @@ import io.quorate.testkit.load.internal.history.Gaps;
 import io.quorate.testkit.load.internal.history.Latencies;
 import io.quorate.testkit.load.internal.history.LoadHistory;
 import io.quorate.testkit.load.internal.history.RecordCodec;
-import io.quorate.testkit.load.internal.history.Service;
+import io.quorate.testkit.load.internal.history.LoadTimings;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -65,12 +65,12 @@ public final class LoadContext {
         return codecs.get(partition);
     }
 
-    public Gaps gaps() {
+    public Gaps ackGaps() {
         return ackGaps;
     }
 
     /** Returns the gaps between deliveries to the group. */
-    public Gaps deliveries() {
+    public Gaps deliveryGaps() {
         return deliveryGaps;
     }
 
@@ -94,8 +94,8 @@ public final class LoadContext {
     }
 
     /** Returns the timings, and resets the latency histograms. Call it once, after recording has ended. */
-    public Service service() {
-        return new Service(ackGaps, deliveryGaps, activity, ackLatencies.drain(), readLatencies.drain());
+    public LoadTimings drainTimings() {
+        return new LoadTimings(ackGaps, deliveryGaps, activity, ackLatencies.drain(), readLatencies.drain());
     }
 
     public Failures failures() {
@@ -138,14 +138,14 @@ public final class LoadContext {
         reading.set(false);
     }
 
-    public void failed(String client, String operation, Throwable error) {
+    public void recordFailure(String client, String operation, Throwable error) {
         failures.add(client, operation, error, time.nanos());
     }
 
     /** Records the final acknowledgement of a record that was due at the given time. In a transaction, that is the commit's. */
-    public void acknowledged(int partition, long dueNanos) {
+    public void recordAcknowledgement(int partition, long dueNanos) {
         long now = time.nanos();
-        ackGaps.happened(partition, now);
+        ackGaps.recordEvent(partition, now);
         recordActivity(Activity.Kind.ACKNOWLEDGED, partition, now);
         ackLatencies.record(now - dueNanos);
         newestAcknowledged.merge(partition, dueNanos, Math::max);
@@ -160,15 +160,15 @@ public final class LoadContext {
     }
 
     /** Records that the group received a record that was due at the given time. */
-    public void delivered(int partition, long dueNanos, long now) {
-        deliveryGaps.happened(partition, now);
+    public void recordDelivery(int partition, long dueNanos, long now) {
+        deliveryGaps.recordEvent(partition, now);
         recordActivity(Activity.Kind.DELIVERED, partition, now);
         readLatencies.record(now - dueNanos);
     }
 
     private void recordActivity(Activity.Kind kind, int partition, long now) {
         if (ackGaps.isRunning()) {
-            activity.note(kind, partition, now - ackGaps.startedAt());
+            activity.countRecord(kind, partition, now - ackGaps.startedAt());
         }
     }
 }

@@ -58,7 +58,7 @@ public abstract class LoadProducer implements Runnable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            context.failed(name, "sending", e);
+            context.recordFailure(name, "sending", e);
         }
     }
 
@@ -70,7 +70,7 @@ public abstract class LoadProducer implements Runnable {
             client = new KafkaProducer<>(config);
             sendWith(client);
         } catch (KafkaException | IllegalStateException e) {
-            context.failed(name, "sending (the client was replaced)", e);
+            context.recordFailure(name, "sending (the client was replaced)", e);
         } finally {
             if (client != null) {
                 close(client);
@@ -83,7 +83,7 @@ public abstract class LoadProducer implements Runnable {
             // A working client gets time to complete its pending sends. A broken one is closed at once.
             client.close(broken ? Duration.ZERO : timeToFinish);
         } catch (KafkaException e) {
-            context.failed(name, "close", e);
+            context.recordFailure(name, "close", e);
         }
     }
 
@@ -95,17 +95,17 @@ public abstract class LoadProducer implements Runnable {
      * reached its record limit. A send error that is not retriable marks the client as broken.
      */
     final void sendNext(Producer<byte[], byte[]> client, CallbackFactory callbackFactory) throws InterruptedException {
-        long due = pace.next(() -> !context.isSending());
+        long due = pace.awaitNextDue(() -> !context.isSending());
         if (!context.isSending()) {
             return;
         }
-        if (!context.history().takeRoom()) {
+        if (!context.history().tryReserveRecord()) {
             reachedRecordLimit = true;
             return;
         }
         int partitionIndex = Math.floorMod(partitionCursor++, context.history().size());
         PartitionHistory partition = context.history().partition(partitionIndex);
-        Sent sent = new Sent(partitionIndex, partition.send(index), due);
+        Sent sent = new Sent(partitionIndex, partition.takeNextSequence(index), due);
         byte[] value = context.codec(partitionIndex).encode(new Stamp(index, incarnation, sent.sequence(), due));
         Callback callback = callbackFactory.of(sent);
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
@@ -114,9 +114,9 @@ public abstract class LoadProducer implements Runnable {
         // replacement.
         Future<RecordMetadata> unused = client.send(record, (metadata, error) -> {
             if (error == null) {
-                partition.stored(metadata.hasOffset() ? metadata.offset() : -1);
+                partition.recordStoredOffset(metadata.hasOffset() ? metadata.offset() : -1);
             } else {
-                context.failed(name, "send", error);
+                context.recordFailure(name, "send", error);
                 if (!(error instanceof RetriableException)) {
                     broken = true;
                 }
@@ -141,7 +141,7 @@ public abstract class LoadProducer implements Runnable {
         return broken;
     }
 
-    final void breakClient() {
+    final void markClientBroken() {
         broken = true;
     }
 

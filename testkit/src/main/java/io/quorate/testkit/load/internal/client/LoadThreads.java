@@ -21,7 +21,7 @@ public final class LoadThreads {
                     try {
                         work.run();
                     } catch (RuntimeException | Error e) {
-                        context.failed(name, "running its thread, which ended", e);
+                        context.recordFailure(name, "running its thread, which ended", e);
                         synchronized (crashed) {
                             crashed.add(name + " ended early: " + e);
                         }

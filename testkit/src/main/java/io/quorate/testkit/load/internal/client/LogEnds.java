@@ -47,13 +47,13 @@ public final class LogEnds {
     }
 
     /** Returns the end offset of every partition of the topics, and commits these as the group's starting offsets. */
-    public Map<TopicPartition, Long> begin(Set<String> topics, Duration timeout) throws InterruptedException {
+    public Map<TopicPartition, Long> commitStartOffsets(Set<String> topics, Duration timeout) throws InterruptedException {
         long deadline = time.nanos() + timeout.toNanos();
         Consumer<byte[], byte[]> client = new KafkaConsumer<>(config);
         try {
             while (true) {
                 try {
-                    return begin(client, topics);
+                    return commitStartOffsets(client, topics);
                 } catch (KafkaException e) {
                     if (!(e instanceof RetriableException) || time.nanos() - deadline >= 0) {
                         throw new WorkloadException(
@@ -69,7 +69,7 @@ public final class LogEnds {
         }
     }
 
-    private static Map<TopicPartition, Long> begin(Consumer<byte[], byte[]> client, Set<String> topics) {
+    private static Map<TopicPartition, Long> commitStartOffsets(Consumer<byte[], byte[]> client, Set<String> topics) {
         List<TopicPartition> partitions = new ArrayList<>();
         Set<String> missing = new TreeSet<>();
         for (String topic : topics) {
@@ -128,11 +128,11 @@ public final class LogEnds {
     }
 
     /** Checks the group's committed offsets for regressions, and records added partitions. Returns the error if a request fails. */
-    public Optional<KafkaException> lookAtCommitted(LoadContext context) throws InterruptedException {
+    public Optional<KafkaException> checkCommitsAndAddedPartitions(LoadContext context) throws InterruptedException {
         try (Consumer<byte[], byte[]> client = new KafkaConsumer<>(config)) {
-            CommittedOffsets.look(context, client, context.history().allPartitions(), CALL_TIMEOUT);
+            CommittedOffsets.checkForRegressions(context, client, context.history().allPartitions(), CALL_TIMEOUT);
             context.history()
-                    .partitionsAtTheEnd(context.history().partitions().stream()
+                    .recordAddedPartitions(context.history().partitions().stream()
                             .map(one -> one.partition().topic())
                             .distinct()
                             .flatMap(topic -> client.partitionsFor(topic, CALL_TIMEOUT).stream())
@@ -157,7 +157,7 @@ public final class LogEnds {
             if (end == null) {
                 throw new TimeoutException("no end offset for " + one.partition());
             }
-            one.endsAt(end);
+            one.recordEndOffset(end);
         }
     }
 }

@@ -32,7 +32,7 @@ public final class Pace {
     }
 
     /** Waits until the next record is due, or until told to give up, and returns when it was due. */
-    public long next(BooleanSupplier givenUp) throws InterruptedException {
+    public long awaitNextDue(BooleanSupplier givenUp) throws InterruptedException {
         if (intervalNanos == 0) {
             return time.nanos();
         }

@@ -20,7 +20,7 @@ public final class PlainProducer extends LoadProducer {
                             .history()
                             .partition(sent.partition())
                             .settle(index(), sent.sequence(), Outcome.ACKNOWLEDGED);
-                    context().acknowledged(sent.partition(), sent.dueNanos());
+                    context().recordAcknowledgement(sent.partition(), sent.dueNanos());
                 }
             });
         }

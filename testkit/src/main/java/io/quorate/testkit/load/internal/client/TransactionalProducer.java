@@ -58,12 +58,12 @@ public final class TransactionalProducer extends LoadProducer {
                 commitAsked = true;
                 retryOnTimeout("commitTransaction", client::commitTransaction);
                 settle(Outcome.ACKNOWLEDGED);
-                openRecords.forEach(sent -> context().acknowledged(sent.partition(), sent.dueNanos()));
+                openRecords.forEach(sent -> context().recordAcknowledgement(sent.partition(), sent.dueNanos()));
                 openRecords.clear();
             }
         } catch (KafkaException | IllegalStateException e) {
             // Replace the client after any error. The next client's initTransactions ends the open transaction.
-            breakClient();
+            markClientBroken();
             throw e;
         } finally {
             if (!commitAsked) {
@@ -112,7 +112,7 @@ public final class TransactionalProducer extends LoadProducer {
                 call.run();
                 return;
             } catch (TimeoutException e) {
-                context().failed(name(), operation, e);
+                context().recordFailure(name(), operation, e);
                 Duration retryTimeout = context().isSending() ? RETRY_TIMEOUT : timeToFinish();
                 if (context().time().nanos() - began >= retryTimeout.toNanos()) {
                     throw e;

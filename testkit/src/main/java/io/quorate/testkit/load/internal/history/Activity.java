@@ -31,7 +31,7 @@ public final class Activity {
         this.counts = counts;
     }
 
-    public synchronized void note(Kind kind, int partition, long sinceStart) {
+    public synchronized void countRecord(Kind kind, int partition, long sinceStart) {
         while (sinceStart / sliceNanos >= MAX_SLICES) {
             sliceNanos *= 2;
             Arrays.setAll(counts, row -> mergedInPairs(counts[row]));
@@ -77,7 +77,7 @@ public final class Activity {
 
     public static Activity read(DataInput in) throws IOException {
         long length = in.readLong();
-        int partitions = Wire.count(in);
+        int partitions = Wire.readCount(in);
         if (length <= 0 || partitions > 1 << 20) {
             throw new IOException("slices of %s ns of %s partitions".formatted(length, partitions));
         }

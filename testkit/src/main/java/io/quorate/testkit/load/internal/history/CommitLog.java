@@ -26,7 +26,7 @@ public final class CommitLog {
         this.floor = floor;
     }
 
-    public void acknowledged(long offset) {
+    public void raiseFloor(long offset) {
         floor = Math.max(floor, offset);
     }
 
@@ -35,16 +35,16 @@ public final class CommitLog {
     }
 
     /** Records a fetched committed offset, or -1 if there was none. It is a regression if it is below the floor before the request. */
-    public void seen(long floorWhenAsked, long offset) {
+    public void recordFetchedOffset(long floorWhenAsked, long offset) {
         if (offset >= floorWhenAsked) {
-            acknowledged(offset);
+            raiseFloor(offset);
             return;
         }
         if (floor < floorWhenAsked) {
             return; // A concurrent check has already counted this regression and lowered the floor.
         }
         regressions++;
-        if (regressedOffsets.size() < PartitionHistory.LISTED) {
+        if (regressedOffsets.size() < PartitionHistory.MAX_LISTED_ANOMALIES) {
             regressedOffsets.add(offset);
         }
         // If the floor has risen since the request, a newer commit has succeeded, and the floor stays.
@@ -58,7 +58,7 @@ public final class CommitLog {
     }
 
     /** Returns the offsets of the first regressions. */
-    public List<Long> told() {
+    public List<Long> regressedOffsets() {
         return List.copyOf(regressedOffsets);
     }
 

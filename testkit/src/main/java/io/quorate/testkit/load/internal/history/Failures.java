@@ -16,15 +16,15 @@ import java.util.Map;
 public final class Failures {
     private static final int MAX_ENTRIES = 500;
 
-    private final Map<Key, Seen> entries = new LinkedHashMap<>();
+    private final Map<Key, Occurrences> entries = new LinkedHashMap<>();
 
     public synchronized void add(String client, String operation, Throwable error, long now) {
         Key key = new Key(client, operation, error.getClass().getSimpleName());
-        Seen before = entries.get(key);
+        Occurrences before = entries.get(key);
         if (before != null) {
             before.count++;
         } else if (entries.size() < MAX_ENTRIES) {
-            entries.put(key, new Seen(String.valueOf(error.getMessage()), now));
+            entries.put(key, new Occurrences(String.valueOf(error.getMessage()), now));
         }
     }
 
@@ -36,7 +36,7 @@ public final class Failures {
         return entries.entrySet().stream()
                 .map(entry -> {
                     Key key = entry.getKey();
-                    Seen one = entry.getValue();
+                    Occurrences one = entry.getValue();
                     Duration after = Duration.ofNanos(Math.max(0, one.first - startedAt));
                     return new ClientFailure(key.client, key.operation, key.error, one.message, one.count, after);
                 })
@@ -45,12 +45,12 @@ public final class Failures {
 
     private record Key(String client, String operation, String error) {}
 
-    private static final class Seen {
+    private static final class Occurrences {
         private final String message;
         private final long first;
         private long count = 1;
 
-        private Seen(String message, long first) {
+        private Occurrences(String message, long first) {
             this.message = message;
             this.first = first;
         }

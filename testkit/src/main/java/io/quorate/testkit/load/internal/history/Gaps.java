@@ -62,7 +62,7 @@ public final class Gaps {
     }
 
     /** Records an event, which ends the partition's current gap. Does nothing before the start or after the end of the run. */
-    public synchronized void happened(int partition, long now) {
+    public synchronized void recordEvent(int partition, long now) {
         if (!running) {
             return;
         }
@@ -145,7 +145,7 @@ public final class Gaps {
         Gaps gaps = new Gaps(longest.length);
         System.arraycopy(longest, 0, gaps.longest, 0, longest.length);
         gaps.endedAt = in.readLong();
-        int phases = Wire.count(in);
+        int phases = Wire.readCount(in);
         for (int index = 0; index < phases; index++) {
             Phase phase = new Phase(Wire.readText(in), in.readLong(), 0);
             phase.endedAt = in.readLong();

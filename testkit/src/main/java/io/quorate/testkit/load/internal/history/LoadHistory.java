@@ -71,16 +71,16 @@ public final class LoadHistory {
 
     public static LoadHistory read(DataInput in) throws IOException {
         List<String> producers = new ArrayList<>();
-        for (int left = Wire.count(in); left > 0; left--) {
+        for (int left = Wire.readCount(in); left > 0; left--) {
             producers.add(Wire.readText(in));
         }
         List<PartitionHistory> partitions = new ArrayList<>();
-        for (int left = Wire.count(in); left > 0; left--) {
+        for (int left = Wire.readCount(in); left > 0; left--) {
             partitions.add(PartitionHistory.read(in));
         }
         LoadHistory history = new LoadHistory(producers, partitions, in.readLong(), in.readLong());
         List<TopicPartition> added = new ArrayList<>();
-        for (int left = Wire.count(in); left > 0; left--) {
+        for (int left = Wire.readCount(in); left > 0; left--) {
             added.add(new TopicPartition(Wire.readText(in), in.readInt()));
         }
         history.addedLater = List.copyOf(added);
@@ -88,7 +88,7 @@ public final class LoadHistory {
     }
 
     /** Reserves room for one more sent record. Returns false if the limit has been reached. */
-    public boolean takeRoom() {
+    public boolean tryReserveRecord() {
         return sendBudget.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
     }
 
@@ -96,16 +96,16 @@ public final class LoadHistory {
         return sendBudget.get() <= 0;
     }
 
-    /** Records what was read at an offset. Beyond the limit it drops the read, and {@link #hasUnreadRecords()} becomes true. */
-    public void read(int partition, long offset, RecordCodec.Decoded decoded) {
+    /** Records what was read at an offset. Beyond the limit it drops the read, and {@link #hasDroppedReads()} becomes true. */
+    public void recordRead(int partition, long offset, RecordCodec.Decoded decoded) {
         if (readBudget.get() <= 0) {
             readBudget.set(-1);
-        } else if (partitions.get(partition).read(offset, decoded)) {
+        } else if (partitions.get(partition).recordRead(offset, decoded)) {
             readBudget.decrementAndGet();
         }
     }
 
-    public boolean hasUnreadRecords() {
+    public boolean hasDroppedReads() {
         return readBudget.get() < 0;
     }
 
@@ -136,7 +136,7 @@ public final class LoadHistory {
     }
 
     /** Takes all partitions that the topics have when the workload stops, and records those that were added after its start. */
-    public void partitionsAtTheEnd(List<TopicPartition> found) {
+    public void recordAddedPartitions(List<TopicPartition> found) {
         addedLater = found.stream().filter(one -> !indexes.containsKey(one)).toList();
     }
 
@@ -156,7 +156,7 @@ public final class LoadHistory {
                 .sum();
     }
 
-    public long read() {
+    public long readCount() {
         return partitions.stream().mapToLong(PartitionHistory::readCount).sum();
     }
 

@@ -62,7 +62,7 @@ public final class OutcomeLog {
     }
 
     public static OutcomeLog read(DataInput in) throws IOException {
-        int sent = Wire.count(in);
+        int sent = Wire.readCount(in);
         OutcomeLog log = new OutcomeLog();
         log.words = Wire.readLongs(in);
         if (log.words.length < (sent + PER_WORD - 1) / PER_WORD) {

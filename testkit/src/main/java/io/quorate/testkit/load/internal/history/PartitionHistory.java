@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class PartitionHistory {
     /** How many anomalies of each kind are listed for one partition. All are counted. */
-    public static final int LISTED = 20;
+    public static final int MAX_LISTED_ANOMALIES = 20;
 
     private final TopicPartition partition;
     private final long baseline;
@@ -55,7 +55,7 @@ public final class PartitionHistory {
         return outcomes.size();
     }
 
-    public synchronized int send(int producer) {
+    public synchronized int takeNextSequence(int producer) {
         return outcomes.get(producer).next();
     }
 
@@ -64,12 +64,12 @@ public final class PartitionHistory {
     }
 
     /** Records the offset at which a broker stored a record. The offset is negative if the response had none. */
-    public synchronized void stored(long offset) {
+    public synchronized void recordStoredOffset(long offset) {
         acknowledgedEnd = Math.max(acknowledgedEnd, offset + 1);
     }
 
     /** Records what was read at an offset, unless the offset is below the baseline. Returns whether a new offset was added. */
-    public synchronized boolean read(long offset, RecordCodec.Decoded decoded) {
+    public synchronized boolean recordRead(long offset, RecordCodec.Decoded decoded) {
         int before = reads.size();
         if (offset >= baseline) {
             reads.add(offset, decoded.packed());
@@ -78,14 +78,14 @@ public final class PartitionHistory {
     }
 
     /** Records the group's position, which is the offset that it reads next, and its lag if that is known. */
-    public synchronized void reached(long nextOffset, OptionalLong remaining) {
+    public synchronized void recordPosition(long nextOffset, OptionalLong remaining) {
         position = nextOffset;
         remaining.ifPresent(records -> lag = records);
     }
 
     /** Records a commit of the group that the coordinator has acknowledged. */
-    public synchronized void committed(long offset) {
-        commits.acknowledged(offset);
+    public synchronized void recordCommit(long offset) {
+        commits.raiseFloor(offset);
     }
 
     /** Returns the lowest committed offset that a request sent from now on may return without being a regression. */
@@ -94,12 +94,12 @@ public final class PartitionHistory {
     }
 
     /** Records a fetched committed offset, or -1 if there was none, with the {@link #committedFloor()} from before the request. */
-    public synchronized void committedSeen(long floor, long offset) {
-        commits.seen(floor, offset);
+    public synchronized void recordFetchedCommit(long floor, long offset) {
+        commits.recordFetchedOffset(floor, offset);
     }
 
     /** Records the log's end offset, which must have been fetched after the last record was sent. */
-    public synchronized void endsAt(long offset) {
+    public synchronized void recordEndOffset(long offset) {
         end = OptionalLong.of(offset);
     }
 
@@ -179,7 +179,7 @@ public final class PartitionHistory {
     public static PartitionHistory read(DataInput in) throws IOException {
         TopicPartition partition = new TopicPartition(Wire.readText(in), in.readInt());
         PartitionHistory history = new PartitionHistory(partition, 0, in.readLong());
-        int producers = Wire.count(in);
+        int producers = Wire.readCount(in);
         for (int producer = 0; producer < producers; producer++) {
             history.outcomes.add(OutcomeLog.read(in));
         }

@@ -24,7 +24,7 @@ public final class Wire {
     }
 
     public static String readText(DataInput in) throws IOException {
-        int length = count(in);
+        int length = readCount(in);
         if (length > STEP * 16) {
             throw new IOException("invalid string length %s".formatted(length));
         }
@@ -43,7 +43,7 @@ public final class Wire {
     }
 
     public static long[] readLongs(DataInput in) throws IOException {
-        int count = count(in);
+        int count = readCount(in);
         // Allow at most half of the heap: the array is copied as it grows, and most arrays come in pairs.
         if (count > Runtime.getRuntime().maxMemory() / (2 * Long.BYTES)) {
             throw new IOException("an array of %s numbers needs a larger heap".formatted(count));
@@ -61,7 +61,7 @@ public final class Wire {
         return values;
     }
 
-    public static int count(DataInput in) throws IOException {
+    public static int readCount(DataInput in) throws IOException {
         int count = in.readInt();
         if (count < 0) {
             throw new IOException("invalid count %s".formatted(count));

@@ -90,7 +90,7 @@ public final class Judge {
 
     private void reportCommitRegressions() {
         CommitLog commits = history.commits();
-        commits.told().forEach(offset -> reportAnomaly(Anomaly.Kind.COMMIT_REGRESSED, -1, 0, offset));
+        commits.regressedOffsets().forEach(offset -> reportAnomaly(Anomaly.Kind.COMMIT_REGRESSED, -1, 0, offset));
         anomalyCounts.put(Anomaly.Kind.COMMIT_REGRESSED, commits.regressions());
     }
 
@@ -107,7 +107,7 @@ public final class Judge {
     }
 
     private void reportAnomaly(Anomaly.Kind kind, int sequence, int producer, long offset) {
-        if (anomalyCounts.merge(kind, 1L, Long::sum) <= PartitionHistory.LISTED) {
+        if (anomalyCounts.merge(kind, 1L, Long::sum) <= PartitionHistory.MAX_LISTED_ANOMALIES) {
             String name = sequence < 0 || producer >= producerNames.size() ? "?" : producerNames.get(producer);
             anomalies.add(new Anomaly(kind, history.partition(), name, sequence, offset));
         }

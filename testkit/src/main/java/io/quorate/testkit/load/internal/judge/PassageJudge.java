@@ -47,7 +47,7 @@ public final class PassageJudge {
     }
 
     /** Judges one record of the output. Call it in offset order for each output partition. */
-    public void read(TopicPartition to, long offset, byte @Nullable [] value) {
+    public void judgeOutputRecord(TopicPartition to, long offset, byte @Nullable [] value) {
         read++;
         Decoded decoded = Decoded.CORRUPT;
         // Only the codec of the record's input partition accepts its checksum, so try each in turn. Start at the output
@@ -75,12 +75,12 @@ public final class PassageJudge {
     }
 
     /** How many acknowledged records have not been read yet. */
-    public long awaited() {
+    public long missingCount() {
         return missing().count();
     }
 
     /** Returns the offset after the last acknowledged record that the workload's group read in an input partition, or 0 if none. */
-    public static long end(PartitionHistory source) {
+    public static long acknowledgedEndOffset(PartitionHistory source) {
         ReadLog reads = source.reads();
         for (int index = reads.size() - 1; index >= 0; index--) {
             Decoded decoded = Decoded.unpacked(reads.content(index));
@@ -114,7 +114,7 @@ public final class PassageJudge {
                 history.acknowledged(),
                 read,
                 foreign,
-                incomplete.isEmpty() ? 0 : awaited(),
+                incomplete.isEmpty() ? 0 : missingCount(),
                 new RecordFaults(
                         count(Anomaly.Kind.LOST),
                         count(Anomaly.Kind.DUPLICATED),
@@ -142,7 +142,7 @@ public final class PassageJudge {
     }
 
     private void reportAnomaly(Anomaly anomaly) {
-        if (anomalyCounts.merge(anomaly.kind(), 1L, Long::sum) <= PartitionHistory.LISTED) {
+        if (anomalyCounts.merge(anomaly.kind(), 1L, Long::sum) <= PartitionHistory.MAX_LISTED_ANOMALIES) {
             anomalies.add(anomaly);
         }
     }

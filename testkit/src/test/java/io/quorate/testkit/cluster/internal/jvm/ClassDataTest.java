@@ -37,14 +37,14 @@ class ClassDataTest {
         Files.createFile(directory.resolve("kafka_2.13-4.4.0.jar"));
         KafkaDistribution kafka = KafkaDistribution.ofJars(directory);
 
-        assertThat(classData(Duration.ZERO).arguments(kafka, this::fail)).isEmpty();
-        assertThat(classData(Duration.ofMinutes(1)).arguments(kafka, this::fail))
+        assertThat(classData(Duration.ZERO).prepareJvmArguments(kafka, this::fail)).isEmpty();
+        assertThat(classData(Duration.ofMinutes(1)).prepareJvmArguments(kafka, this::fail))
                 .isEmpty();
         assertThat(runs).hasValue(1);
 
-        List<String> later = classData(Duration.ofMinutes(11)).arguments(kafka, this::succeed);
+        List<String> later = classData(Duration.ofMinutes(11)).prepareJvmArguments(kafka, this::succeed);
         assertThat(later).singleElement().asString().contains("kafka-4.4.0-");
-        assertThat(classData(Duration.ofMinutes(12)).arguments(kafka, this::fail))
+        assertThat(classData(Duration.ofMinutes(12)).prepareJvmArguments(kafka, this::fail))
                 .isEqualTo(later);
     }
 

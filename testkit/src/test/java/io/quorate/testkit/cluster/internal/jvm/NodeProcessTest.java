@@ -104,7 +104,7 @@ class NodeProcessTest {
             Path stat = Path.of("/proc", arguments[0], "stat");
             PausedProcess paused = PausedProcess.pause(Long.parseLong(arguments[0]));
             boolean stopped = Files.readString(stat).contains(") T ");
-            paused.goOn();
+            paused.resume();
             System.out.println(
                     "stopped: " + stopped + ", then " + Files.readString(stat).contains(") T "));
         }

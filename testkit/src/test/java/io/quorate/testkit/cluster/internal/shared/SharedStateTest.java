@@ -23,12 +23,12 @@ class SharedStateTest {
                         1, new SharedState.Node(new ProcessId(17, START), List.of(20_000, 20_001), "a-_"),
                         12, new SharedState.Node(new ProcessId(18, START), List.of(20_002), "b")));
 
-        assertThat(SharedState.of(left.text(START))).contains(left);
+        assertThat(SharedState.parse(left.text(START))).contains(left);
         assertThat(left.text(START)).startsWith(SharedLife.FREE_UNTIL + START.toEpochMilli() + "\n");
     }
 
     @Test
     void aClusterThatWasNotGivenBackHasNoState() {
-        assertThat(SharedState.of("")).isEmpty();
+        assertThat(SharedState.parse("")).isEmpty();
     }
 }

@@ -12,35 +12,35 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
-class AwaitedTest {
+class AssertionPollerTest {
     private final Clock clock = new Clock();
-    private final Awaited awaited = new Awaited(clock, Duration.ofSeconds(1));
+    private final AssertionPoller awaited = new AssertionPoller(clock, Duration.ofSeconds(1));
     private int looks;
 
     @Test
     void returnsAsSoonAsItFits() {
-        assertThat(awaited.until(() -> ++looks, seen -> seen == 3, String::valueOf))
+        assertThat(awaited.pollUntil(() -> ++looks, seen -> seen == 3, String::valueOf))
                 .isEmpty();
         assertThat(clock.nanos).isEqualTo(Duration.ofMillis(100).toNanos());
     }
 
     @Test
     void looksAtLeastOnce() {
-        assertThat(awaited.within(Duration.ZERO).until(() -> ++looks, seen -> true, String::valueOf))
+        assertThat(awaited.within(Duration.ZERO).pollUntil(() -> ++looks, seen -> true, String::valueOf))
                 .isEmpty();
         assertThat(looks).isEqualTo(1);
     }
 
     @Test
     void saysWhatWasSeenLastAndHowOftenItLooked() {
-        assertThat(awaited.until(() -> ++looks, seen -> false, seen -> "look " + seen))
+        assertThat(awaited.pollUntil(() -> ++looks, seen -> false, seen -> "look " + seen))
                 .hasValueSatisfying(text ->
                         assertThat(text).isEqualToNormalizingNewlines("\nbut after 1.0 s (21 polls) found\n  look 21"));
     }
 
     @Test
     void aFailedLookIsNoAnswerAndIsToldIfItWasTheLast() {
-        assertThat(awaited.until(
+        assertThat(awaited.pollUntil(
                         () -> {
                             if (++looks < 3) {
                                 throw new ExecutionException(new UnknownTopicOrPartitionException("orders"));
@@ -50,7 +50,7 @@ class AwaitedTest {
                         seen -> true,
                         String::valueOf))
                 .isEmpty();
-        assertThat(awaited.until(
+        assertThat(awaited.pollUntil(
                         () -> {
                             throw new TimeoutException();
                         },
@@ -62,7 +62,7 @@ class AwaitedTest {
     @Test
     void anInterruptEndsTheWaitAndStays() {
         clock.interrupted = true;
-        assertThat(awaited.until(() -> 1, seen -> false, String::valueOf))
+        assertThat(awaited.pollUntil(() -> 1, seen -> false, String::valueOf))
                 .hasValueSatisfying(text -> assertThat(text).contains("interrupted"));
         assertThat(Thread.interrupted()).isTrue();
     }

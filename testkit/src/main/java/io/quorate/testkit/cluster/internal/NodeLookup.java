@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Looks nodes up by id. An unknown id throws an exception that lists the known ids. */
-public final class ById {
-    private ById() {}
+public final class NodeLookup {
+    private NodeLookup() {}
 
     public static <N> N one(Map<Integer, N> nodes, int nodeId) {
         N node = nodes.get(nodeId);

@@ -15,11 +15,11 @@ import org.assertj.core.presentation.StandardRepresentation;
 import org.jspecify.annotations.Nullable;
 
 /** Helpers for the assertions of this package: they check and compare what was observed, and format it for failure messages. */
-final class Seen {
+final class Observations {
     private static final int MAX_ITEMS = 20;
     private static final int MAX_CHARACTERS = 200;
 
-    private Seen() {}
+    private Observations() {}
 
     static NavigableSet<Integer> sorted(int... ids) {
         return Arrays.stream(ids).boxed().collect(Collectors.toCollection(TreeSet::new));
@@ -56,14 +56,14 @@ final class Seen {
     }
 
     /** Lists the names that do exist, which reveals a typo. */
-    static String missing(String kind, Collection<String> existing) {
+    static String describeMissing(String kind, Collection<String> existing) {
         return "no such %s; existing %ss: %s"
                 .formatted(
                         kind,
                         kind,
                         existing.isEmpty()
                                 ? "none"
-                                : some(existing.stream().sorted().toList(), ", "));
+                                : joinAbbreviated(existing.stream().sorted().toList(), ", "));
     }
 
     static String records(List<? extends ConsumerRecord<?, ?>> records) {
@@ -71,7 +71,7 @@ final class Seen {
                 .map(one -> "partition %s, offset %s: key %s, value %s"
                         .formatted(one.partition(), one.offset(), content(one.key()), content(one.value())))
                 .toList();
-        return count(records.size(), "record") + (lines.isEmpty() ? "" : ":\n  " + some(lines, "\n  "));
+        return count(records.size(), "record") + (lines.isEmpty() ? "" : ":\n  " + joinAbbreviated(lines, "\n  "));
     }
 
     static String content(@Nullable Object content) {
@@ -81,7 +81,7 @@ final class Seen {
                 : text.substring(0, MAX_CHARACTERS) + "...";
     }
 
-    static String some(List<String> items, String separator) {
+    static String joinAbbreviated(List<String> items, String separator) {
         String shown = items.stream().limit(MAX_ITEMS).collect(Collectors.joining(separator));
         return items.size() <= MAX_ITEMS ? shown : shown + separator + "and " + (items.size() - MAX_ITEMS) + " more";
     }

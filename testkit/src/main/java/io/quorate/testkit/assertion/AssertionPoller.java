@@ -13,19 +13,19 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaFuture;
 
 /** Polls until a condition holds or the timeout expires, and reports the last observation. */
-record Awaited(Time time, Duration atMost) {
+record AssertionPoller(Time time, Duration atMost) {
     private static final Duration PAUSE = Duration.ofMillis(50);
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-    static Awaited byDefault() {
-        return new Awaited(Time.system(), Duration.ofSeconds(30));
+    static AssertionPoller byDefault() {
+        return new AssertionPoller(Time.system(), Duration.ofSeconds(30));
     }
 
-    Awaited within(Duration other) {
+    AssertionPoller within(Duration other) {
         if (other.isNegative()) {
             throw new IllegalArgumentException("The timeout of an assertion must not be negative, found " + other);
         }
-        return new Awaited(time, other);
+        return new AssertionPoller(time, other);
     }
 
     /**
@@ -33,7 +33,7 @@ record Awaited(Time time, Duration atMost) {
      * which after a timeout describes the last observation. A request that fails or times out counts as a poll in which the condition did
      * not hold.
      */
-    <T> Optional<String> until(Observation<T> observation, Predicate<T> condition, Function<T, String> text) {
+    <T> Optional<String> pollUntil(Observation<T> observation, Predicate<T> condition, Function<T, String> text) {
         long began = time.nanos();
         int polls = 0;
         while (true) {
@@ -58,7 +58,7 @@ record Awaited(Time time, Duration atMost) {
                         Locale.ROOT,
                         "%nbut after %.1f s (%s) found%n  %s",
                         waited / 1e9,
-                        Seen.count(polls, "poll"),
+                        Observations.count(polls, "poll"),
                         last));
             }
             try {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Computes a digest of a cluster's releases, settings and JVM command lines. A test reuses only a shared cluster with the same digest. */
-final class ClusterKind {
-    private ClusterKind() {}
+final class ClusterFingerprint {
+    private ClusterFingerprint() {}
 
     static String of(ClusterSpec spec, ProcessSettings settings, Duration kept) {
         StringBuilder text = new StringBuilder()

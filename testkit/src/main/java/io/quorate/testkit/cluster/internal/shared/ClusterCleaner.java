@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * the quotas, the ACLs, the SCRAM users, and all topics. Deleting the internal topics also removes groups, their offsets and transactions.
  * The brokers recreate those topics on demand, as in a new cluster.
  */
-final class EmptiedCluster {
+final class ClusterCleaner {
     private static final ConfigResource OF_ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final String FEATURE = "feature.";
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
@@ -54,7 +54,7 @@ final class EmptiedCluster {
     private final Admin admin;
     private final Collection<Integer> brokers;
 
-    EmptiedCluster(TestCluster cluster) {
+    ClusterCleaner(TestCluster cluster) {
         this.admin = cluster.admin();
         this.brokers = cluster.nodes().stream()
                 .filter(node -> node.roles().contains(Role.BROKER))
@@ -66,7 +66,7 @@ final class EmptiedCluster {
      * Reads the finalized feature levels and the cluster-wide dynamic configs, which a new cluster may already have because of its
      * features. The values of the new cluster are saved as the baseline for {@link #empty}.
      */
-    Map<String, String> asBuilt() {
+    Map<String, String> readBaseline() {
         Map<String, String> all = new TreeMap<>();
         get(admin.describeFeatures().featureMetadata())
                 .finalizedFeatures()
@@ -83,7 +83,7 @@ final class EmptiedCluster {
      * level differs from the baseline.
      */
     void empty(String superUser, Map<String, String> baseline) {
-        Map<String, String> now = asBuilt();
+        Map<String, String> now = readBaseline();
         now.keySet().removeIf(key -> !key.startsWith(FEATURE));
         if (!baseline.entrySet().containsAll(now.entrySet())) {
             throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from " + baseline

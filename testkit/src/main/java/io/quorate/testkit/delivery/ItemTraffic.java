@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The threads that put items into one application and read its output, and the ledger that they fill. */
-final class Traffic implements AutoCloseable {
+final class ItemTraffic implements AutoCloseable {
     private static final Duration READ_INTERVAL = Duration.ofMillis(100);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final AtomicInteger RANGES = new AtomicInteger();
@@ -31,7 +31,7 @@ final class Traffic implements AutoCloseable {
     private volatile @Nullable WorkloadException fatal;
 
     /** Starts the threads, and takes over the source and the output: they are closed also if this fails. */
-    Traffic(Source source, Output output, int keys, int itemsPerSecond) {
+    ItemTraffic(Source source, Output output, int keys, int itemsPerSecond) {
         this.source = source;
         this.output = output;
         try {
@@ -97,8 +97,8 @@ final class Traffic implements AutoCloseable {
             long began = time.nanos();
             try {
                 Output.Content content = output.read();
-                ledger.read(content, time.nanos());
-                ledger.compareWithCommits(began);
+                ledger.recordOutput(content, time.nanos());
+                ledger.markEarlyCommits(began);
                 outputError = null;
                 lastReadBegan = began;
             } catch (InterruptedException | WorkloadException e) {
@@ -127,7 +127,7 @@ final class Traffic implements AutoCloseable {
 
     void stopSending() {
         sender.sending = false;
-        ledger.end(time.nanos());
+        ledger.endStallMeasurement(time.nanos());
     }
 
     boolean isSending() {

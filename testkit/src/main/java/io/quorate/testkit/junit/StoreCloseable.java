@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * releases close an {@code AutoCloseable}. This interface extends both.
  */
 @SuppressWarnings("deprecation")
-interface Closing extends ExtensionContext.Store.CloseableResource, AutoCloseable {
+interface StoreCloseable extends ExtensionContext.Store.CloseableResource, AutoCloseable {
     @Override
     void close();
 
@@ -16,7 +16,7 @@ interface Closing extends ExtensionContext.Store.CloseableResource, AutoCloseabl
      * Wraps a cleanup so that it runs with the thread's interrupt flag cleared, and sets the flag again afterwards if it was set. A test
      * may have been interrupted, for example by its timeout. Its cleanup could then not wait, and would leave threads and processes behind.
      */
-    static Closing undisturbed(Runnable close) {
+    static StoreCloseable withInterruptCleared(Runnable close) {
         return () -> {
             boolean interrupted = Thread.interrupted();
             try {

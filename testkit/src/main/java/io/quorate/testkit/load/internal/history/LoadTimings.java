@@ -4,7 +4,7 @@ package io.quorate.testkit.load.internal.history;
 import io.quorate.testkit.load.LatencyPercentiles;
 
 /** The timings that a workload measured: gaps in acknowledgements and deliveries, record counts over time, and latencies. */
-public record Service(
+public record LoadTimings(
         Gaps acknowledgements,
         Gaps deliveries,
         Activity activity,

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * One consumer thread of a workload's group. It polls, records what it read in the history, and then commits. A client that cannot continue
  * is replaced, and the new client starts at the group's committed offsets.
  */
-public final class GroupMember implements Runnable {
+public final class LoadConsumer implements Runnable {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -32,7 +32,7 @@ public final class GroupMember implements Runnable {
     private final Map<String, Object> config;
     private final Set<String> topics;
 
-    public GroupMember(LoadContext context, String name, Map<String, Object> config, Set<String> topics) {
+    public LoadConsumer(LoadContext context, String name, Map<String, Object> config, Set<String> topics) {
         this.context = context;
         this.name = name;
         this.config = Map.copyOf(config);
@@ -54,7 +54,7 @@ public final class GroupMember implements Runnable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            context.failed(name, "reading", e);
+            context.recordFailure(name, "reading", e);
         }
     }
 
@@ -66,10 +66,10 @@ public final class GroupMember implements Runnable {
             client.subscribe(topics, committed);
             while (context.isReading() && !Thread.currentThread().isInterrupted()) {
                 pollAndCommit(client);
-                committed.lookIfDue();
+                committed.checkIfDue();
             }
         } catch (KafkaException | IllegalStateException e) {
-            context.failed(name, "reading (the client was replaced)", e);
+            context.recordFailure(name, "reading (the client was replaced)", e);
         } finally {
             if (client != null) {
                 close(client);
@@ -81,7 +81,7 @@ public final class GroupMember implements Runnable {
         try {
             Consumers.close(client, CALL_TIMEOUT);
         } catch (KafkaException e) {
-            context.failed(name, "close", e);
+            context.recordFailure(name, "close", e);
         }
     }
 
@@ -110,9 +110,9 @@ public final class GroupMember implements Runnable {
             return;
         }
         RecordCodec.Decoded decoded = context.codec(index).decode(record.value());
-        context.history().read(index, record.offset(), decoded);
+        context.history().recordRead(index, record.offset(), decoded);
         if (decoded.isOwn()) {
-            context.delivered(index, decoded.stamp().sentNanos(), now);
+            context.recordDelivery(index, decoded.stamp().sentNanos(), now);
         }
     }
 
@@ -125,7 +125,7 @@ public final class GroupMember implements Runnable {
             // The client knows its position without a request once it has fetched from the partition. Otherwise this
             // call may time out, and is repeated after the next poll.
             long position = client.position(partition, Duration.ofMillis(1));
-            context.history().partition(index).reached(position, client.currentLag(partition));
+            context.history().partition(index).recordPosition(position, client.currentLag(partition));
         } catch (TimeoutException e) {
             // Keep the old position. It can only delay the finding that the partition was read to its end.
             return;
@@ -141,17 +141,17 @@ public final class GroupMember implements Runnable {
             ends.forEach((partition, next) -> {
                 Integer index = context.history().index(partition);
                 if (index != null) {
-                    context.history().partition(index).committed(next.offset());
+                    context.history().partition(index).recordCommit(next.offset());
                 }
             });
         } catch (CommitFailedException | RebalanceInProgressException e) {
             // The partitions have moved or are about to: the next owner reads these records again.
-            context.failed(name, "commit", e);
+            context.recordFailure(name, "commit", e);
         } catch (KafkaException e) {
             if (!(e instanceof RetriableException)) {
                 throw e;
             }
-            context.failed(name, "commit", e);
+            context.recordFailure(name, "commit", e);
         }
     }
 }

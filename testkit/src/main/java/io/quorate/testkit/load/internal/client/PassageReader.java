@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.RetriableException;
  * <p>It first reads until the application's group has committed past all acknowledged input records, and then on to the end of the output.
  * If the deadline passes in either step, the report is incomplete.
  */
-public final class Passage {
+public final class PassageReader {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -38,7 +38,7 @@ public final class Passage {
     private final Time time;
     private final long deadline;
 
-    public Passage(LoadHistory history, List<RecordCodec> codecs, Time time, Duration atMost) {
+    public PassageReader(LoadHistory history, List<RecordCodec> codecs, Time time, Duration atMost) {
         this.history = history;
         this.judge = new PassageJudge(history, codecs);
         this.time = time;
@@ -96,7 +96,7 @@ public final class Passage {
 
     private void poll(Consumer<byte[], byte[]> client) {
         for (ConsumerRecord<byte[], byte[]> one : client.poll(POLL)) {
-            judge.read(new TopicPartition(one.topic(), one.partition()), one.offset(), one.value());
+            judge.judgeOutputRecord(new TopicPartition(one.topic(), one.partition()), one.offset(), one.value());
         }
     }
 
@@ -113,7 +113,7 @@ public final class Passage {
         }
         List<String> behind = new ArrayList<>();
         for (PartitionHistory source : history.partitions()) {
-            long end = PassageJudge.end(source);
+            long end = PassageJudge.acknowledgedEndOffset(source);
             OffsetAndMetadata seen = committed.get(source.partition());
             if (end > 0 && (seen == null || seen.offset() < end)) {
                 behind.add(

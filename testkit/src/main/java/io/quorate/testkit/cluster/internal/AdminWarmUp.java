@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.Admin;
  * Loads the classes of the admin client, of which there are hundreds, while the first nodes of a JVM are still starting. The readiness
  * checks would otherwise pay for the loading when the nodes are already up.
  */
-final class FirstClient {
+final class AdminWarmUp {
     /** Classes that are needed to handle the first responses. Each loads many others. */
     private static final List<String> RESPONSE_CLASSES = List.of(
             "org.apache.kafka.common.protocol.ApiKeys",
@@ -26,10 +26,10 @@ final class FirstClient {
 
     private static final AtomicBoolean DONE = new AtomicBoolean();
 
-    private FirstClient() {}
+    private AdminWarmUp() {}
 
     /** Opens and closes a client for a local port that never responds, and loads the response classes. Runs once per JVM. */
-    static void prepare() {
+    static void loadClassesOnce() {
         if (!DONE.compareAndSet(false, true)) {
             return;
         }
