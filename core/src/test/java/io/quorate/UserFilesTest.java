@@ -84,7 +84,8 @@ class UserFilesTest {
         for (Path file : files) {
             boolean properties = file.toString().endsWith(".properties");
             all.add(new ManifestFile(
-                    file.toString(), properties ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file)));
+                    file.toString(),
+                    properties ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file)));
         }
         return ManifestLint.lint(all);
     }

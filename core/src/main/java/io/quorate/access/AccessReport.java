@@ -59,7 +59,8 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
                 .sorted(Comparator.comparing(AccessDrift::subject))
                 .toList();
         int violations = violations().size();
-        return DriftText.describeCounts(violations, drifts.size() - violations) + " in the ACLs, quotas and users of cluster "
+        return DriftText.describeCounts(violations, drifts.size() - violations)
+                + " in the ACLs, quotas and users of cluster "
                 + state.clusterId()
                 + Repeats.underNames(Repeats.sameWithNames(
                         ordered,

@@ -60,8 +60,8 @@ final class AclComparison {
             }
         }
         Set<AclBinding> toRemove = undeclared.stream().filter(this::isOwned).collect(Collectors.toSet());
-        this.staying =
-                new AclIndex(acls.stream().filter(acl -> !toRemove.contains(acl)).toList());
+        this.staying = new AclIndex(
+                acls.stream().filter(acl -> !toRemove.contains(acl)).toList());
         this.undeclaredDenials = new AclIndex(
                 undeclared.stream().filter(acl -> !AclRules.allows(acl)).toList());
         this.neededDenials = new NeededDenials(
@@ -122,7 +122,8 @@ final class AclComparison {
                 .filter(acl -> !ranges.mayIgnore(acl) && !seen.contains(acl) && !isProvided(acl))
                 .toList();
         if (!missing.isEmpty()) {
-            String firstOn = withoutAcls == WithoutAcls.DENIED ? "" : describeResourcesWithoutAcl(missing, aclsOfAllPrincipals);
+            String firstOn =
+                    withoutAcls == WithoutAcls.DENIED ? "" : describeResourcesWithoutAcl(missing, aclsOfAllPrincipals);
             boolean isFirst = !firstOn.isEmpty();
             drifts.add(new AccessDrift(
                     isFirst ? Kind.FIRST_ACL : Kind.MISSING_RIGHT,
@@ -134,7 +135,8 @@ final class AclComparison {
                             : "grant it",
                     missing.stream().<AccessStep>map(AccessStep.CreateAcl::new).toList()));
         }
-        needed.forEach(acl -> undeclaredDenials.touching(grant.principal(), acl.pattern())
+        needed.forEach(acl -> undeclaredDenials
+                .touching(grant.principal(), acl.pattern())
                 .filter(denial -> AclRules.beats(denial, acl))
                 .forEach(denial -> blockedGrantByDenial.putIfAbsent(denial, "'" + what + "' of " + grant.principal())));
     }
@@ -176,7 +178,8 @@ final class AclComparison {
             drifts.add(new AccessDrift(
                     isRight ? Kind.UNDECLARED_RIGHT : Kind.UNDECLARED_DENIAL,
                     principal,
-                    "undeclared ACL: " + AclText.of(acl) + (blockedGrant == null ? "" : ", which blocks " + blockedGrant),
+                    "undeclared ACL: " + AclText.of(acl)
+                            + (blockedGrant == null ? "" : ", which blocks " + blockedGrant),
                     restricted
                             .map(
                                     allow ->
@@ -208,7 +211,10 @@ final class AclComparison {
      * A clause for the remedy if removing the ACL would leave its resource without ACLs, and so perhaps open to everyone. Otherwise empty.
      */
     private String lastAclWarning(AclBinding acl) {
-        return mayBeOpen && describeResourcesWithoutAcl(List.of(acl), aclsOfAllPrincipalsAfter).length() > 0
+        return mayBeOpen
+                        && describeResourcesWithoutAcl(List.of(acl), aclsOfAllPrincipalsAfter)
+                                        .length()
+                                > 0
                 ? "; it is the last ACL on " + AclText.describe(acl.pattern())
                         + ", which may then be open to all principals, so that resource needs its own consent"
                 : "";

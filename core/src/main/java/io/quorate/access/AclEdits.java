@@ -52,8 +52,8 @@ final class AclEdits {
         Set<AclBinding> seen = new HashSet<>(state.access().acls().orElse(List.of()));
         AclIndex ofAnybody = AclIndex.ignoringPrincipals(seen);
         Set<AclBinding> toRemove = new LinkedHashSet<>(absent);
-        AclIndex staying =
-                new AclIndex(seen.stream().filter(acl -> !toRemove.contains(acl)).toList());
+        AclIndex staying = new AclIndex(
+                seen.stream().filter(acl -> !toRemove.contains(acl)).toList());
         for (AclBinding acl : new LinkedHashSet<>(present)) {
             if (ranges.mayIgnore(acl)) {
                 drifts.add(HostRanges.drift(acl));
@@ -144,7 +144,8 @@ final class AclEdits {
             if (!PRINCIPAL.matcher(principal).matches()) {
                 problems.add("expected a principal such as User:shop, found '" + principal + "'");
             } else {
-                LikelyMistakes.mistakeInPrincipal(principal).ifPresent(slip -> problems.add("principal '" + principal + "' " + slip));
+                LikelyMistakes.mistakeInPrincipal(principal)
+                        .ifPresent(slip -> problems.add("principal '" + principal + "' " + slip));
             }
             AclHosts.likelyMistake(host).ifPresent(slip -> problems.add("host '" + host + "' " + slip));
             likelyMistake(pattern).ifPresent(slip -> problems.add(AclText.describe(pattern) + " " + slip));
@@ -178,6 +179,8 @@ final class AclEdits {
             return Optional.of("matches no topic"
                     + (name.contains("*") ? prefix : ": topic names have only letters, digits, '.', '_' and '-'"));
         }
-        return name.endsWith("*") ? Optional.of("contains a * that is not a wildcard" + prefix) : LikelyMistakes.mistakeInAnyName(name);
+        return name.endsWith("*")
+                ? Optional.of("contains a * that is not a wildcard" + prefix)
+                : LikelyMistakes.mistakeInAnyName(name);
     }
 }

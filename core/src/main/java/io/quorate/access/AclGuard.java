@@ -25,17 +25,23 @@ final class AclGuard {
     private final AclIndex missing;
     /** The existing ACLs that are not in the target. */
     private final AclIndex unwanted;
+
     private final Set<AclBinding> ignored;
     private final Optional<OpenByDefault> openByDefault;
 
     /** For brokers that may allow everything on a resource without ACLs. The indexes ignore principals. */
-    private record OpenByDefault(AclIndex current, AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
+    private record OpenByDefault(
+            AclIndex current, AclIndex staying, AclIndex missing, Predicate<AccessConsent> isGiven) {}
 
     /**
      * @param current the ACLs that exist
      * @param steps all steps of the plan: a removal whose request failed may still have happened
      */
-    AclGuard(Set<AclBinding> current, Collection<AccessStep> steps, AccessPlanBasis basis, AccessState.WithoutAcls without) {
+    AclGuard(
+            Set<AclBinding> current,
+            Collection<AccessStep> steps,
+            AccessPlanBasis basis,
+            AccessState.WithoutAcls without) {
         List<AclBinding> absent = basis.target().stream()
                 .filter(acl -> !current.contains(acl) || basis.ignored().contains(acl))
                 .toList();
@@ -89,7 +95,8 @@ final class AclGuard {
                     ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
                     : waitsFor("the DENY ACL that replaces it", missing, acl, false)
                             .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
-            return reason.or(() -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
+            return reason.or(
+                    () -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
         }
         return Optional.empty();
     }

@@ -48,13 +48,15 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         before.removeIf(acl -> !isOfCluster(acl));
         CallerPermissions named = new CallerPermissions(before, caller, state.withoutAcls());
         Optional<String> doubt = named.doubtAboutCallerName();
-        CallerPermissions control = doubt.isEmpty() ? named : new CallerPermissions(before, Caller.unknown(), state.withoutAcls());
+        CallerPermissions control =
+                doubt.isEmpty() ? named : new CallerPermissions(before, Caller.unknown(), state.withoutAcls());
         if (control.keepsPermissionsAfter(ofCluster) && control.keepsPermissionsAfter(firstWritten(ofCluster))) {
             return NONE;
         }
         // Refuse only the revoking steps, unless the granting steps alone lock the caller out, which they can by
         // creating the first ACL on the cluster resource.
-        List<AccessStep> revoking = ofCluster.stream().filter(LockOut::revokesAccess).toList();
+        List<AccessStep> revoking =
+                ofCluster.stream().filter(LockOut::revokesAccess).toList();
         List<AccessStep> granting =
                 ofCluster.stream().filter(step -> !revoking.contains(step)).toList();
         return new LockOut(
@@ -73,7 +75,8 @@ public record LockOut(Set<AccessStep> steps, String reason) {
         AclIndex created = new AclIndex(AclGuard.after(List.of(), steps));
         return steps.stream()
                 .filter(step -> step instanceof CreateAcl first
-                        && (revokesAccess(first) || created.overlapping(first.acl()).allMatch(AclRules::allows)))
+                        && (revokesAccess(first)
+                                || created.overlapping(first.acl()).allMatch(AclRules::allows)))
                 .toList();
     }
 

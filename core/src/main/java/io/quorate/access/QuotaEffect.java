@@ -71,7 +71,9 @@ final class QuotaEffect {
     QuotaEffect(List<QuotaBackup> quotas, Collection<AccessStep> steps) {
         for (QuotaBackup quota : quotas) {
             List<Part> entity = parts(quota.entity());
-            quota.limits().forEach((key, value) -> registerAndGetLimits(key, entity).before.put(entity, new Limit(entity, value)));
+            quota.limits()
+                    .forEach((key, value) ->
+                            registerAndGetLimits(key, entity).before.put(entity, new Limit(entity, value)));
         }
         for (AccessStep step : steps) {
             if (step instanceof ChangeLimit change) {

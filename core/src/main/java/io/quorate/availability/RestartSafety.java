@@ -118,7 +118,8 @@ public final class RestartSafety {
     }
 
     /** Returns the brokers that are fenced or behind the metadata log without being meant to be down, and adds a reason for each. */
-    private static Set<Integer> findAndReportOtherDownBrokers(ClusterState state, Set<Integer> meantToBeDown, List<UnsafeReason> reasons) {
+    private static Set<Integer> findAndReportOtherDownBrokers(
+            ClusterState state, Set<Integer> meantToBeDown, List<UnsafeReason> reasons) {
         // Kafka does not list fenced brokers before 4.0, so that gap is tolerated.
         addGapReasons(state.brokers(), Gap.Kind.UNSUPPORTED, reasons);
         Optional<MetadataQuorum> quorum = state.quorum().value();
@@ -161,7 +162,11 @@ public final class RestartSafety {
     }
 
     private static void addQuorumReasons(
-            ClusterState state, Set<Integer> nodes, Set<Integer> meantToBeDown, QuorumRule rule, List<UnsafeReason> reasons) {
+            ClusterState state,
+            Set<Integer> nodes,
+            Set<Integer> meantToBeDown,
+            QuorumRule rule,
+            List<UnsafeReason> reasons) {
         state.quorum().gaps().forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {

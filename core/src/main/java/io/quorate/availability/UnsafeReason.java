@@ -60,7 +60,8 @@ public sealed interface UnsafeReason extends Finding {
             return new Explanation(
                     partition.toString(),
                     "has ISR " + isr + ", so it would go offline.",
-                    "Raise its replication factor, or wait until another replica is in the ISR. " + LostNodeRemedies.REMOVE_BROKER);
+                    "Raise its replication factor, or wait until another replica is in the ISR. "
+                            + LostNodeRemedies.REMOVE_BROKER);
         }
     }
 

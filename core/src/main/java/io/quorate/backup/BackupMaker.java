@@ -35,7 +35,8 @@ final class BackupMaker {
         return ClusterBackup.builder(state.clusterId(), state.observedAt())
                 .features(Sections.map(state.features(), seen -> new ClusterFeatures(seen.finalized())))
                 .racks(Sections.map(state.brokers(), BackupMaker::racks))
-                .topics(withGap(withGap(withGaps(savedTopics, unconfirmedReplicaGaps(state)), state.replicaGap()), hidden))
+                .topics(withGap(
+                        withGap(withGaps(savedTopics, unconfirmedReplicaGaps(state)), state.replicaGap()), hidden))
                 .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
                 .groups(Sections.map(groups, all -> Sections.mapValues(all, BackupMaker::group)));
     }
@@ -71,8 +72,8 @@ final class BackupMaker {
                     ReplicationFactorEvidence.suspectPartitions(topic).stream()
                             .findFirst()
                             .map(index -> ReplicationFactorEvidence.describeDoubt(topic, index, state.reassignments()))
-                            .ifPresent(doubt -> gaps.add(
-                                    new Gap(GapSubjects.replicationFactorSubject(topic.name()), unlisted.kind(), doubt)));
+                            .ifPresent(doubt -> gaps.add(new Gap(
+                                    GapSubjects.replicationFactorSubject(topic.name()), unlisted.kind(), doubt)));
                 }
             }
         }

@@ -31,7 +31,8 @@ final class SectionWriter {
     }
 
     /** Writes a section whose content is an array. */
-    <T> void writeListSection(String name, Observed<? extends Collection<T>> section, Part<T> element) throws IOException {
+    <T> void writeListSection(String name, Observed<? extends Collection<T>> section, Part<T> element)
+            throws IOException {
         writeSection(name, section, content -> {
             json.writeStartArray();
             for (T one : content) {

@@ -180,9 +180,10 @@ public final class Claims implements AutoCloseable {
             // gap instead, because "unknown" must not be read as "no claims".
             var found = describeClaimsTopic(
                     state -> state.usesClaims() || state.topicVisibility().status() == TopicVisibility.Status.UNKNOWN);
-            return Observed.present(found.map(topic -> followClaimLog(topic).readLiveClaims()).orElse(List.of()).stream()
-                    .filter(this::isForeign)
-                    .toList());
+            return Observed.present(
+                    found.map(topic -> followClaimLog(topic).readLiveClaims()).orElse(List.of()).stream()
+                            .filter(this::isForeign)
+                            .toList());
         } catch (KafkaException e) {
             Gap gap = AdminErrors.gap(SUBJECT, calls.explain(e));
             return Observed.unavailable(ignoresUnreadable ? new Gap(SUBJECT, Gap.Kind.NOT_ASKED, gap.cause()) : gap);
@@ -247,9 +248,9 @@ public final class Claims implements AutoCloseable {
      */
     @CanIgnoreReturnValue
     public boolean breakClaim(String id) {
-        return callOrThrowClaimException(
-                "break claim " + id,
-                () -> describeClaimsTopic().map(topic -> followClaimLog(topic).breakClaim(id)).orElse(false));
+        return callOrThrowClaimException("break claim " + id, () -> describeClaimsTopic()
+                .map(topic -> followClaimLog(topic).breakClaim(id))
+                .orElse(false));
     }
 
     /**
@@ -319,7 +320,8 @@ public final class Claims implements AutoCloseable {
     }
 
     private HeldClaim take(Claim claim) {
-        Optional<TopicDescription> topic = callOrThrowClaimException("claim " + claim.subject(), this::describeClaimsTopic);
+        Optional<TopicDescription> topic =
+                callOrThrowClaimException("claim " + claim.subject(), this::describeClaimsTopic);
         if (topic.isEmpty()) {
             throw new ClaimException(
                     "Could not claim " + claim.subject()
@@ -333,7 +335,8 @@ public final class Claims implements AutoCloseable {
     private Lease acquireLease(TopicDescription topic, Claim claim, Predicate<Claim> isRival) {
         requireParentsHeld();
         Lease.Attempt attempt = callOrThrowClaimException(
-                "claim " + claim.subject(), () -> Lease.take(followClaimLog(topic), claim, expiry, isRival.and(this::isForeign)));
+                "claim " + claim.subject(),
+                () -> Lease.take(followClaimLog(topic), claim, expiry, isRival.and(this::isForeign)));
         return attempt.lease()
                 .orElseThrow(() -> new ClaimException(
                         "Could not claim " + claim.subject() + " for \"" + claim.purpose() + "\": "
@@ -381,7 +384,8 @@ public final class Claims implements AutoCloseable {
                 calls.topics().describe(List.of(Claim.TOPIC), found -> found).only();
         AdminErrors.Kind error = topic.error().map(AdminErrors::classify).orElse(null);
         if (error == AdminErrors.Kind.NOT_FOUND
-                || (topic.error().filter(AdminErrors::isMissingAcl).isPresent() && !isHidden.test(observeTopicVisibility()))) {
+                || (topic.error().filter(AdminErrors::isMissingAcl).isPresent()
+                        && !isHidden.test(observeTopicVisibility()))) {
             return Optional.empty();
         }
         return Optional.of(topic.get());

@@ -82,7 +82,8 @@ public final class HeldClaim implements AutoCloseable {
     }
 
     private Optional<String> loss() {
-        Optional<String> own = lease == null || (announced && !lease.isBroken()) ? Optional.empty() : lease.checkForLoss();
+        Optional<String> own =
+                lease == null || (announced && !lease.isBroken()) ? Optional.empty() : lease.checkForLoss();
         return own.map(why -> Reasons.from(
                         "Stopped, because the claim on " + subject + " is lost: " + why
                                 + ". Another tool may be at work now. Read the cluster again before you continue.",

@@ -26,7 +26,8 @@ public final class AdminPreset {
      * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder monitoring(String bootstrapServers, String clientId) {
-        return withPollingTimeouts(NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.MONITORING, bootstrapServers, clientId));
+        return withPollingTimeouts(
+                NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.MONITORING, bootstrapServers, clientId));
     }
 
     /**

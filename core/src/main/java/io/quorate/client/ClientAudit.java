@@ -144,7 +144,8 @@ public final class ClientAudit {
         });
         usedBy.forEach((id, names) -> {
             if (names.size() > 1) {
-                names.forEach(name -> reports.computeIfPresent(name, (any, report) -> withDuplicateIdFinding(report, id, names)));
+                names.forEach(name ->
+                        reports.computeIfPresent(name, (any, report) -> withDuplicateIdFinding(report, id, names)));
             }
         });
         return reports;

@@ -127,7 +127,8 @@ public final class ClientConfigFile {
             throws IOException {
         try {
             FileClients clients = FileClients.of(SpringVariables.withVariables(settings, variables), true);
-            boolean isMarked = SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.hasByteOrderMarkOrIsUtf16(file);
+            boolean isMarked =
+                    SettingsFormat.of(file) == SettingsFormat.PROPERTIES && TextFile.hasByteOrderMarkOrIsUtf16(file);
             return new ClientConfigFile(clients, isMarked ? List.of(BYTE_ORDER_MARK_FINDING) : List.of());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Could not read " + file + ": " + e.getMessage(), e);

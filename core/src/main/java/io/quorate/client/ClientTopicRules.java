@@ -118,7 +118,8 @@ final class ClientTopicRules {
                 : Severity.ERROR;
     }
 
-    private static void addTopicFlaws(AuditContext context, ClusterState cluster, String name, Map<Flaw, Set<String>> flaws) {
+    private static void addTopicFlaws(
+            AuditContext context, ClusterState cluster, String name, Map<Flaw, Set<String>> flaws) {
         Topic topic = cluster.topic(name).orElse(null);
         if (topic == null) {
             // A gap in the listing may hide it.

@@ -47,7 +47,8 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder exactlyOnce(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return withDefaultFetching(groupMemberPreset(ClientGoal.EXACTLY_ONCE, bootstrapServers, clientId, groupId), reset)
+        return withDefaultFetching(
+                        groupMemberPreset(ClientGoal.EXACTLY_ONCE, bootstrapServers, clientId, groupId), reset)
                 .set("isolation.level", "read_committed", "never returns records of aborted transactions", "KIP-98");
     }
 
@@ -62,7 +63,8 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder lowLatency(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return withOffsetAndPollSettings(groupMemberPreset(ClientGoal.LOW_LATENCY, bootstrapServers, clientId, groupId), reset)
+        return withOffsetAndPollSettings(
+                        groupMemberPreset(ClientGoal.LOW_LATENCY, bootstrapServers, clientId, groupId), reset)
                 .set("max.poll.records", 100, "small batches are processed and committed sooner", "our choice")
                 .set("fetch.min.bytes", 1, "the broker responds as soon as it has a record", DEFAULT)
                 .set("fetch.max.wait.ms", 100, "an empty fetch returns quickly", "our choice")
@@ -80,7 +82,8 @@ public final class ConsumerPreset {
      */
     public static ClientConfig.Builder highThroughput(
             String bootstrapServers, String clientId, String groupId, OffsetReset reset) {
-        return withOffsetAndPollSettings(groupMemberPreset(ClientGoal.HIGH_THROUGHPUT, bootstrapServers, clientId, groupId), reset)
+        return withOffsetAndPollSettings(
+                        groupMemberPreset(ClientGoal.HIGH_THROUGHPUT, bootstrapServers, clientId, groupId), reset)
                 .set("max.poll.records", 2_000, "fewer polls", "our choice")
                 .set("fetch.min.bytes", 65_536, "fewer, larger fetch responses", "MSK: 32 to 128 KiB")
                 .set("fetch.max.wait.ms", 500, "limits the wait for fetch.min.bytes", DEFAULT)

@@ -140,7 +140,8 @@ final class QuarkusClients implements FileClients {
         Set<String> elsewhere =
                 sends ? OF_PRODUCERS : Set.of("key.deserializer", "value.deserializer", ConsumerRules.GROUP);
         String title = "mp.messaging." + (sends ? "outgoing." : "incoming.") + name;
-        return new ConfiguredClient(title, role, config, elsewhere, unauditedMapFindings(own)).ignoringSharedKeysOfOtherRoles(key -> !own.containsKey(key));
+        return new ConfiguredClient(title, role, config, elsewhere, unauditedMapFindings(own))
+                .ignoringSharedKeysOfOtherRoles(key -> !own.containsKey(key));
     }
 
     private Map<String, Object> shared() {

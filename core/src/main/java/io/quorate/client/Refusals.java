@@ -11,7 +11,8 @@ final class Refusals {
     static void check(AuditContext context) {
         for (EffectiveConfig.Refusal refusal : context.config().refusals()) {
             boolean ofAClass = ClassRules.isClassSetting(context.config().role(), refusal.key());
-            if (!isAlreadyReported(context, refusal) && !(ofAClass && context.audit().hasOwnClassPath())) {
+            if (!isAlreadyReported(context, refusal)
+                    && !(ofAClass && context.audit().hasOwnClassPath())) {
                 context.reportKey(
                         "R01",
                         Severity.ERROR,

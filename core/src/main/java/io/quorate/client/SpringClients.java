@@ -103,7 +103,8 @@ final class SpringClients implements FileClients {
         }));
     }
 
-    private static String convertOrAddFinding(WrittenSetting setting, Field field, String text, List<AuditFinding> findings) {
+    private static String convertOrAddFinding(
+            WrittenSetting setting, Field field, String text, List<AuditFinding> findings) {
         try {
             return field.value().convert(field.value() == SpringValue.TEXT ? text : text.strip());
         } catch (IllegalArgumentException e) {

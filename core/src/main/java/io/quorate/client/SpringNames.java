@@ -128,8 +128,10 @@ final class SpringNames {
     static Optional<String> near(ClientRole role, String name) {
         String plain = NearestName.normalize(name);
         return fields(role).keySet().stream()
-                .filter(known -> NearestName.editDistance(plain, NearestName.normalize(known)) <= 1 + plain.length() / 10)
-                .min(Comparator.comparingInt((String known) -> NearestName.editDistance(plain, NearestName.normalize(known)))
+                .filter(known ->
+                        NearestName.editDistance(plain, NearestName.normalize(known)) <= 1 + plain.length() / 10)
+                .min(Comparator.comparingInt(
+                                (String known) -> NearestName.editDistance(plain, NearestName.normalize(known)))
                         .thenComparing(Comparator.naturalOrder()));
     }
 

@@ -70,7 +70,8 @@ final class SpringRemarks {
                 .or(() -> SpringNames.near(role, own)
                         .map(near -> "Did you mean " + prefix + KeySuggestion.withUnitReminder(own, near) + "?"));
         if (meant.isPresent()) {
-            reportWithoutEffect(setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
+            reportWithoutEffect(
+                    setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
         } else {
             findings.add(new AuditFinding(
                     "F01",

@@ -205,7 +205,8 @@ final class StreamsRules {
                     "S02",
                     Severity.ERROR,
                     COMMIT,
-                    defaultValueNote(config, COMMIT, String.valueOf(COMMIT_OF_EXACTLY_ONCE)) + "it is more than " + key + "="
+                    defaultValueNote(config, COMMIT, String.valueOf(COMMIT_OF_EXACTLY_ONCE)) + "it is more than " + key
+                            + "="
                             + timeout + (config.isSupplied(key) ? "" : " (the default; only the prefixed key counts)")
                             + ", so Streams with exactly_once_v2 fails to start",
                     "Keep it well below the transaction timeout, or transactions expire before their commit: lower it,"

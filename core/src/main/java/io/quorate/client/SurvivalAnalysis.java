@@ -115,13 +115,16 @@ final class SurvivalAnalysis {
         Set<String> topics = context.audit().topics().orElseGet(() -> ServerRules.userTopics(cluster));
         Optional<String> fragile =
                 topics.stream().filter(topic -> canLoseRecords(cluster, topic)).min(String::compareTo);
-        int spare =
-                topics.stream().mapToInt(topic -> tolerableBrokerLosses(cluster, topic)).min().orElse(-1);
+        int spare = topics.stream()
+                .mapToInt(topic -> tolerableBrokerLosses(cluster, topic))
+                .min()
+                .orElse(-1);
         if (fragile.isPresent()) {
             suffers.add(
                     "the loss of a leader: topic " + fragile.get() + " can lose acknowledged records, because it has"
                             + " one replica, min.insync.replicas=1 or unclean leader election");
-        } else if (spare < 0 || (!named && ClientTopicRules.visibilityGap(cluster).isPresent())) {
+        } else if (spare < 0
+                || (!named && ClientTopicRules.visibilityGap(cluster).isPresent())) {
             survives.add(kept + IF_DURABLE);
         } else if (spare == 0) {
             survives.add(kept);

@@ -71,8 +71,9 @@ final class ClusterText {
             }
             racks.add(broker.rack() == null ? "none" : broker.rack());
         }
-        return online.size() + " online " + parenthesizedList(online) + (fenced.isEmpty() ? "" : ", fenced " + parenthesizedList(fenced))
-                + ", racks " + parenthesizedList(racks);
+        return online.size() + " online " + parenthesizedList(online)
+                + (fenced.isEmpty() ? "" : ", fenced " + parenthesizedList(fenced)) + ", racks "
+                + parenthesizedList(racks);
     }
 
     private static String quorum(MetadataQuorum quorum) {

@@ -124,7 +124,8 @@ public final class MinIsr {
      */
     public int required(Topic topic, int partition, int configured) {
         int replicas = topic.replicationFactor(partition);
-        return configured <= replicas || capsAtReplicaCount(topic.leader(partition)).orElse(true)
+        return configured <= replicas
+                        || capsAtReplicaCount(topic.leader(partition)).orElse(true)
                 ? Math.min(configured, replicas)
                 : configured;
     }
@@ -159,7 +160,10 @@ public final class MinIsr {
 
     /** {@return whether every broker whose configs were read is known to cap the value at the number of replicas} */
     public boolean isCapped() {
-        return allCap || (!brokers.isEmpty() && brokers.keySet().stream().allMatch(id -> capsAtReplicaCount(id).orElse(false)));
+        return allCap
+                || (!brokers.isEmpty()
+                        && brokers.keySet().stream()
+                                .allMatch(id -> capsAtReplicaCount(id).orElse(false)));
     }
 
     /**

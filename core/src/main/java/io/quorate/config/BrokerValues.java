@@ -20,6 +20,7 @@ record BrokerValues(Config config, boolean isRead, BrokerSettings settings) {
      * change of the default does not affect.
      */
     static BrokerValues unread(Config clusterDefaults) {
-        return new BrokerValues(clusterDefaults, false, new BrokerSettings(ConfigCalls.valuesByPrecedence(clusterDefaults)));
+        return new BrokerValues(
+                clusterDefaults, false, new BrokerSettings(ConfigCalls.valuesByPrecedence(clusterDefaults)));
     }
 }

@@ -89,7 +89,8 @@ final class ConfigKeys {
             boolean exists = definition(seen, dynamic)
                     .filter(entry -> !entry.isReadOnly())
                     .isPresent();
-            return Optional.of(key + " is static: " + (exists ? "use " + KeySuggestion.withUnitReminder(key, dynamic) + ", or " : "")
+            return Optional.of(key + " is static: "
+                    + (exists ? "use " + KeySuggestion.withUnitReminder(key, dynamic) + ", or " : "")
                     + "change it in the broker's properties file and restart the broker");
         }
         String base = definition.get().name();
@@ -110,12 +111,13 @@ final class ConfigKeys {
                 .orElse(key);
         Optional<String> meant = Stream.concat(
                         Stream.concat(
-                                InheritedConfigs.strongestBrokerKeyOf(key).stream(), InheritedConfigs.topicKeyOf(key).stream()),
+                                InheritedConfigs.strongestBrokerKeyOf(key).stream(),
+                                InheritedConfigs.topicKeyOf(key).stream()),
                         Stream.of("consumer." + key, key.replaceFirst("^group\\.", "")))
                 .filter(known::contains)
                 .findFirst()
-                .or(() ->
-                        NearestName.find(base, known).map(near -> key.substring(0, key.length() - base.length()) + near));
+                .or(() -> NearestName.find(base, known)
+                        .map(near -> key.substring(0, key.length() - base.length()) + near));
         if (Resources.isLoggers(resource) && known.isEmpty()) {
             return "broker " + resource.name() + " reports no loggers, so " + key
                     + " cannot be changed; brokers change log levels only with Log4j";

@@ -49,7 +49,8 @@ final class ConfigPlanBasis {
             if (wanted.isPresent()
                     && Values.isStorePath(key)
                     && seen.brokers().values().stream()
-                            .anyMatch(broker -> Values.certainlyEquals(broker.settings().effectiveValue(key), wanted))) {
+                            .anyMatch(broker ->
+                                    Values.certainlyEquals(broker.settings().effectiveValue(key), wanted))) {
                 reloads.add(key);
             }
             if (ConfigKeys.isSensitive(seen, key)) {
@@ -86,7 +87,8 @@ final class ConfigPlanBasis {
 
     /** Whether nothing is left to write. A removal is done if the key has the value of the pin that replaces it. */
     boolean isDone() {
-        Map<String, String> own = pins.byResource().getOrDefault(change.resource().name(), Map.of());
+        Map<String, String> own =
+                pins.byResource().getOrDefault(change.resource().name(), Map.of());
         return pins.byResource().keySet().stream().allMatch(change.resource().name()::equals)
                 && own.keySet().containsAll(writes.keySet())
                 && own.entrySet().stream()
@@ -140,10 +142,11 @@ final class ConfigPlanBasis {
         ConfigResource resource = change.resource();
         PlanFacts facts = new PlanFacts("configs", clusterId).put("resource", resource.type() + " " + resource.name());
         topicId.ifPresent(id -> facts.putTopicId(resource.name(), id));
-        redactedWrites().forEach((key, value) -> facts.putChange(
-                "config " + key,
-                before.getOrDefault(key, Optional.empty()).map(ConfigValue::value),
-                value.map(ConfigValue::value)));
+        redactedWrites()
+                .forEach((key, value) -> facts.putChange(
+                        "config " + key,
+                        before.getOrDefault(key, Optional.empty()).map(ConfigValue::value),
+                        value.map(ConfigValue::value)));
         return facts;
     }
 

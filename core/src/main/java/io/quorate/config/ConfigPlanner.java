@@ -177,7 +177,10 @@ final class ConfigPlanner {
             Optional<ConfigValue> from = before.effectiveValue(key);
             Optional<ConfigValue> to = basis.outcome().getOrDefault(key, wanted).equals(wanted)
                     ? after.effectiveValue(key)
-                    : basis.pins().settingsAfter().getOrDefault(nodeId, after).effectiveValue(key); // a pin replaces the removal
+                    : basis.pins()
+                            .settingsAfter()
+                            .getOrDefault(nodeId, after)
+                            .effectiveValue(key); // a pin replaces the removal
             boolean shadowed = resource.isDefault()
                     && to.filter(value -> value.source() == ConfigValue.Source.DYNAMIC_BROKER)
                             .isPresent();
@@ -198,7 +201,8 @@ final class ConfigPlanner {
                 boolean keepsEffectiveValue = shadowed || Values.certainlyEquals(from, to.map(ConfigValue::value));
                 List<ConfigRisk> risks =
                         ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value));
-                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, keepsEffectiveValue ? List.of() : risks));
+                effects.add(new ConfigPlan.Effect(
+                        "broker " + nodeId, key, from, to, keepsEffectiveValue ? List.of() : risks));
             }
         });
     }

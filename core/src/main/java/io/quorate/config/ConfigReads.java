@@ -121,7 +121,8 @@ final class ConfigReads {
             notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
         }
         if (reachesTopics) {
-            InheritedConfigs.gapThatMayHideTopics(state).ifPresent(gap -> notes.add("could not read " + gap.describe()));
+            InheritedConfigs.gapThatMayHideTopics(state)
+                    .ifPresent(gap -> notes.add("could not read " + gap.describe()));
             state.topicConfigs().gaps().stream()
                     .findFirst()
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));

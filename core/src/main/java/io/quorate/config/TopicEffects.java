@@ -43,8 +43,9 @@ final class TopicEffects {
     }
 
     static TopicEffects ofBrokerChange(ObservedConfigs seen, ConfigPlanBasis basis) {
-        Function<BrokerValues, Defaults> defaultsOf = broker ->
-                Defaults.of(broker.settings(), broker.settings().withEdits(Resources.level(seen.resource()), basis.redactedWrites()));
+        Function<BrokerValues, Defaults> defaultsOf = broker -> Defaults.of(
+                broker.settings(),
+                broker.settings().withEdits(Resources.level(seen.resource()), basis.redactedWrites()));
         Map<Integer, Defaults> brokers = new TreeMap<>();
         seen.brokers().forEach((nodeId, broker) -> brokers.put(nodeId, defaultsOf.apply(broker)));
         // Old clients do not list a broker that is down.
@@ -84,14 +85,13 @@ final class TopicEffects {
         Map<String, ConfigValue> own = InheritedChange.overrides(described);
 
         TopicEffects all = new TopicEffects(basis.change());
-        List<Map<String, ConfigValue>> alternatives = InheritedConfigs.replicaBrokers(
-                        topic, seen.brokers().keySet())
-                .stream()
-                .map(nodeId -> Optional.ofNullable(seen.brokers().get(nodeId))
-                        .map(broker -> broker.settings().topicDefaults())
-                        .orElse(Map.of()))
-                .distinct()
-                .toList();
+        List<Map<String, ConfigValue>> alternatives =
+                InheritedConfigs.replicaBrokers(topic, seen.brokers().keySet()).stream()
+                        .map(nodeId -> Optional.ofNullable(seen.brokers().get(nodeId))
+                                .map(broker -> broker.settings().topicDefaults())
+                                .orElse(Map.of()))
+                        .distinct()
+                        .toList();
         for (Map<String, ConfigValue> inherited :
                 alternatives.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : alternatives) {
             Map<String, ConfigValue> defaults = InheritedChange.effectiveValues(inherited, Map.of());

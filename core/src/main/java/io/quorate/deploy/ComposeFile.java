@@ -126,7 +126,8 @@ public final class ComposeFile {
 
     private static String script(ClusterTopology topology, TopologyNode node) {
         String format = StorageFormat.of(topology, node.nodeId(), CONFIG).shell("/opt/kafka/bin/kafka-storage.sh");
-        String start = removeNestedDirCommands(node) + format + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
+        String start =
+                removeNestedDirCommands(node) + format + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
         String script = usesImageLogDir(node)
                 ? start
                 : "chown " + USER_OF_IMAGE + " "
@@ -191,7 +192,8 @@ public final class ComposeFile {
     private static List<Object> mountedSecrets(ClusterTopology topology, TopologySecurity security) {
         List<Object> mounted = new ArrayList<>();
         for (String file : secretFiles(topology)) {
-            mounted.add(YamlMap.of("source", file).put("target", escapeDollars(security.secretsDirectory()) + "/" + file));
+            mounted.add(
+                    YamlMap.of("source", file).put("target", escapeDollars(security.secretsDirectory()) + "/" + file));
         }
         return mounted;
     }

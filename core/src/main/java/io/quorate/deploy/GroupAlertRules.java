@@ -53,7 +53,8 @@ final class GroupAlertRules {
     private static String stuckCondition(Selector selector, String status, String alert, String other) {
         String stuck = selector.recently(STATUS, "status=~\"stalled|stopped\"", "3m") + " unless ignoring (status) "
                 + selector.series(STATUS, "status!~\"stalled|stopped|unknown\"") + " == 1";
-        String first = selector.recently(STATUS, "status=\"" + status + "\"", "6m") + " unless " + selector.firing(other);
+        String first =
+                selector.recently(STATUS, "status=\"" + status + "\"", "6m") + " unless " + selector.firing(other);
         return AlertRule.withStatus(status, "(" + stuck + ") and (" + selector.firing(alert) + " or (" + first + "))");
     }
 }

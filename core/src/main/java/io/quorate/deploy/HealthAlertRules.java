@@ -55,7 +55,8 @@ final class HealthAlertRules {
         String critical = "status=\"critical\"";
         return AlertRule.withStatus(
                 "critical",
-                selector.series(STATUS, critical) + " == 1 or ignoring (status) (" + selector.recently(STATUS, critical, "3m")
+                selector.series(STATUS, critical) + " == 1 or ignoring (status) ("
+                        + selector.recently(STATUS, critical, "3m")
                         + " and ignoring (status) " + selector.series(STATUS, "status=\"unknown\"") + " == 1 unless "
                         + selector.firing("KafkaHealthUnknown") + ")");
     }

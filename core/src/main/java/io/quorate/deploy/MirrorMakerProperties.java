@@ -352,7 +352,8 @@ public final class MirrorMakerProperties {
         private static Map<String, String> requireNoSecrets(String where, Map<String, String> settings) {
             Set<String> secrets = new TreeSet<>();
             settings.forEach((key, value) -> {
-                if (SecretKeys.isKnownSecret(key, value) && !REFERENCE.matcher(value).find()) {
+                if (SecretKeys.isKnownSecret(key, value)
+                        && !REFERENCE.matcher(value).find()) {
                     secrets.add(key);
                 }
             });

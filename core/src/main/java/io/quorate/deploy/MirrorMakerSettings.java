@@ -84,7 +84,9 @@ final class MirrorMakerSettings {
     private void putInternalTopics() {
         boolean onSource = builder.offsetSyncs == MirrorMakerProperties.OffsetSyncs.ON_SOURCE;
         put("offset-syncs.topic.location", onSource ? "source" : "target");
-        put("offset-syncs.topic.replication.factor", replicas(onSource ? builder.sourceBrokers : builder.targetBrokers));
+        put(
+                "offset-syncs.topic.replication.factor",
+                replicas(onSource ? builder.sourceBrokers : builder.targetBrokers));
         put("checkpoints.topic.replication.factor", replicas(builder.targetBrokers));
         put("heartbeats.topic.replication.factor", replicas(builder.targetBrokers));
         for (String store : new String[] {"config", "offset", "status"}) {

@@ -85,8 +85,9 @@ final class MirrorMakerText {
     /** Returns the comment for a key, which may have a cluster's alias as its prefix, or an empty string if it has none. */
     private static String commentFor(String key) {
         return WHY.entrySet().stream()
-                .filter(one ->
-                        key.equals(one.getKey()) || key.endsWith(">" + one.getKey()) || isAliasPrefixed(key, one.getKey()))
+                .filter(one -> key.equals(one.getKey())
+                        || key.endsWith(">" + one.getKey())
+                        || isAliasPrefixed(key, one.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse("");

@@ -25,7 +25,8 @@ final class NodeAlertRules {
                                         + " Otherwise start controllers until a majority is running.")),
                 AlertRule.warning(
                         "KafkaQuorumVoterLagging",
-                        "sum without (state) (" + selector.series("kafka_quorum_voters", "state!=\"caught_up\"") + ") > 0",
+                        "sum without (state) (" + selector.series("kafka_quorum_voters", "state!=\"caught_up\"")
+                                + ") > 0",
                         "2m",
                         new Text(
                                 "{{ $value }} voters of the quorum are not caught up",
@@ -41,7 +42,8 @@ final class NodeAlertRules {
                                         + " If the broker will not come back, move its replicas and unregister it.")),
                 AlertRule.warning(
                         "KafkaBrokersMissing",
-                        selector.series("kafka_cluster_brokers") + " < " + selector.series("kafka_cluster_brokers_expected"),
+                        selector.series("kafka_cluster_brokers") + " < "
+                                + selector.series("kafka_cluster_brokers_expected"),
                         "2m",
                         new Text(
                                 "Only {{ $value }} brokers are online",

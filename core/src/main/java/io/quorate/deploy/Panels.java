@@ -18,18 +18,25 @@ final class Panels {
                         new Line(selector.series("kafka_cluster_brokers_expected"), "expected")),
                 Panel.stat("Offline", "short", new Line(selector.total("kafka_offline_partitions"), "partitions")),
                 Panel.stat(
-                        "Under min ISR", "short", new Line(selector.total("kafka_under_min_isr_partitions"), "partitions")),
+                        "Under min ISR",
+                        "short",
+                        new Line(selector.total("kafka_under_min_isr_partitions"), "partitions")),
                 Panel.stat(
                         "Under-replicated",
                         "short",
                         new Line(selector.total("kafka_under_replicated_partitions"), "partitions")),
-                Panel.stat("Snapshot age", "s", new Line(selector.series("kafka_health_snapshot_age_seconds"), "snapshot")));
+                Panel.stat(
+                        "Snapshot age",
+                        "s",
+                        new Line(selector.series("kafka_health_snapshot_age_seconds"), "snapshot")));
     }
 
     static List<Panel> graphs(Selector selector) {
         return List.of(
                 Panel.lines(
-                        "Brokers online", "short", new Line(selector.series("kafka_broker_online"), "broker {{broker_id}}")),
+                        "Brokers online",
+                        "short",
+                        new Line(selector.series("kafka_broker_online"), "broker {{broker_id}}")),
                 Panel.lines(
                         "Partitions",
                         "short",
@@ -42,7 +49,8 @@ final class Panels {
                         "Under-replicated partitions by topic",
                         "short",
                         new Line(
-                                "topk(10, " + selector.series("kafka_under_replicated_partitions", "topic!=\"__total__\"")
+                                "topk(10, "
+                                        + selector.series("kafka_under_replicated_partitions", "topic!=\"__total__\"")
                                         + ")",
                                 "{{topic}}")),
                 Panel.lines(
@@ -69,8 +77,12 @@ final class Panels {
                         "percentunit",
                         new Line(selector.series("kafka_log_dir_usable_ratio"), "{{broker_id}} {{dir}}")),
                 Panel.lines(
-                        "Findings", "short", new Line(selector.series("kafka_health_findings"), "{{severity}} {{finding}}")),
+                        "Findings",
+                        "short",
+                        new Line(selector.series("kafka_health_findings"), "{{severity}} {{finding}}")),
                 Panel.lines(
-                        "Time to take a snapshot", "s", new Line(selector.series("kafka_health_collection_seconds"), "s")));
+                        "Time to take a snapshot",
+                        "s",
+                        new Line(selector.series("kafka_health_collection_seconds"), "s")));
     }
 }

@@ -43,7 +43,8 @@ final class PartitionAlertRules {
                                         + " behind.")),
                 AlertRule.warning(
                         "KafkaIsrUnstable",
-                        "rate(" + selector.series("kafka_isr_shrink_events_total", "topic=\"__total__\"") + "[10m]) > 0",
+                        "rate(" + selector.series("kafka_isr_shrink_events_total", "topic=\"__total__\"")
+                                + "[10m]) > 0",
                         "30m",
                         new Text(
                                 "ISRs have kept shrinking for half an hour",
@@ -57,7 +58,10 @@ final class PartitionAlertRules {
                                 "Check whether a throttle is too low, or whether the tool that moved them has died.")),
                 AlertRule.warning(
                         "KafkaThrottleLeftBehind",
-                        selector.series("kafka_health_findings", "finding=\"throttles-left-behind\"", "severity=\"warning\"")
+                        selector.series(
+                                        "kafka_health_findings",
+                                        "finding=\"throttles-left-behind\"",
+                                        "severity=\"warning\"")
                                 + " > 0",
                         "30m",
                         new Text(

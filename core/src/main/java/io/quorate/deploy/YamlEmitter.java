@@ -27,7 +27,8 @@ final class YamlEmitter {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@-]*(:[A-Za-z0-9_./@-]+)*");
 
     /** Words that need quotes, because YAML 1.1 takes them for a boolean or null. Compose and Kubernetes still read YAML 1.1. */
-    private static final Set<String> RESERVED_WORDS = Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null");
+    private static final Set<String> RESERVED_WORDS =
+            Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null");
 
     private YamlEmitter() {}
 

@@ -68,8 +68,9 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         }
         Map<TopicPartition, Map<Integer, List<ProducerState>>> states = new HashMap<>();
         Map<TopicPartition, List<Gap>> gaps = new HashMap<>();
-        hosted.forEach(
-                (broker, names) -> calls.replicas().describeProducers(broker, names).forEach((name, reply) -> {
+        hosted.forEach((broker, names) -> calls.replicas()
+                .describeProducers(broker, names)
+                .forEach((name, reply) -> {
                     var byBroker = states.computeIfAbsent(name, any -> new HashMap<>());
                     var read = reply.observed("producer state of broker " + broker);
                     read.value().ifPresent(found -> byBroker.put(broker, found.activeProducers()));

@@ -104,7 +104,8 @@ public final class Elections {
         List<TopicPartition> offline = partitions(state).stream()
                 .filter(name -> Partitions.find(state, name).orElseThrow().isOffline())
                 .toList();
-        var configs = reader.readTopicsOf(offline, Set.of(Section.TOPIC_CONFIGS)).topicConfigs();
+        var configs =
+                reader.readTopicsOf(offline, Set.of(Section.TOPIC_CONFIGS)).topicConfigs();
         return plan(
                 reader.planning(state.toBuilder().topicConfigs(configs).build(), offline, Map.of()),
                 offline,

@@ -172,8 +172,9 @@ final class ReplicaOrder {
         if (before.startsEmpty(name)) {
             return List.of(was.targetReplicas(), orderToRestore(name)).contains(now.targetReplicas());
         }
-        List<Integer> staying =
-                orderToRestore(name).stream().filter(was.targetReplicas()::contains).toList();
+        List<Integer> staying = orderToRestore(name).stream()
+                .filter(was.targetReplicas()::contains)
+                .toList();
         return was.replicas().containsAll(now.replicas())
                 && now.targetReplicas().containsAll(staying)
                 && Stream.of(was.replicas(), changed.getOrDefault(name, List.of()))

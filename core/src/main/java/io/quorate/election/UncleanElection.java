@@ -49,8 +49,9 @@ final class UncleanElection {
 
     ElectionResult run() {
         plan.choices().forEach(choice -> pending.put(choice.partition(), choice));
-        ClusterState state = reader.forUnclean(Stream.concat(pending.keySet().stream(), plan.basis().notNeeded().stream())
-                .toList());
+        ClusterState state =
+                reader.forUnclean(Stream.concat(pending.keySet().stream(), plan.basis().notNeeded().stream())
+                        .toList());
         if (!state.clusterId().equals(plan.clusterId())) {
             return ElectionResult.of(
                     Map.of(),
@@ -153,7 +154,8 @@ final class UncleanElection {
                                     ? "the controller accepted the election, but no broker reported a leader in time"
                                     : AdminErrors.reason(error))));
             if (error != null) {
-                order.keepTemporaryOrder(name, "the election request may still arrive, and would then elect another replica")
+                order.keepTemporaryOrder(
+                                name, "the election request may still arrive, and would then elect another replica")
                         .ifPresent(failures::add);
             }
         }

@@ -57,7 +57,9 @@ final class GroupListings {
                                     + " of __consumer_offsets have no leader; start a broker that hosts them,"
                                     + " or run an unclean election if no in-sync replica returns")));
         }
-        return ListingVisibility.listingWithGaps(listed, new ListingVisibility(calls).findHiddenGroupsGap().stream().toList());
+        return ListingVisibility.listingWithGaps(
+                listed,
+                new ListingVisibility(calls).findHiddenGroupsGap().stream().toList());
     }
 
     /** Asks the group's coordinator to describe it. Only if that fails are all groups listed, which different ACLs may allow. */

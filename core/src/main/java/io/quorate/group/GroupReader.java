@@ -91,8 +91,8 @@ final class GroupReader {
         Map<String, Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>>> commits =
                 new GroupCommits(calls).ask(listed);
         List<GroupObservation> observed = new ArrayList<>();
-        listed.forEach((id, listing) ->
-                observed.add(GroupObservation.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
+        listed.forEach((id, listing) -> observed.add(
+                GroupObservation.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
         observed.replaceAll(selection);
 
         // Request the log offsets only after all commits have arrived, or a busy group could seem ahead of its log.
@@ -117,7 +117,8 @@ final class GroupReader {
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
         for (GroupObservation group : observed) {
-            groups.put(group.id(), group.toConsumerGroup(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
+            groups.put(
+                    group.id(), group.toConsumerGroup(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
         }
         // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read
         // after the log start proves a loss, and it must in turn be compared with a later end.
@@ -141,7 +142,8 @@ final class GroupReader {
     }
 
     /** Reads the commits again, and returns the groups whose answer differs. */
-    private List<GroupObservation> rereadChangedCommits(List<GroupObservation> groups, Map<IsolationLevel, LogRanges> ends) {
+    private List<GroupObservation> rereadChangedCommits(
+            List<GroupObservation> groups, Map<IsolationLevel, LogRanges> ends) {
         if (groups.isEmpty()) {
             return List.of();
         }

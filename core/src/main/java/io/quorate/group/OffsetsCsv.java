@@ -160,7 +160,8 @@ public final class OffsetsCsv {
             if (anyGroupNamed && firstLineWithBlankGroup > 0) {
                 problems.add(
                         0,
-                        "line " + firstLineWithBlankGroup + ": the group is blank; unmerge the cells, and name the group on every"
+                        "line " + firstLineWithBlankGroup
+                                + ": the group is blank; unmerge the cells, and name the group on every"
                                 + " row (if its id is really empty, put its rows first in a file without a header)");
             }
             if (header.isPresent() && groups.isEmpty() && problems.isEmpty()) {

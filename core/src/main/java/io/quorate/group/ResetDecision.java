@@ -27,6 +27,7 @@ final class ResetDecision {
     private final boolean anyPartitionHasRecordSinceTime;
     /** For a share group, how many offsets after its start offset it has acknowledged in each partition. */
     private final Map<TopicPartition, Long> acknowledged = new HashMap<>();
+
     private final List<OffsetChange> changes = new ArrayList<>();
     private final List<ResetProblem> problems = new ArrayList<>();
 
@@ -97,8 +98,8 @@ final class ResetDecision {
                 decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
                         change.partition().toString(),
-                        "its committed offset has changed from " + describeOffset(planned) + " to " + describeOffset(now)
-                                + "; plan again");
+                        "its committed offset has changed from " + describeOffset(planned) + " to "
+                                + describeOffset(now) + "; plan again");
             }
             if (decision.skipsRangeCheck(change.partition(), planned, change.to())) {
                 continue;
@@ -135,7 +136,8 @@ final class ResetDecision {
         String subject = "group " + request.groupId();
         Observed<Optional<ResetObservation.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
-            addProblem(ResetProblem.Kind.UNREADABLE, subject, group.gaps().get(0).describe());
+            addProblem(
+                    ResetProblem.Kind.UNREADABLE, subject, group.gaps().get(0).describe());
             return;
         }
         Optional<ResetObservation.Standing> standing = group.value().get();
@@ -218,9 +220,12 @@ final class ResetDecision {
                 .ifPresent(wanted -> addChangeOrRangeProblem(partition, from, wanted, range)));
     }
 
-    private void addChangeOrRangeProblem(TopicPartition partition, OptionalLong from, long wanted, ResetObservation.Range range) {
+    private void addChangeOrRangeProblem(
+            TopicPartition partition, OptionalLong from, long wanted, ResetObservation.Range range) {
         boolean refuses = request.outOfRange() == ResetRequest.OutOfRange.REFUSE;
-        long to = refuses && keepsCurrentCommit(from, wanted) ? wanted : Math.max(range.start(), Math.min(wanted, range.end()));
+        long to = refuses && keepsCurrentCommit(from, wanted)
+                ? wanted
+                : Math.max(range.start(), Math.min(wanted, range.end()));
         if (to != wanted && refuses) {
             addOutOfRangeProblem(partition, wanted, range);
         } else {

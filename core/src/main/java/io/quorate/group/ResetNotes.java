@@ -28,7 +28,10 @@ final class ResetNotes {
     }
 
     static List<String> of(
-            ResetRequest request, ResetObservation observed, Map<TopicPartition, Long> acknowledged, List<OffsetChange> changes) {
+            ResetRequest request,
+            ResetObservation observed,
+            Map<TopicPartition, Long> acknowledged,
+            List<OffsetChange> changes) {
         List<String> notes = new ArrayList<>();
         if (observed.commits().value().isPresent()) {
             observed.commits().gaps().forEach(gap -> notes.add(HIDDEN + gap.describe()));
@@ -43,7 +46,8 @@ final class ResetNotes {
         Set<TopicPartition> outside = changes.stream()
                 .filter(change -> change.logEnd() >= 0)
                 // The brokers move a share group to the log start.
-                .filter(change -> (change.to() < change.logStart() && !observed.isShare()) || change.to() > change.logEnd())
+                .filter(change ->
+                        (change.to() < change.logStart() && !observed.isShare()) || change.to() > change.logEnd())
                 .map(OffsetChange::partition)
                 .collect(Collectors.toSet());
         joinMatching(outside, partition -> true)
@@ -52,8 +56,8 @@ final class ResetNotes {
                                 "the committed offset stays outside the log in " + names
                                         + ", so auto.offset.reset decides where the group resumes; OutOfRange.CLAMP moves it into the log"));
         changes.stream()
-                .flatMap(
-                        change -> observed.atTime().getOrDefault(change.partition(), Observed.present(-1L)).gaps().stream())
+                .flatMap(change ->
+                        observed.atTime().getOrDefault(change.partition(), Observed.present(-1L)).gaps().stream())
                 .distinct()
                 .forEach(gap -> notes.add((gap.kind() == Gap.Kind.NOT_ASKED ? UNCHECKED : UNDATED) + gap.describe()));
         joinMatching(acknowledged.keySet(), partition -> true)

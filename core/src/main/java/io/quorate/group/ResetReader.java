@@ -58,22 +58,25 @@ final class ResetReader {
         Map<String, Set<TopicPartition>> toReset = new HashMap<>();
         requests.forEach(request -> toReset.put(
                 request.groupId(),
-                partitionsToReset(leaders, request, offsets(entryFor(positions, request)).orElse(Map.of()))));
+                partitionsToReset(
+                        leaders, request, offsets(entryFor(positions, request)).orElse(Map.of()))));
         LogRanges ends = readLogsAndSettlePositions(leaders, listed, positions, toReset);
         Map<String, Observed<GroupDescription>> described =
                 new DescribedGroups(calls).read(listed.orElse(Map.of()).values());
         // A reset of all commits misses those in topics that the principal may not describe.
-        Predicate<ResetRequest> takesAll =
-                request -> !request.hasExplicitSelection() && entryFor(positions, request).value().isPresent();
+        Predicate<ResetRequest> takesAll = request -> !request.hasExplicitSelection()
+                && entryFor(positions, request).value().isPresent();
         List<Gap> hidden = requests.stream().anyMatch(takesAll)
-                ? new ListingVisibility(calls).findHiddenTopicsGap().or(this::hiddenTopics).stream().toList()
+                ? new ListingVisibility(calls)
+                        .findHiddenTopicsGap().or(this::hiddenTopics).stream().toList()
                 : List.of();
         Map<ResetTarget, Map<TopicPartition, Observed<Long>>> atTime = new HashMap<>();
         requests.stream()
                 .collect(Collectors.groupingBy(
                         ResetRequest::target,
                         Collectors.flatMapping(request -> entryFor(toReset, request).stream(), Collectors.toSet())))
-                .forEach((target, partitions) -> atTime.put(target, readOffsetsAtTime(leaders, target, partitions, preceding)));
+                .forEach((target, partitions) ->
+                        atTime.put(target, readOffsetsAtTime(leaders, target, partitions, preceding)));
         return request -> {
             Observed<Map<TopicPartition, Long>> commits = offsets(entryFor(positions, request));
             var logs = ranges(ends, entryFor(toReset, request));
@@ -142,7 +145,8 @@ final class ResetReader {
             logs.keySet().retainAll(partitions(List.of(plan)));
             var positions = entryFor(readPositions(listed, Set.of(id)), plan.request());
             addAcknowledgedCounts(positions, logs);
-            return new ResetObservation(rereadStanding(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
+            return new ResetObservation(
+                    rereadStanding(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
         };
     }
 
@@ -183,7 +187,8 @@ final class ResetReader {
                         - Math.max(0, position.lag().getAsLong());
                 logs.put(
                         partition,
-                        Observed.present(new ResetObservation.Range(range.start(), range.end(), Math.max(0, acknowledged))));
+                        Observed.present(
+                                new ResetObservation.Range(range.start(), range.end(), Math.max(0, acknowledged))));
             }
         });
     }
@@ -214,7 +219,8 @@ final class ResetReader {
      * Returns the other partitions of the topics that are reset, so that the plan can name them in a note. Returns none if the request
      * selects topics or partitions itself.
      */
-    private Set<TopicPartition> partitionsLeftOut(LeaderCalls leaders, ResetRequest request, Set<TopicPartition> toReset) {
+    private Set<TopicPartition> partitionsLeftOut(
+            LeaderCalls leaders, ResetRequest request, Set<TopicPartition> toReset) {
         if (request.hasExplicitSelection()) {
             return Set.of();
         }
@@ -223,7 +229,8 @@ final class ResetReader {
                 .otherPartitionsOfSameTopics(toReset);
     }
 
-    private Set<TopicPartition> partitionsToReset(LeaderCalls leaders, ResetRequest request, Map<TopicPartition, Long> commits) {
+    private Set<TopicPartition> partitionsToReset(
+            LeaderCalls leaders, ResetRequest request, Map<TopicPartition, Long> commits) {
         Set<TopicPartition> toReset = new HashSet<>(request.partitions());
         if (!request.topics().isEmpty()) {
             Map<String, Integer> counts =
@@ -267,8 +274,8 @@ final class ResetReader {
                 : target instanceof ResetTarget.Ago ago
                         ? Optional.of(RecordTime.clampedMinus(time.now(), ago.ago()))
                         : Optional.empty();
-        return instant.map(then ->
-                        leaders.findFirstOffsetsNotOlderThan(partitions, any -> RecordTime.clampedMillis(then), preceding::timestamps))
+        return instant.map(then -> leaders.findFirstOffsetsNotOlderThan(
+                        partitions, any -> RecordTime.clampedMillis(then), preceding::timestamps))
                 .orElse(Map.of());
     }
 

@@ -98,8 +98,8 @@ final class ResetRun {
     List<ResetResult> apply(List<ResetPlan> plans) {
         List<ResetResult> results = new ArrayList<>();
         while (results.size() < plans.size()) {
-            results.addAll(
-                    applyWithSharedRead(plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS))));
+            results.addAll(applyWithSharedRead(
+                    plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS))));
         }
         return results;
     }
@@ -119,7 +119,9 @@ final class ResetRun {
         for (ResetPlan plan : plans) {
             List<ResetProblem> problems = refusals.apply(plan);
             results.add(
-                    problems.isEmpty() ? apply(plan, observations.apply(plan)) : new ResetResult(plan, List.of(), problems));
+                    problems.isEmpty()
+                            ? apply(plan, observations.apply(plan))
+                            : new ResetResult(plan, List.of(), problems));
             if (time.nanos() - since > SHARING_TIME.toNanos()) {
                 break;
             }
@@ -158,7 +160,8 @@ final class ResetRun {
                                                                 change -> new OffsetAndMetadata(change.to()))))),
                 changes -> GroupChanges.recheck(resets.readCommits(group), (commits, change) -> {
                     long now = commits.getOrDefault(change.partition(), -1L);
-                    boolean unchanged = now == plan.request().commitAtPlanning(change).orElse(-1);
+                    boolean unchanged =
+                            now == plan.request().commitAtPlanning(change).orElse(-1);
                     // The start offset does not show whether a share group has forgotten its acknowledgements.
                     boolean unproven = unchanged && plan.request().acknowledged(change.partition()) > 0;
                     return Recheck.fromAppliedOrUnchanged(now == change.to() && !unproven, unchanged);

@@ -63,7 +63,8 @@ final class SingleGroupReader {
 
     String tableOrThrow(String groupId) {
         Observed<ConsumerGroup> observed = read(groupId);
-        Observed<?> needed = observed.value().isPresent() ? observed.value().get().partitions() : observed;
+        Observed<?> needed =
+                observed.value().isPresent() ? observed.value().get().partitions() : observed;
         if (needed.value().isEmpty()) {
             throw new ClusterReadException(needed.gaps().get(0), null);
         }

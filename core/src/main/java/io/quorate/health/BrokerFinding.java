@@ -145,7 +145,8 @@ public sealed interface BrokerFinding extends HealthFinding
         @Override
         public String remedy() {
             return "Check whether the process is running, hung (SIGSTOP, a full garbage collection, a failed disk)"
-                    + " or disconnected from the controllers; restart it if it is hung. " + LostNodeRemedies.REMOVE_BROKER;
+                    + " or disconnected from the controllers; restart it if it is hung. "
+                    + LostNodeRemedies.REMOVE_BROKER;
         }
     }
 
@@ -174,8 +175,9 @@ public sealed interface BrokerFinding extends HealthFinding
 
         @Override
         public String what() {
-            return FindingPhrases.countWithExamples(brokers, "broker has", "brokers have") + " been fenced for more than "
-                    + Text.duration(after) + " and " + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";
+            return FindingPhrases.countWithExamples(brokers, "broker has", "brokers have")
+                    + " been fenced for more than " + Text.duration(after) + " and "
+                    + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";
         }
 
         @Override

@@ -53,7 +53,8 @@ final class FillingDisk {
         LogDir.Space space = dir.space().orElseThrow();
         // On a compressing file system, the replicas can exceed the space in use.
         long other = Math.max(0, space.totalBytes() - space.usableBytes() - replicas);
-        return "On broker " + nodeId + ", " + FindingPhrases.truncate(dir.path()) + " holds " + Text.bytes(replicas) + " of replicas"
+        return "On broker " + nodeId + ", " + FindingPhrases.truncate(dir.path()) + " holds " + Text.bytes(replicas)
+                + " of replicas"
                 + (largest.isEmpty() ? "" : " (largest topics: " + Text.list(largest) + ")")
                 + "; other files and reserved space take " + Text.bytes(other) + " of its volume.";
     }

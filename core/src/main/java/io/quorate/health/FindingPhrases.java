@@ -9,7 +9,8 @@ import java.util.Collection;
 /** Phrases and formats that the findings share. */
 final class FindingPhrases {
     /** The impact of a lost quorum. */
-    static final String QUORUM_LOST_IMPACT = "on partitions whose leader fails: no new leader is elected until the quorum is back.";
+    static final String QUORUM_LOST_IMPACT =
+            "on partitions whose leader fails: no new leader is elected until the quorum is back.";
 
     /** The impact of something that could not be read. */
     static final String UNKNOWN = "Unknown.";

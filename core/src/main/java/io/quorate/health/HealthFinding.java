@@ -77,6 +77,7 @@ public sealed interface HealthFinding extends Finding
 
     /** {@return the finding as human-readable text} */
     default String describe() {
-        return severity() + " " + id() + ": " + what() + FindingPhrases.impact(this, "  ") + "\n  remedy:    " + remedy();
+        return severity() + " " + id() + ": " + what() + FindingPhrases.impact(this, "  ") + "\n  remedy:    "
+                + remedy();
     }
 }

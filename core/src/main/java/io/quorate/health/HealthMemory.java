@@ -33,7 +33,8 @@ record HealthMemory(
     }
 
     /** Returns a start time for each of {@code nodeIds}: its time in {@code before}, or else {@code now}. Other nodes are dropped. */
-    static Map<Integer, Instant> carryOverStartTimes(Map<Integer, Instant> before, Collection<Integer> nodeIds, Instant now) {
+    static Map<Integer, Instant> carryOverStartTimes(
+            Map<Integer, Instant> before, Collection<Integer> nodeIds, Instant now) {
         Map<Integer, Instant> carried = new HashMap<>();
         nodeIds.forEach(nodeId -> carried.put(nodeId, before.getOrDefault(nodeId, now)));
         return carried;

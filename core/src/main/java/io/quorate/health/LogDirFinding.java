@@ -46,7 +46,8 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return FindingPhrases.countWithExamples(logDirs, "log dir has", "log dirs have") + " failed: " + FindingPhrases.truncate(problem) + ".";
+            return FindingPhrases.countWithExamples(logDirs, "log dir has", "log dirs have") + " failed: "
+                    + FindingPhrases.truncate(problem) + ".";
         }
 
         @Override

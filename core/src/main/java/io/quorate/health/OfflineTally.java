@@ -44,12 +44,16 @@ final class OfflineTally {
         return eligible.isEmpty()
                 ? new RecoveryOption(Recovery.UNCLEAN, new TreeSet<>(partition.replicas()))
                 : new RecoveryOption(
-                        Partitions.replicasWithAllRecords(partition).isEmpty() ? Recovery.LAST_KNOWN : Recovery.NOTHING_LOST,
+                        Partitions.replicasWithAllRecords(partition).isEmpty()
+                                ? Recovery.LAST_KNOWN
+                                : Recovery.NOTHING_LOST,
                         eligible);
     }
 
     Optional<HealthFinding> finding() {
-        return partitions.isEmpty() ? Optional.empty() : Optional.of(new PartitionFinding.Offline(partitions, startOrder()));
+        return partitions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new PartitionFinding.Offline(partitions, startOrder()));
     }
 
     private List<StartFirst> startOrder() {

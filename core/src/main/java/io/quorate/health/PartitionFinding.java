@@ -182,7 +182,8 @@ public sealed interface PartitionFinding extends HealthFinding {
         @Override
         public String what() {
             boolean common = behind.size() == 1 && partitions.size() > 1;
-            return FindingPhrases.countWithExamples(partitions, "partition is", "partitions are") + " under-replicated. "
+            return FindingPhrases.countWithExamples(partitions, "partition is", "partitions are")
+                    + " under-replicated. "
                     + behind.stream().limit(3).map(BehindBroker::describe).collect(Collectors.joining(" "))
                     + (behind.size() > 3
                             ? " " + Text.count(behind.size() - 3L, "more broker is", "more brokers are")

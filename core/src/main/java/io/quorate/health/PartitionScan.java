@@ -49,7 +49,8 @@ final class PartitionScan {
         this.offline = new OfflineTally(roster);
         this.hostsReplica = new boolean[roster.size()];
         for (OngoingReassignment reassignment : state.reassignments().orElse(List.of())) {
-            addingReplicas.computeIfAbsent(reassignment.partition().topic(), topic -> new HashMap<>())
+            addingReplicas
+                    .computeIfAbsent(reassignment.partition().topic(), topic -> new HashMap<>())
                     .put(reassignment.partition().partition(), reassignment.adding());
         }
     }
@@ -88,8 +89,12 @@ final class PartitionScan {
             topic.replicaGap().ifPresent(gaps::add);
         }
         // Single replicas have a finding of their own.
-        if (minIsr.isPresent() && minReplicationFactor > 1 && minIsr.getAsInt() >= minReplicationFactor && topic.partitionCount() > 0) {
-            minIsrWithoutSpare.add(new PlacementFinding.TopicSetting(topic.name(), minIsr.getAsInt(), minReplicationFactor));
+        if (minIsr.isPresent()
+                && minReplicationFactor > 1
+                && minIsr.getAsInt() >= minReplicationFactor
+                && topic.partitionCount() > 0) {
+            minIsrWithoutSpare.add(
+                    new PlacementFinding.TopicSetting(topic.name(), minIsr.getAsInt(), minReplicationFactor));
         }
     }
 

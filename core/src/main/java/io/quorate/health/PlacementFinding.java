@@ -76,8 +76,8 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have") + " a single replica"
-                    + (internal > 0 ? ", " + internal + " of them in internal topics" : "") + ".";
+            return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
+                    + " a single replica" + (internal > 0 ? ", " + internal + " of them in internal topics" : "") + ".";
         }
 
         @Override
@@ -177,8 +177,9 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return partitions + " of " + Text.count(of, "partition") + " (" + FindingPhrases.percent((double) partitions / of)
-                    + ") " + Text.plural(partitions, "is", "are") + " not led by the preferred leader.";
+            return partitions + " of " + Text.count(of, "partition") + " ("
+                    + FindingPhrases.percent((double) partitions / of) + ") " + Text.plural(partitions, "is", "are")
+                    + " not led by the preferred leader.";
         }
 
         @Override

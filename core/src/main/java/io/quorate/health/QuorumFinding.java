@@ -46,7 +46,9 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String producerImpact() {
-            return isFailure() ? "If the quorum is lost, blocked " + FindingPhrases.QUORUM_LOST_IMPACT : FindingPhrases.UNKNOWN;
+            return isFailure()
+                    ? "If the quorum is lost, blocked " + FindingPhrases.QUORUM_LOST_IMPACT
+                    : FindingPhrases.UNKNOWN;
         }
 
         @Override
@@ -58,7 +60,9 @@ public sealed interface QuorumFinding extends HealthFinding {
         public String remedy() {
             return switch (gap.kind()) {
                 case DENIED ->
-                    FailedLogins.isFailedLogin(gap) ? FailedLogins.REMEDY_SENTENCES : "Grant the principal DESCRIBE on the cluster.";
+                    FailedLogins.isFailedLogin(gap)
+                            ? FailedLogins.REMEDY_SENTENCES
+                            : "Grant the principal DESCRIBE on the cluster.";
                 case NOT_ASKED -> "Include Section.QUORUM in the observation.";
                 default ->
                     LostNodeRemedies.NO_MAJORITY
@@ -91,8 +95,8 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String what() {
-            return "The metadata quorum of " + FindingPhrases.countWithExamples(voters, "voter", "voters") + " has no leader in epoch "
-                    + epoch + ".";
+            return "The metadata quorum of " + FindingPhrases.countWithExamples(voters, "voter", "voters")
+                    + " has no leader in epoch " + epoch + ".";
         }
 
         @Override

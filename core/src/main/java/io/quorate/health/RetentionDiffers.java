@@ -35,7 +35,8 @@ record RetentionDiffers(Map<Long, List<Integer>> brokers) implements SettingFind
     @Override
     public String what() {
         List<String> times = new ArrayList<>();
-        brokers.forEach((time, ids) -> times.add(RetentionReset.describeRetention(time) + " on " + Text.named("broker", ids)));
+        brokers.forEach(
+                (time, ids) -> times.add(RetentionReset.describeRetention(time) + " on " + Text.named("broker", ids)));
         return "The default retention differs between brokers: " + Text.clauses(times, 5) + ".";
     }
 

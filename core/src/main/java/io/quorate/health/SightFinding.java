@@ -32,8 +32,8 @@ public sealed interface SightFinding extends HealthFinding {
         public String what() {
             return DiagnosedGap.diagnosisIn(gap)
                     .map(found -> "Cannot connect. " + found.summary())
-                    .orElse((FailedLogins.isFailedLogin(gap) ? "The login failed (" : "No broker responded (") + gap.kind()
-                            + ": " + gap.cause() + ").");
+                    .orElse((FailedLogins.isFailedLogin(gap) ? "The login failed (" : "No broker responded (")
+                            + gap.kind() + ": " + gap.cause() + ").");
         }
 
         @Override
@@ -84,8 +84,10 @@ public sealed interface SightFinding extends HealthFinding {
         public String what() {
             return "Could not read: "
                     + Text.list(gaps.stream()
-                            .map(gap -> FindingPhrases.truncate(DiagnosedGap.withoutDiagnosis(gap).describe()))
-                            .toList()) + "."
+                            .map(gap -> FindingPhrases.truncate(
+                                    DiagnosedGap.withoutDiagnosis(gap).describe()))
+                            .toList())
+                    + "."
                     + diagnoses().map(found -> " " + found.summary()).distinct().collect(Collectors.joining());
         }
 
@@ -108,7 +110,9 @@ public sealed interface SightFinding extends HealthFinding {
             return gaps.stream()
                     .map(gap -> DiagnosedGap.diagnosisIn(gap)
                             .map(DiagnosedGap::remedy)
-                            .orElseGet(() -> FailedLogins.isFailedLogin(gap) ? FailedLogins.REMEDY_SENTENCES : remedy(gap.kind())))
+                            .orElseGet(() -> FailedLogins.isFailedLogin(gap)
+                                    ? FailedLogins.REMEDY_SENTENCES
+                                    : remedy(gap.kind())))
                     .distinct()
                     .collect(Collectors.joining(" "));
         }

@@ -109,8 +109,8 @@ public final class Approval {
         onlyPending.keySet().removeIf(facts::containsKey);
         Set<String> allTerms = new TreeSet<>(terms);
         allTerms.addAll(pendingTerms);
-        return JsonWriter.lines(
-                withChecksums(json.put(PENDING_FIELD, onlyPending).put(TERMS_FIELD, allTerms).fields()));
+        return JsonWriter.lines(withChecksums(
+                json.put(PENDING_FIELD, onlyPending).put(TERMS_FIELD, allTerms).fields()));
     }
 
     /** Returns the fields of a stored plan, and their checksums. */
@@ -142,15 +142,16 @@ public final class Approval {
         return StoredPlanJson.read(ticket, stored -> {
             SortedMap<String, String> approved = stored.facts();
             // A value that the ticket shows in plain text counts as equal to its hidden form.
-            approved.replaceAll(
-                    (subject, value) -> value.equals(unhiddenFacts.get(subject)) ? facts.getOrDefault(subject, value) : value);
+            approved.replaceAll((subject, value) ->
+                    value.equals(unhiddenFacts.get(subject)) ? facts.getOrDefault(subject, value) : value);
             Map<String, String> approvedPending = stored.stringMap(PENDING_FIELD);
             // A pending fact of the ticket counts as approved if the current plan has its subject. A pending "any ->
             // X" approves a change to X from whatever the current value is.
             approvedPending.forEach((subject, value) -> {
                 String currentValue = facts.get(subject);
                 if (currentValue != null) {
-                    boolean matchesChangeFromAny = value.startsWith(ANY_CURRENT_VALUE + " -> ") && currentValue.endsWith(value.substring(ANY_CURRENT_VALUE.length()));
+                    boolean matchesChangeFromAny = value.startsWith(ANY_CURRENT_VALUE + " -> ")
+                            && currentValue.endsWith(value.substring(ANY_CURRENT_VALUE.length()));
                     approved.putIfAbsent(subject, matchesChangeFromAny ? currentValue : value);
                 }
             });
@@ -158,7 +159,8 @@ public final class Approval {
             // list the same defaults and the same new value.
             approved.replaceAll((subject, value) -> {
                 String mixedDefaultsChange = pendingFacts.get(INHERITED_PREFIX + subject);
-                return mixedDefaultsChange != null && mixedDefaultsChange.equals(approvedPending.get(INHERITED_PREFIX + subject))
+                return mixedDefaultsChange != null
+                                && mixedDefaultsChange.equals(approvedPending.get(INHERITED_PREFIX + subject))
                         ? facts.getOrDefault(subject, value)
                         : value;
             });
@@ -172,7 +174,9 @@ public final class Approval {
     private List<String> differencesBesideFacts(StoredPlanJson stored) {
         if (!stored.get(Checksums.FIELD_NAME).isPresent()) {
             // Earlier releases wrote neither checksums nor terms. Terms without checksums therefore show an edit.
-            return stored.get(TERMS_FIELD).isPresent() ? List.of("checksums: removed after the plan was made") : List.of();
+            return stored.get(TERMS_FIELD).isPresent()
+                    ? List.of("checksums: removed after the plan was made")
+                    : List.of();
         }
         List<String> edits = Checksums.describeEditedFields(stored);
         if (!edits.isEmpty()) {

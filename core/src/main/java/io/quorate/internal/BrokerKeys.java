@@ -34,6 +34,7 @@ public final class BrokerKeys {
 
     /** The release lines of the table, oldest first. Reading {@link #DEFINITIONS} fills this list, so it must be declared first. */
     private static final List<String> RELEASE_LINES = new ArrayList<>();
+
     private static final Map<String, KeyDefinition> DEFINITIONS = readLinesAndDefinitions();
 
     /** Matches the keys that brokers do not define, but pass on to a listener, a config provider or the authorizer. */
@@ -41,7 +42,8 @@ public final class BrokerKeys {
             "(listener\\.name|config\\.providers)\\..+|super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found");
 
     private static final Pattern LISTENER_PREFIXED_KEY = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
-    private static final Pattern MECHANISM_PREFIXED_KEY = Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
+    private static final Pattern MECHANISM_PREFIXED_KEY =
+            Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
     private static final int MAX_EDIT_DISTANCE = 3;
 
     private BrokerKeys() {}
@@ -67,7 +69,8 @@ public final class BrokerKeys {
             return Verdict.KNOWN;
         }
         // The table cannot know the keys that a later release has added.
-        boolean isNewerThanTable = releaseLineIndex(major, minor) == RELEASE_LINES.size() - 1 && !RELEASE_LINES.contains(major + "." + minor);
+        boolean isNewerThanTable = releaseLineIndex(major, minor) == RELEASE_LINES.size() - 1
+                && !RELEASE_LINES.contains(major + "." + minor);
         if (isNewerThanTable && !isKnownToAnyRelease(key)) {
             return Verdict.NO_DATA;
         }
@@ -124,7 +127,11 @@ public final class BrokerKeys {
 
     /** Returns the names of the config providers that a value refers to. Never show them, because they may be part of a password. */
     public static List<String> referredProviders(String value) {
-        return PROVIDER_REFERENCE.matcher(value).results().map(found -> found.group(1)).toList();
+        return PROVIDER_REFERENCE
+                .matcher(value)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     /**
@@ -139,8 +146,8 @@ public final class BrokerKeys {
         return fileKeys.stream()
                 .flatMap(key -> PROVIDER_CLASS.matcher(key).results())
                 .map(found -> found.group(1))
-                .filter(name -> providerList.map(all ->
-                                List.of(all.stripLeading().split(",", -1)).contains(name))
+                .filter(name -> providerList
+                        .map(all -> List.of(all.stripLeading().split(",", -1)).contains(name))
                         .orElse(fileKeys.contains(CONFIG_PROVIDERS)))
                 .sorted()
                 .toList();
@@ -191,7 +198,8 @@ public final class BrokerKeys {
      * @return the nearest property as text for a message (see {@link KeySuggestion}); empty if none is near
      */
     public static Optional<String> suggestNearestKey(String key) {
-        String normalizedKey = key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
+        String normalizedKey =
+                key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
         return DEFINITIONS.keySet().stream()
                 .filter(known -> Math.abs(known.length() - key.length()) <= MAX_EDIT_DISTANCE)
                 .map(known -> Map.entry(NearestName.editDistance(normalizedKey, known), known))
@@ -229,7 +237,10 @@ public final class BrokerKeys {
                         RELEASE_LINES.addAll(List.of(parts).subList(1, parts.length));
                         return;
                     }
-                    keys.put(parts[0], new KeyDefinition(parts[1], RELEASE_LINES.indexOf(parts[2]), RELEASE_LINES.indexOf(parts[3])));
+                    keys.put(
+                            parts[0],
+                            new KeyDefinition(
+                                    parts[1], RELEASE_LINES.indexOf(parts[2]), RELEASE_LINES.indexOf(parts[3])));
                 });
         return keys;
     }

@@ -34,8 +34,9 @@ public final class BrokerRelease {
             "group.share.session.timeout.ms", "3.9");
 
     /** The configs that a read of a broker must keep for {@link #mayRunLineBetween}, even if they have no value. */
-    public static final List<String> IDENTIFYING_KEYS =
-            Stream.concat(Stream.of(PROTOCOL_VERSION_KEY), LINE_BY_MARKER_KEY.keySet().stream()).toList();
+    public static final List<String> IDENTIFYING_KEYS = Stream.concat(
+                    Stream.of(PROTOCOL_VERSION_KEY), LINE_BY_MARKER_KEY.keySet().stream())
+            .toList();
 
     private static final Pattern RELEASE_LINE = Pattern.compile("(\\d)\\.(\\d{1,2})");
 
@@ -49,7 +50,8 @@ public final class BrokerRelease {
      * line from 2.6 to 3.6.
      */
     public static boolean mayRunLineBetween(BrokerSettings broker, String firstLine, String lastLine) {
-        Optional<ConfigValue> protocol = broker.strongestValue(PROTOCOL_VERSION_KEY).filter(value -> !value.isHidden());
+        Optional<ConfigValue> protocol =
+                broker.strongestValue(PROTOCOL_VERSION_KEY).filter(value -> !value.isHidden());
         if (protocol.isEmpty()) {
             return false;
         }

@@ -104,15 +104,17 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
      * hidden value in the file cannot be compared, so it counts as different.
      */
     public Optional<Map.Entry<String, ConfigValue>> overrideOfFileValue(String key) {
-        return valueFrom(ConfigValue.Source.STATIC_BROKER, key).flatMap(fileValue -> InheritedConfigs.synonyms(key).stream()
-                .flatMap(synonym -> strongestValue(synonym).map(value -> Map.entry(synonym, value)).stream())
-                .findFirst()
-                .filter(winner -> !winner.equals(Map.entry(key, fileValue)))
-                .filter(winner -> fileValue.isHidden()
-                        || !isSameValue(
-                                InheritedConfigs.toTopicUnit(
-                                        winner.getKey(), winner.getValue().value()),
-                                InheritedConfigs.toTopicUnit(key, fileValue.value()))));
+        return valueFrom(ConfigValue.Source.STATIC_BROKER, key)
+                .flatMap(fileValue -> InheritedConfigs.synonyms(key).stream()
+                        .flatMap(synonym -> strongestValue(synonym).map(value -> Map.entry(synonym, value)).stream())
+                        .findFirst()
+                        .filter(winner -> !winner.equals(Map.entry(key, fileValue)))
+                        .filter(winner -> fileValue.isHidden()
+                                || !isSameValue(
+                                        InheritedConfigs.toTopicUnit(
+                                                winner.getKey(),
+                                                winner.getValue().value()),
+                                        InheritedConfigs.toTopicUnit(key, fileValue.value()))));
     }
 
     /**

@@ -37,7 +37,9 @@ public final class ByPartition<V> {
 
     /** Sets the value of a partition, and replaces any earlier one. */
     public void put(TopicPartition partition, V value) {
-        valuesByTopic.computeIfAbsent(partition.topic(), topic -> new HashMap<>()).put(partition.partition(), value);
+        valuesByTopic
+                .computeIfAbsent(partition.topic(), topic -> new HashMap<>())
+                .put(partition.partition(), value);
     }
 
     public boolean contains(TopicPartition partition) {

@@ -45,8 +45,9 @@ final class Checksums {
 
     /** Returns a clause for each field that differs from its checksum. A field that a service has added has no checksum, and is ignored. */
     static List<String> describeEditedFields(StoredPlanJson json) {
-        Map<String, String> storedChecksums =
-                json.get(FIELD_NAME).mapIfPresent(all -> all.fields(JsonTree::text)).orElse(Map.of());
+        Map<String, String> storedChecksums = json.get(FIELD_NAME)
+                .mapIfPresent(all -> all.fields(JsonTree::text))
+                .orElse(Map.of());
         return computeByField(json, storedChecksums.keySet()).entrySet().stream()
                 .filter(field -> !field.getValue().equals(storedChecksums.get(field.getKey())))
                 .map(field -> field.getKey() + ": edited after the plan was made")

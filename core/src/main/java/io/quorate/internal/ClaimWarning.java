@@ -23,7 +23,8 @@ public final class ClaimWarning {
      * @param blocksRun whether a claim on nodes or on the cluster blocks the run; claims on a role are never counted
      * @param consequence what the run does about a blocking claim, as the start of a sentence, such as "The run is refused"
      */
-    public static Optional<String> describeClaimObstacle(ClusterState state, Predicate<Claim> blocksRun, String consequence) {
+    public static Optional<String> describeClaimObstacle(
+            ClusterState state, Predicate<Claim> blocksRun, String consequence) {
         List<Claim> blockingClaims = state.claims().orElse(List.of()).stream()
                 .filter(claim -> claim.role().isEmpty() && blocksRun.test(claim))
                 .toList();

@@ -92,7 +92,8 @@ public enum ClientFeature {
     public static void requireSupportedClient() {
         if (!OLDEST.available) {
             throw new IllegalStateException(
-                    "Unsupported kafka-clients: found " + clientVersion() + " on the class path, but " + OLDEST.sinceVersion
+                    "Unsupported kafka-clients: found " + clientVersion() + " on the class path, but "
+                            + OLDEST.sinceVersion
                             + " or later is required. Set its version in the build, for example kafka.version with Spring Boot.");
         }
     }

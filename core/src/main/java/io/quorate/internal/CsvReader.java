@@ -43,6 +43,7 @@ public final class CsvReader implements Closeable {
     private int blockEnd;
     /** The characters consumed of the current record. */
     private int recordLength;
+
     private long totalCharacters;
     private int lineNumber = 1;
     /** Whether the record that was scanned last ended inside a quoted field. */
@@ -76,14 +77,18 @@ public final class CsvReader implements Closeable {
      * @param allowsComments whether a line that starts with {@code #} is a comment, which is returned as a record with one field
      * @param toException makes the exception to throw from the description of a problem
      */
-    public static CsvReader open(Path file, boolean allowsComments, Function<String, IllegalArgumentException> toException)
+    public static CsvReader open(
+            Path file, boolean allowsComments, Function<String, IllegalArgumentException> toException)
             throws IOException {
         checkSize(Files.size(file), toException);
         var decoder = StandardCharsets.UTF_8
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .replaceWith(String.valueOf(MALFORMED_MARKER));
-        return new CsvReader(new BufferedReader(new InputStreamReader(TextFile.openAsUtf8(file), decoder)), allowsComments, toException);
+        return new CsvReader(
+                new BufferedReader(new InputStreamReader(TextFile.openAsUtf8(file), decoder)),
+                allowsComments,
+                toException);
     }
 
     private static void checkSize(long size, Function<String, IllegalArgumentException> toException) {
@@ -108,7 +113,8 @@ public final class CsvReader implements Closeable {
         List<Line> bestRecords = List.of();
         long bestFittingCount = -1;
         for (char candidate : new char[] {',', ';', '\t'}) {
-            List<Line> records = new CsvReader(new StringReader(sample), allowsComments, toException).firstRecords(candidate);
+            List<Line> records =
+                    new CsvReader(new StringReader(sample), allowsComments, toException).firstRecords(candidate);
             long fittingCount = records.stream()
                     .filter(record -> record.fields().size() >= minColumns)
                     .count();
@@ -138,7 +144,8 @@ public final class CsvReader implements Closeable {
     }
 
     public boolean isComment(Line record) {
-        return allowsComments && record.fields().get(0).replace('\u00A0', ' ').strip().startsWith("#");
+        return allowsComments
+                && record.fields().get(0).replace('\u00A0', ' ').strip().startsWith("#");
     }
 
     /** Returns the next record that is not blank, which may be a comment; null at the end of the file. */
@@ -148,7 +155,9 @@ public final class CsvReader implements Closeable {
             if (recordLength > MAX_RECORD_CHARACTERS) {
                 throw toException.apply("line " + record.number() + ": the row has more than " + MAX_RECORD_CHARACTERS
                         + " characters, or a quote is not closed");
-            } else if (record.fields().stream().flatMapToInt(String::codePoints).anyMatch(codePoint -> codePoint == MALFORMED_MARKER)) {
+            } else if (record.fields().stream()
+                    .flatMapToInt(String::codePoints)
+                    .anyMatch(codePoint -> codePoint == MALFORMED_MARKER)) {
                 throw new CharConversionException("line " + record.number()
                         + " is not valid UTF-8 (it may be Windows-1252 or ISO-8859-1). Save the file as UTF-8");
             } else if (hasUnclosedQuote) {

@@ -20,7 +20,9 @@ public record DiagnosedGap(String summary, String remedy) {
     /** Returns a copy of the gap whose cause ends with this diagnosis, in place of any earlier one. */
     public Gap addTo(Gap gap) {
         return new Gap(
-                gap.subject(), gap.kind(), Reasons.from(addTo(withoutDiagnosis(gap).cause()), gap.cause()));
+                gap.subject(),
+                gap.kind(),
+                Reasons.from(addTo(withoutDiagnosis(gap).cause()), gap.cause()));
     }
 
     public String addTo(String message) {

@@ -21,11 +21,12 @@ public final class DiskRemedies {
      * recovered before the disk is replaced, because a last in-sync replica that returns empty makes the other replicas truncate their
      * logs.
      */
-    public static final String FAILED_LOG_DIR = "If the disk is full or can be repaired, fix that and restart the broker."
-            + " Otherwise first recover the offline partitions that have another replica. Then stop the broker,"
-            + " replace the disk, format it (KRaft:"
-            + " kafka-storage format --ignore-formatted; on a controller of a dynamic quorum, add"
-            + " --no-initial-controllers) and start the broker.";
+    public static final String FAILED_LOG_DIR =
+            "If the disk is full or can be repaired, fix that and restart the broker."
+                    + " Otherwise first recover the offline partitions that have another replica. Then stop the broker,"
+                    + " replace the disk, format it (KRaft:"
+                    + " kafka-storage format --ignore-formatted; on a controller of a dynamic quorum, add"
+                    + " --no-initial-controllers) and start the broker.";
 
     /** For a disk that is filling up. This remedy also works if no other disk can take a replica. */
     public static final String FREE_SPACE = "To free space in place, delete files that are not Kafka's, expand the"

@@ -11,8 +11,9 @@ import java.util.List;
  */
 public final class DriftText {
     /** The warning of what adding partitions does to consumers. */
-    public static final String CONSUMERS_SKIP_RECORDS = "consumers with auto.offset.reset=latest (the default) skip the records"
-            + " that reach a new partition before they do";
+    public static final String CONSUMERS_SKIP_RECORDS =
+            "consumers with auto.offset.reset=latest (the default) skip the records"
+                    + " that reach a new partition before they do";
 
     private DriftText() {}
 

@@ -14,7 +14,8 @@ public final class FailedLogins {
             "the login failed, so check this client's credentials and its identity provider";
 
     /** The same remedy as whole sentences. */
-    public static final String REMEDY_SENTENCES = "The login failed. Check this client's credentials and its identity provider.";
+    public static final String REMEDY_SENTENCES =
+            "The login failed. Check this client's credentials and its identity provider.";
 
     private FailedLogins() {}
 

@@ -47,7 +47,8 @@ public final class FirstAcls {
     public boolean wouldBeFirstAclOn(ResourcePattern pattern) {
         ResourceType type = pattern.resourceType();
         return !existingPatterns.contains(pattern)
-                && !existingPatterns.contains(new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL))
+                && !existingPatterns.contains(
+                        new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL))
                 && IntStream.rangeClosed(1, pattern.name().length())
                         .mapToObj(end ->
                                 new ResourcePattern(type, pattern.name().substring(0, end), PatternType.PREFIXED))

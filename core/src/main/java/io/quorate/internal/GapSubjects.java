@@ -23,6 +23,7 @@ public final class GapSubjects {
      */
     private static final Pattern TOPIC_OR_PARTITION_SUBJECT =
             Pattern.compile("(?:.* of )?topic (\\S+)|(?!.*\\bgroup )(?:.* )?(\\S+)-\\d+");
+
     private static final String MARKER_CHECK_PREFIX = "check for transaction markers at ";
 
     private GapSubjects() {}

@@ -36,7 +36,9 @@ public final class IgnoredDefaults {
     public static SortedMap<Integer, List<String>> ignoredKeysByBroker(ClusterState state) {
         SortedMap<Integer, List<String>> brokers = new TreeMap<>();
         ConfigSet defaults = state.clusterDefaults().orElse(new ConfigSet(Map.of()));
-        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, inUse) -> brokers.put(nodeId, ignoredDefaultKeys(defaults, inUse)));
+        state.brokerConfigs()
+                .orElse(Map.of())
+                .forEach((nodeId, inUse) -> brokers.put(nodeId, ignoredDefaultKeys(defaults, inUse)));
         brokers.values().removeIf(List::isEmpty);
         return brokers;
     }
@@ -51,7 +53,8 @@ public final class IgnoredDefaults {
         return defaults.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)
                 .filter(entry -> !entry.getValue().isHidden()
-                        && ignoresDefault(inUse, entry.getKey(), entry.getValue().value()))
+                        && ignoresDefault(
+                                inUse, entry.getKey(), entry.getValue().value()))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
@@ -63,7 +66,8 @@ public final class IgnoredDefaults {
      *
      * @param configured read with synonyms, which are the only place where a broker reports an own value that it has rejected
      */
-    public static List<String> ignoredDefaultAndOwnKeys(ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
+    public static List<String> ignoredDefaultAndOwnKeys(
+            ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
         SortedSet<String> keys = new TreeSet<>(ignoredDefaultKeys(defaults, inUse));
         for (String key : configured.values().keySet()) {
             ConfigValue valueInUse = inUse.values().get(key);

@@ -54,10 +54,13 @@ public final class InheritedConfigs {
 
     /** The topic defaults of each broker whose configs were read, by node id. */
     private final Map<Integer, Map<String, String>> defaultsByBroker = new TreeMap<>();
+
     private final List<Map<String, String>> distinctDefaults;
 
     public InheritedConfigs(ClusterState state) {
-        state.brokerConfigs().orElse(Map.of()).forEach((broker, configs) -> defaultsByBroker.put(broker, topicDefaults(configs)));
+        state.brokerConfigs()
+                .orElse(Map.of())
+                .forEach((broker, configs) -> defaultsByBroker.put(broker, topicDefaults(configs)));
         this.distinctDefaults = defaultsByBroker.values().stream().distinct().toList();
     }
 
@@ -159,7 +162,8 @@ public final class InheritedConfigs {
 
     /** Returns the strongest broker config behind a topic config; empty if it has none. */
     public static Optional<String> strongestBrokerKeyOf(String topicKey) {
-        return BROKER_KEYS_BY_TOPIC_KEY.getOrDefault(topicKey, List.of()).stream().findFirst();
+        return BROKER_KEYS_BY_TOPIC_KEY.getOrDefault(topicKey, List.of()).stream()
+                .findFirst();
     }
 
     /** Returns the topic configs that are {@code false} unless the topic has an override. */
@@ -190,7 +194,9 @@ public final class InheritedConfigs {
             return "-1";
         }
         long millisPerUnit = brokerKey.endsWith(".hours") ? 3_600_000 : brokerKey.endsWith(".minutes") ? 60_000 : 1;
-        return millisPerUnit > 1 && number.matches("\\+?0*\\d{1,10}") ? String.valueOf(millisPerUnit * Long.parseLong(number)) : value;
+        return millisPerUnit > 1 && number.matches("\\+?0*\\d{1,10}")
+                ? String.valueOf(millisPerUnit * Long.parseLong(number))
+                : value;
     }
 
     /**
@@ -242,7 +248,8 @@ public final class InheritedConfigs {
         return policy != null
                 && (policy.value().contains("compact")
                         || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
-                                && brokersByDefaultValue(key).keySet().stream().anyMatch(value -> value.contains("compact"))));
+                                && brokersByDefaultValue(key).keySet().stream()
+                                        .anyMatch(value -> value.contains("compact"))));
     }
 
     /** Returns the value that a topic config has without an override, given one of the {@link #possibleDefaults}; empty if it is unknown. */

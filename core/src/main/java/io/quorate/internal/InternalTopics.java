@@ -68,7 +68,8 @@ public final class InternalTopics {
         return impactSentence(partitions, "__transaction_state", "Transactions", "begin, commit or abort");
     }
 
-    private static String impactSentence(Collection<TopicPartition> partitions, String topic, String affected, String blockedActions) {
+    private static String impactSentence(
+            Collection<TopicPartition> partitions, String topic, String affected, String blockedActions) {
         return partitions.stream().anyMatch(partition -> partition.topic().equals(topic))
                 ? " " + affected + " stored in the affected partitions of " + topic + " cannot " + blockedActions + "."
                 : "";

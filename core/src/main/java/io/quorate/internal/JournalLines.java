@@ -24,6 +24,7 @@ final class JournalLines {
     private final ByteArrayOutputStream currentLine = new ByteArrayOutputStream();
     /** The bytes of the current line so far, including those beyond the limit, which are not buffered. */
     private long currentLineBytes;
+
     private int lineNumber;
     private boolean requiresChecksum;
 

@@ -87,7 +87,8 @@ final class JsonReader {
      *
      * @param depth 1 for a member of the document's root
      */
-    private @Nullable Object readMember(@Nullable PathNode node, String parentPath, String name, int depth) throws IOException {
+    private @Nullable Object readMember(@Nullable PathNode node, String parentPath, String name, int depth)
+            throws IOException {
         int valuesBefore = valueCount;
         long charactersBefore = characterCount;
         countAgainstLimits(1, name.length());
@@ -134,7 +135,8 @@ final class JsonReader {
         };
     }
 
-    private Map<String, @Nullable Object> readObject(@Nullable PathNode node, String path, int depth) throws IOException {
+    private Map<String, @Nullable Object> readObject(@Nullable PathNode node, String path, int depth)
+            throws IOException {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
@@ -148,7 +150,8 @@ final class JsonReader {
         return fields;
     }
 
-    private List<@Nullable Object> readArray(@Nullable PathNode elementNode, String path, int depth) throws IOException {
+    private List<@Nullable Object> readArray(@Nullable PathNode elementNode, String path, int depth)
+            throws IOException {
         List<@Nullable Object> elements = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             elements.add(readMember(elementNode, path, elementNode == null ? "" : "[" + elements.size() + "]", depth));

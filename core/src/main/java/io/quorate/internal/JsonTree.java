@@ -162,7 +162,8 @@ public record JsonTree(String path, @Nullable Object value) {
         Map<?, ?> raw = requireType(Map.class, "an object");
         raw.forEach((name, content) -> {
             JsonTree field = child(String.valueOf(name), content);
-            fields.put(new JsonTree(field.path(), String.valueOf(name)).parse(parseKey, expected), convert.apply(field));
+            fields.put(
+                    new JsonTree(field.path(), String.valueOf(name)).parse(parseKey, expected), convert.apply(field));
         });
         return fields;
     }

@@ -25,8 +25,9 @@ public final class KeySuggestion {
         String suggestedUnit = lastWord(suggestedKey);
         // One edit that keeps the first letter is a misspelling, such as "hour" for "hours". In contrast, "kbytes" is
         // another unit than "bytes". "ms" is too short for this rule, because "mb" is one edit away too.
-        boolean isUnitMisspelt =
-                suggestedUnit.length() > 2 && writtenUnit.startsWith(suggestedUnit.substring(0, 1)) && NearestName.editDistance(writtenUnit, suggestedUnit) == 1;
+        boolean isUnitMisspelt = suggestedUnit.length() > 2
+                && writtenUnit.startsWith(suggestedUnit.substring(0, 1))
+                && NearestName.editDistance(writtenUnit, suggestedUnit) == 1;
         // No reminder if the unit is the same or only misspelt, or if the keys differ only in case and separators.
         if (writtenUnit.equals(suggestedUnit)
                 || (suggestedUnit.equals("ms") && writtenUnit.matches("sm|mss"))
@@ -35,10 +36,13 @@ public final class KeySuggestion {
             return suggestedKey;
         }
         if (KAFKA_UNITS.contains(suggestedUnit)) {
-            return suggestedKey + " (with the value converted to " + (suggestedUnit.equals("ms") ? "milliseconds" : suggestedUnit) + ")";
+            return suggestedKey + " (with the value converted to "
+                    + (suggestedUnit.equals("ms") ? "milliseconds" : suggestedUnit) + ")";
         }
         // The suggested key ends with none of Kafka's units, so remind only if the written key named a unit.
-        return ANY_UNIT.matcher(writtenUnit).matches() ? suggestedKey + " (with the value converted to that key's unit)" : suggestedKey;
+        return ANY_UNIT.matcher(writtenUnit).matches()
+                ? suggestedKey + " (with the value converted to that key's unit)"
+                : suggestedKey;
     }
 
     private static String lastWord(String key) {

@@ -30,6 +30,7 @@ public final class LikelyMistakes {
 
     /** Matches a shell pattern such as {@code orders*}, which means something else as a regular expression. */
     private static final Pattern GLOB = Pattern.compile("[\\w.-]*[\\w-]\\*");
+
     private static final Pattern ANY_FORM_OF_DEFAULT = Pattern.compile("(?i)<?default>?");
     private static final Pattern MISSPELT_USER_TYPE = Pattern.compile("(?i)users?|usr|uesr|usre|user[_-]?name");
 
@@ -156,7 +157,9 @@ public final class LikelyMistakes {
 
     /** Checks the user of a quota. For a {@code *} or a form of {@code default}, the rules and the advice for client ids apply. */
     public static Optional<String> mistakeInQuotaUser(String name) {
-        return name.equals("*") || ANY_FORM_OF_DEFAULT.matcher(name).matches() ? mistakeInClientId(name) : mistakeInUserName(name);
+        return name.equals("*") || ANY_FORM_OF_DEFAULT.matcher(name).matches()
+                ? mistakeInClientId(name)
+                : mistakeInUserName(name);
     }
 
     /** Checks the name of a single user, which has no type prefix and no wildcard. */

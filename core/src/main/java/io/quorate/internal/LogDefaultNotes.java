@@ -39,13 +39,16 @@ public final class LogDefaultNotes {
                         + " the brokers run with the same key in their files, or an upgrade to Kafka 3.9 or later is finalized.");
         Set<Integer> unreadBrokers = unreadBrokers(pins, state);
         if (pins.byResource().containsKey(RetentionPins.CLUSTER) && !unreadBrokers.isEmpty()) {
-            notes.add("Records may be deleted on " + Text.named("broker", unreadBrokers) + ", which could not be read, because"
+            notes.add("Records may be deleted on " + Text.named("broker", unreadBrokers)
+                    + ", which could not be read, because"
                     + " the cluster's pin also overrides a longer retention there. Unless the files agree, start the"
                     + " broker and plan again.");
         }
         // A broker that the bug has already reset keeps records for seven days. The pin returns it to its configured
         // retention, which deletes records if that is shorter.
-        if (pins.settingsBefore().values().stream().map(RetentionReset::lostTimes).anyMatch(RetentionReset::hasRetentionBelowSevenDays)) {
+        if (pins.settingsBefore().values().stream()
+                .map(RetentionReset::lostTimes)
+                .anyMatch(RetentionReset::hasRetentionBelowSevenDays)) {
             notes.add("A broker that already uses seven days will delete the records beyond its configured retention.");
         }
         return notes;
@@ -60,7 +63,9 @@ public final class LogDefaultNotes {
         pins.settingsBefore().forEach((nodeId, before) -> {
             BrokerSettings after = Objects.requireNonNull(pins.settingsAfter().get(nodeId));
             if (RetentionReset.retainsShorterThan(after, before)) {
-                brokersByChange.computeIfAbsent(describeRetention(before) + " to " + describeRetention(after), any -> new ArrayList<>())
+                brokersByChange
+                        .computeIfAbsent(
+                                describeRetention(before) + " to " + describeRetention(after), any -> new ArrayList<>())
                         .add(nodeId);
             }
         });
@@ -73,14 +78,17 @@ public final class LogDefaultNotes {
     }
 
     private static String describeRetention(BrokerSettings broker) {
-        return RetentionReset.describeRetention(
-                RetentionReset.configuredMillis(broker, RetentionReset.RETENTION_KEY).orElseThrow());
+        return RetentionReset.describeRetention(RetentionReset.configuredMillis(broker, RetentionReset.RETENTION_KEY)
+                .orElseThrow());
     }
 
     /** Returns the known brokers whose configs were not read. Before Kafka 4.0, a broker that is down appears only in replica lists. */
     private static Set<Integer> unreadBrokers(RetentionPins pins, ClusterState state) {
         Set<Integer> all = new TreeSet<>(state.onlineBrokers());
-        state.topics().orElse(Map.of()).values().forEach(topic -> all.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
+        state.topics()
+                .orElse(Map.of())
+                .values()
+                .forEach(topic -> all.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
         all.removeAll(pins.settingsBefore().keySet());
         return all;
     }
@@ -117,13 +125,15 @@ public final class LogDefaultNotes {
         List<String> notes = new ArrayList<>();
         if (!mayDropOverrides.isEmpty()) {
             notes.add(
-                    "Records may be deleted on " + Text.named("broker", mayDropOverrides) + ": at the second change of a"
+                    "Records may be deleted on " + Text.named("broker", mayDropOverrides)
+                            + ": at the second change of a"
                             + " dynamic log setting since its start, a broker drops the topics' own retention and cleanup policy"
                             + " (KAFKA-9254, fixed in Kafka 2.4.1). If there was such a change, restart the brokers before this one.");
         }
         if (!mayIgnoreRemoval.isEmpty()) {
-            notes.add("Restart " + Text.named("broker", mayIgnoreRemoval) + " afterwards, because the removed value stays"
-                    + " in effect until then, whatever is reported (KAFKA-10268, fixed in Kafka 2.6.0).");
+            notes.add(
+                    "Restart " + Text.named("broker", mayIgnoreRemoval) + " afterwards, because the removed value stays"
+                            + " in effect until then, whatever is reported (KAFKA-10268, fixed in Kafka 2.6.0).");
         }
         return notes;
     }

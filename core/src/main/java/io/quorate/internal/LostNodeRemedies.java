@@ -10,8 +10,9 @@ public final class LostNodeRemedies {
             + " (ReassignmentGoal.decommission) and unregister it (Reassignments.unregister).";
 
     /** Kafka can elect a partition's last leader although it returns with an empty disk. The other replicas then truncate their logs. */
-    public static final String DO_NOT_START_EMPTY = "Do not start a broker with an empty disk while another replica of its"
-            + " offline partitions survives: it can erase that replica.";
+    public static final String DO_NOT_START_EMPTY =
+            "Do not start a broker with an empty disk while another replica of its"
+                    + " offline partitions survives: it can erase that replica.";
 
     public static final String ELECT_UNCLEANLY = "If those brokers are permanently lost, hold an unclean election"
             + " (elections().planUnclean), which loses the records that the new leader lacks. " + DO_NOT_START_EMPTY;

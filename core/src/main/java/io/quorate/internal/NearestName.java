@@ -19,7 +19,8 @@ public final class NearestName {
         String wanted = normalize(name);
         int maxEdits = Math.min(3, 1 + wanted.length() / 5);
         return candidates.stream()
-                .filter(candidate -> !candidate.equals(name) && Math.abs(normalize(candidate).length() - wanted.length()) <= maxEdits)
+                .filter(candidate -> !candidate.equals(name)
+                        && Math.abs(normalize(candidate).length() - wanted.length()) <= maxEdits)
                 .map(candidate -> Map.entry(candidate, editDistance(wanted, normalize(candidate))))
                 .filter(entry -> entry.getValue() <= maxEdits)
                 .min(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))

@@ -81,16 +81,18 @@ public final class PlanFacts {
         var resource = acl.pattern();
         return put(
                 "ACL " + entry.permissionType() + " " + entry.principal() + " from " + entry.host() + " to "
-                        + entry.operation() + " " + resource.resourceType() + " " + resource.patternType() + " " + resource.name(),
+                        + entry.operation() + " " + resource.resourceType() + " " + resource.patternType() + " "
+                        + resource.name(),
                 action);
     }
 
     /** Adds the change of a quota. The entity maps each type, such as user, to a name, or to empty for the default entity. */
     @CanIgnoreReturnValue
-    public PlanFacts putQuotaChange(Map<String, Optional<String>> entity, String key, @Nullable Object from, Object to) {
+    public PlanFacts putQuotaChange(
+            Map<String, Optional<String>> entity, String key, @Nullable Object from, Object to) {
         Map<String, String> names = new TreeMap<>();
-        entity.forEach(
-                (type, name) -> names.put(type, name.map(entityName -> '"' + entityName + '"').orElse("default")));
+        entity.forEach((type, name) ->
+                names.put(type, name.map(entityName -> '"' + entityName + '"').orElse("default")));
         return putChange(key + " of " + names, from, to);
     }
 
@@ -145,7 +147,9 @@ public final class PlanFacts {
     /** Returns the topic that a fact of a reassignment or a durability plan is about; empty if the subject names none. */
     public static Optional<String> topicOf(String subject) {
         Matcher matcher = TOPIC_SUBJECT.matcher(subject);
-        return matcher.matches() ? Optional.ofNullable(matcher.group(matcher.group(1) == null ? 2 : 1)) : Optional.empty();
+        return matcher.matches()
+                ? Optional.ofNullable(matcher.group(matcher.group(1) == null ? 2 : 1))
+                : Optional.empty();
     }
 
     /**

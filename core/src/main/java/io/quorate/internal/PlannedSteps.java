@@ -75,7 +75,9 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
 
     /** Returns an immutable copy of some steps of a topic plan, with the basis and the approval of the whole plan. */
     public static <S> List<S> partOfTopicPlan(List<S> plan, List<S> steps) {
-        return withApproval(withTopicBasis(steps, topicsAssumedUncompacted(plan), acceptedElrRisks(plan), growthWarnings(plan)), () -> approvalOf(plan));
+        return withApproval(
+                withTopicBasis(steps, topicsAssumedUncompacted(plan), acceptedElrRisks(plan), growthWarnings(plan)),
+                () -> approvalOf(plan));
     }
 
     /** The accepted risks to eligible leader replicas; none if the list was not made by {@link #withTopicBasis}. */

@@ -21,7 +21,8 @@ public final class PropertiesEntryFormat {
             if (c < ' ' || c > '~') {
                 result.append(String.format(Locale.ROOT, "\\u%04x", c));
             } else {
-                result.append(c == '\\' || alsoEscaped.indexOf(c) >= 0 ? "\\" : "").append((char) c);
+                result.append(c == '\\' || alsoEscaped.indexOf(c) >= 0 ? "\\" : "")
+                        .append((char) c);
             }
         });
         return result.toString();

@@ -33,7 +33,9 @@ public final class Redaction {
             });
         }
         return hideValues(
-                secrets.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(Password.HIDDEN), secretsAndParts, minLength);
+                secrets.isEmpty() ? text : JAAS_TOKEN.matcher(text).replaceAll(Password.HIDDEN),
+                secretsAndParts,
+                minLength);
     }
 
     /** Hides each value of at least {@code minLength} characters. The longest goes first, because it may contain another. */

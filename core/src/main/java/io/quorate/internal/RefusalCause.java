@@ -29,6 +29,7 @@ public final class RefusalCause {
      * consent has such a reason, and must not hide the missing consent.
      */
     public static Stream<String> decisiveTypedReasons(Stream<String> reasons) {
-        return decisiveReasons(reasons.filter(reason -> Reasons.cause(reason) != null).toList());
+        return decisiveReasons(
+                reasons.filter(reason -> Reasons.cause(reason) != null).toList());
     }
 }

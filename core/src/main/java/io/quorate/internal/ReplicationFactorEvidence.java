@@ -50,7 +50,8 @@ public final class ReplicationFactorEvidence {
      * as many replicas as an arbitrary existing one has at that moment, and rejects assignments of another length
      * ({@code ReplicationControlManager.createPartitions}).
      */
-    public static Optional<String> objectionToAddingPartitions(Topic topic, Observed<List<OngoingReassignment>> reassignments) {
+    public static Optional<String> objectionToAddingPartitions(
+            Topic topic, Observed<List<OngoingReassignment>> reassignments) {
         List<OngoingReassignment> topicReassignments = reassignments.orElse(List.of()).stream()
                 .filter(ongoing -> ongoing.partition().topic().equals(topic.name()))
                 .toList();

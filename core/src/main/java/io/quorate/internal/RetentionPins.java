@@ -121,12 +121,13 @@ public final class RetentionPins {
      */
     private void addPinsForKey(String resourceName, String key, Map<Integer, BrokerSettings> brokers) {
         Map<Integer, Long> millisByBroker = new TreeMap<>();
-        brokers.forEach(
-                (nodeId, broker) -> RetentionReset.configuredMillis(broker, key).ifPresent(time -> millisByBroker.put(nodeId, time)));
+        brokers.forEach((nodeId, broker) ->
+                RetentionReset.configuredMillis(broker, key).ifPresent(time -> millisByBroker.put(nodeId, time)));
         // -1 means unlimited, which is longer than any time.
         long longest = millisByBroker.containsValue(-1L) ? -1 : Collections.max(millisByBroker.values());
         millisByBroker.forEach((nodeId, time) -> {
-            if (time != longest && !Objects.requireNonNull(brokersAfter.get(nodeId)).isDynamic(key)) {
+            if (time != longest
+                    && !Objects.requireNonNull(brokersAfter.get(nodeId)).isDynamic(key)) {
                 addPin(nodeId.toString(), key, time);
             }
         });

@@ -72,7 +72,9 @@ public final class RetentionReset {
      */
     static boolean isAtRisk(BrokerSettings broker, String key) {
         return broker.strongestValue(key).isEmpty()
-                && configuredMillis(broker, key).filter(time -> time != SEVEN_DAYS).isPresent();
+                && configuredMillis(broker, key)
+                        .filter(time -> time != SEVEN_DAYS)
+                        .isPresent();
     }
 
     /**

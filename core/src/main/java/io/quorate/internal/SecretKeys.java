@@ -63,7 +63,8 @@ public final class SecretKeys {
      * embeds a secret. An empty value, or one that is only a reference such as {@code ${file:...}}, is no secret.
      */
     public static boolean isKnownSecret(String key, String value) {
-        boolean isSecretByKey = keySuggestsSecret(key) && !ABOUT_A_SECRET.matcher(key).matches() && !BrokerKeys.isDisclosed(key);
+        boolean isSecretByKey =
+                keySuggestsSecret(key) && !ABOUT_A_SECRET.matcher(key).matches() && !BrokerKeys.isDisclosed(key);
         return isLiteral(value)
                 && (isSecretByKey
                         || value.equals(Password.HIDDEN)

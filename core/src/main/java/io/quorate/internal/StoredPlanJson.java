@@ -33,8 +33,9 @@ public final class StoredPlanJson {
     /** The version in the field {@code format}. Raise it when an earlier release would misread what this one writes. */
     public static final int FORMAT = 1;
 
-    private static final JsonFactory PARSER_FACTORY =
-            JsonTree.parserFactoryBuilder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+    private static final JsonFactory PARSER_FACTORY = JsonTree.parserFactoryBuilder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
 
     /**
      * Bounds the entries of a field by the length of the document. No real plan has more than one fact or change per 40 characters, and
@@ -79,17 +80,19 @@ public final class StoredPlanJson {
      */
     public static <T> T readApplicablePlan(String json, String kind, Function<StoredPlanJson, T> reader) {
         // Thrown outside of read(), which would report a well-formed plan with problems as unreadable.
-        read(json, stored -> stored.requireKind(kind).describeBlockingProblems()).ifPresent(problems -> {
-            throw new IllegalArgumentException(
-                    "The stored plan had problems when it was made. Correct them, and plan again: " + problems);
-        });
+        read(json, stored -> stored.requireKind(kind).describeBlockingProblems())
+                .ifPresent(problems -> {
+                    throw new IllegalArgumentException(
+                            "The stored plan had problems when it was made. Correct them, and plan again: " + problems);
+                });
         return read(json, stored -> reader.apply(stored.requireFormat()));
     }
 
     private StoredPlanJson requireKind(String kind) {
         String storedKind = facts().get("plan");
         if (!kind.equals(storedKind)) {
-            throw new IllegalArgumentException("expected a plan of the kind '" + kind + "', found '" + storedKind + "'");
+            throw new IllegalArgumentException(
+                    "expected a plan of the kind '" + kind + "', found '" + storedKind + "'");
         }
         return this;
     }
@@ -144,8 +147,8 @@ public final class StoredPlanJson {
         if (field.isPresent()) {
             Map<?, ?> fields = field.valueAs(Map.class);
             fields.keySet()
-                    .forEach(key ->
-                            strings.put(key.toString(), field.get(key.toString()).text()));
+                    .forEach(key -> strings.put(
+                            key.toString(), field.get(key.toString()).text()));
         }
         return strings;
     }
@@ -167,7 +170,8 @@ public final class StoredPlanJson {
 
     /** Returns a top-level field that must be an array. Each element is converted as soon as it has been read. */
     public <T> List<T> list(String fieldName, Class<T> type, Function<JsonTree, T> convertElement) {
-        return parseField(fieldName, Map.of(fieldName + ".[]", withEntryLimit(convertElement))).list(converted -> converted.valueAs(type));
+        return parseField(fieldName, Map.of(fieldName + ".[]", withEntryLimit(convertElement)))
+                .list(converted -> converted.valueAs(type));
     }
 
     /** Returns the ids that the topics had when the plan was made, by topic name. */

@@ -28,18 +28,21 @@ public final class StreamsApplications {
      * {@code shop-eu-counts-changelog} belongs to {@code shop-eu}, not to {@code shop}. A topic that fits no group is ignored.
      */
     public StreamsApplications(Set<String> groups, Collection<String> topics) {
-        topics.stream().filter(StreamsApplications::isStreamsInternalTopic).sorted().forEach(topic -> {
-            // Skip the suffix, then cut the name at each earlier dash until the rest is a group id.
-            int idEnd = topic.lastIndexOf('-');
-            do {
-                idEnd = topic.lastIndexOf('-', idEnd - 1);
-            } while (idEnd > 0 && !groups.contains(topic.substring(0, idEnd)));
-            if (idEnd > 0) {
-                internalTopicsByApplication
-                        .computeIfAbsent(topic.substring(0, idEnd), id -> new ArrayList<>())
-                        .add(topic);
-            }
-        });
+        topics.stream()
+                .filter(StreamsApplications::isStreamsInternalTopic)
+                .sorted()
+                .forEach(topic -> {
+                    // Skip the suffix, then cut the name at each earlier dash until the rest is a group id.
+                    int idEnd = topic.lastIndexOf('-');
+                    do {
+                        idEnd = topic.lastIndexOf('-', idEnd - 1);
+                    } while (idEnd > 0 && !groups.contains(topic.substring(0, idEnd)));
+                    if (idEnd > 0) {
+                        internalTopicsByApplication
+                                .computeIfAbsent(topic.substring(0, idEnd), id -> new ArrayList<>())
+                                .add(topic);
+                    }
+                });
     }
 
     public static boolean isStreamsInternalTopic(String topic) {
@@ -61,8 +64,8 @@ public final class StreamsApplications {
     public List<String> warningsForAddedPartitions(String topic, Collection<String> readers) {
         return describeDependents(topic, readers)
                 .map(application ->
-                        application + " and stops if the partition counts no longer match; to start it again, " + RESET_ADVICE
-                                + " (its state is rebuilt only from input that is still retained)")
+                        application + " and stops if the partition counts no longer match; to start it again, "
+                                + RESET_ADVICE + " (its state is rebuilt only from input that is still retained)")
                 .toList();
     }
 
@@ -77,7 +80,8 @@ public final class StreamsApplications {
     /** Returns the start of a warning for each application that reads the topic, or has it as an internal topic. */
     private Stream<String> describeDependents(String topic, Collection<String> readers) {
         return internalTopicsByApplication.entrySet().stream()
-                .filter(application -> readers.contains(application.getKey()) || application.getValue().contains(topic))
+                .filter(application -> readers.contains(application.getKey())
+                        || application.getValue().contains(topic))
                 .map(application -> "Kafka Streams application " + application.getKey() + " ("
                         + Text.named("internal topic", application.getValue()) + ") depends on this topic");
     }

@@ -98,7 +98,8 @@ public final class TextFile {
             in.reset();
             if (isUtf16(start)) {
                 in.skipNBytes(new String(start, detectCharset(start)).charAt(0) == BYTE_ORDER_MARK ? 2 : 0);
-                return new Utf8Stream(new InputStreamReader(in, detectCharset(start).newDecoder()));
+                return new Utf8Stream(
+                        new InputStreamReader(in, detectCharset(start).newDecoder()));
             }
             in.skipNBytes(utf8MarkLength(start));
             return in;
@@ -172,7 +173,9 @@ public final class TextFile {
             return false;
         }
         int firstTwoBytes = (start[0] & 0xFF) << 8 | (start[1] & 0xFF);
-        return firstTwoBytes == 0xFEFF || firstTwoBytes == 0xFFFE || (firstTwoBytes != 0 && (start[0] == 0 || start[1] == 0));
+        return firstTwoBytes == 0xFEFF
+                || firstTwoBytes == 0xFFFE
+                || (firstTwoBytes != 0 && (start[0] == 0 || start[1] == 0));
     }
 
     /** Returns the length of the UTF-8 byte order mark at the start: 3, or 0 if there is none. */

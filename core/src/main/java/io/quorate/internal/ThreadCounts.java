@@ -85,7 +85,9 @@ public final class ThreadCounts {
                             : Optional.empty())
                     .or(() -> broker.valueFrom(ConfigValue.Source.DEFAULT, key)));
             int dynamicCount = broker.isDynamic(key) ? parseCount(broker.strongestValue(key)) : 0;
-            if (staticCount > 0 && dynamicCount > 0 && (dynamicCount > 2 * staticCount || dynamicCount < staticCount / 2)) {
+            if (staticCount > 0
+                    && dynamicCount > 0
+                    && (dynamicCount > 2 * staticCount || dynamicCount < staticCount / 2)) {
                 jumps.add(new Jump(
                         key,
                         staticCount,

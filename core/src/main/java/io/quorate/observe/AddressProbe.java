@@ -201,7 +201,8 @@ final class AddressProbe {
         }
     }
 
-    private MetadataResponseData logInAndReadMetadata(ProbeChannel channel, ApiVersionsResponseData versions, ChannelBuilder login)
+    private MetadataResponseData logInAndReadMetadata(
+            ProbeChannel channel, ApiVersionsResponseData versions, ChannelBuilder login)
             throws IOException, ConnectionFailure {
         try {
             channel.prepare(login);

@@ -94,8 +94,8 @@ final class ConfigReader {
         List<String> names = new ArrayList<>(listed);
         names.addAll(unlisted);
         names.removeIf(wantedTopics.negate());
-        Replies<String, ConfigSet> replies =
-                calls.configs().describe(names, ConfigCalls::topicResource, (name, config) -> relevant(config, topicKeys));
+        Replies<String, ConfigSet> replies = calls.configs()
+                .describe(names, ConfigCalls::topicResource, (name, config) -> relevant(config, topicKeys));
         return () -> {
             Map<String, ConfigSet> configs = new LinkedHashMap<>();
             List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicConfigsSubject, configs::put);

@@ -90,7 +90,8 @@ final class ConnectionProbe {
             try (ChannelBuilder transport = settings.transport();
                     SharedLogin login = new SharedLogin()) {
                 if (settings.usesSasl()) {
-                    var unused = inParallel(List.of(settings), login::obtain, Collections.max(List.of(LOGIN_TIMEOUT, timeout)));
+                    var unused = inParallel(
+                            List.of(settings), login::obtain, Collections.max(List.of(LOGIN_TIMEOUT, timeout)));
                 }
                 return diagnose(settings, bootstrap, address -> new AddressProbe(settings, address, timeout)
                         .run(transport, login));

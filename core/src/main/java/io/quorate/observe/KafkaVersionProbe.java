@@ -112,7 +112,8 @@ public final class KafkaVersionProbe {
         return known;
     }
 
-    private NodeSoftware identifyBroker(int node, Observed<Map<String, VersionRange>> features, Map<Integer, Endpoint> known) {
+    private NodeSoftware identifyBroker(
+            int node, Observed<Map<String, VersionRange>> features, Map<Integer, Endpoint> known) {
         if (features.orElse(Map.of()).containsKey(METADATA_VERSION)) {
             return new NodeSoftware(node, features, noProtocol(node), notAsked(node));
         }
@@ -174,7 +175,10 @@ public final class KafkaVersionProbe {
         if (!ClientFeature.NODE_FEATURES.isAvailable()) {
             return () -> Observed.unavailable(ClientFeature.NODE_FEATURES.gap("features of node " + node));
         }
-        return calls.cluster().describeFeatures(node).map(KafkaVersionProbe::supported).observedLater("features of node " + node);
+        return calls.cluster()
+                .describeFeatures(node)
+                .map(KafkaVersionProbe::supported)
+                .observedLater("features of node " + node);
     }
 
     private static Map<String, VersionRange> supported(FeatureMetadata metadata) {

@@ -47,7 +47,8 @@ record LocalLog(TieredPartition.Offsets offsets, long bytes, ConfigSet configs) 
 
     private Optional<Long> limit(String key) {
         long local = number("local." + key);
-        return Optional.of(local == SAME_AS_TOTAL_RETENTION ? number(key) : local).filter(limit -> limit >= 0);
+        return Optional.of(local == SAME_AS_TOTAL_RETENTION ? number(key) : local)
+                .filter(limit -> limit >= 0);
     }
 
     private long number(String key) {

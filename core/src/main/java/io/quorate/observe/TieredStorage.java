@@ -13,9 +13,9 @@ import io.quorate.internal.Durations;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.OffsetQuery;
-import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +94,8 @@ public final class TieredStorage {
                     .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
                     .build()
                     .observe();
-            return ListingVisibility.withGap(observe(state), state.topicVisibility().gap(topic -> true));
+            return ListingVisibility.withGap(
+                    observe(state), state.topicVisibility().gap(topic -> true));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }
@@ -119,7 +120,8 @@ public final class TieredStorage {
                 .flatMap(topic -> cluster.topic(topic.getKey()).stream())
                 .toList();
         LeaderCalls leaders = calls.leaders(topics);
-        Map<TopicPartition, TieredPartition.Offsets> offsets = readOffsets(leaders, LeaderCalls.allPartitionsOf(topics), gaps);
+        Map<TopicPartition, TieredPartition.Offsets> offsets =
+                readOffsets(leaders, LeaderCalls.allPartitionsOf(topics), gaps);
         if (offsets.isEmpty()) {
             return Observed.of(List.of(), gaps);
         }
@@ -198,7 +200,8 @@ public final class TieredStorage {
         logs.forEach((partition, log) -> {
             if (new TieredPartition(partition, log.offsets(), Optional.of(log.backlog(0))).isBehind()) {
                 log.retention()
-                        .ifPresent(kept -> limits.put(partition, RecordTime.clampedMillis(RecordTime.clampedMinus(now, kept))));
+                        .ifPresent(kept ->
+                                limits.put(partition, RecordTime.clampedMillis(RecordTime.clampedMinus(now, kept))));
             }
         });
         Map<TopicPartition, Long> first = read(

@@ -51,7 +51,8 @@ final class TopicReader {
             gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED && isAbout(unlisted, gap));
             if (!leaderInDoubt.isEmpty()) {
                 // The next response has a newer list of nodes. If it fails for a topic, the first description stays.
-                describe(List.copyOf(leaderInDoubt), ConcurrentHashMap.newKeySet()).forEachValueCollectingGaps(Gap::topicSubject, topics::put);
+                describe(List.copyOf(leaderInDoubt), ConcurrentHashMap.newKeySet())
+                        .forEachValueCollectingGaps(Gap::topicSubject, topics::put);
             }
             return Observed.of(topics, gaps);
         };

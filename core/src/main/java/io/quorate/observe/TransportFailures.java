@@ -58,7 +58,9 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
             }
             // Some proxies close the connection without an alert.
             return !ApiVersionsExchange.isNotKafka(error)
-                            && !TlsGreeting.fromHandshake(address, timeout).chain().isEmpty()
+                            && !TlsGreeting.fromHandshake(address, timeout)
+                                    .chain()
+                                    .isEmpty()
                     ? tlsRequired()
                     : notKafkaOrUndetermined(error);
         }

@@ -88,7 +88,8 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
                             InvalidTopicException::new));
         }
         Gap gap = AdminErrors.gap(subject, error);
-        return gap.kind() == Gap.Kind.UNREACHABLE && DiagnosedGap.diagnosisIn(gap).isEmpty()
+        return gap.kind() == Gap.Kind.UNREACHABLE
+                        && DiagnosedGap.diagnosisIn(gap).isEmpty()
                 ? new Gap(
                         subject,
                         gap.kind(),

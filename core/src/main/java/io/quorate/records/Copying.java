@@ -119,8 +119,8 @@ final class Copying<K, V> {
                 failures.add(new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
             }
             writing.flush();
-            retention.forEach((topic, target) ->
-                    target.reportOverflow(writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
+            retention.forEach((topic, target) -> target.reportOverflow(
+                    writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
         } catch (OperationInterruptedException e) {
             // The producer is closed, so each record that is not acknowledged has been noted.
             OperationInterruptedException withProgress = new OperationInterruptedException("the copy of topic "
@@ -196,7 +196,8 @@ final class Copying<K, V> {
      * key for later comparisons. The first keyed record for a compacted target also triggers the read of what earlier copies may have
      * taken.
      */
-    private boolean trackKeyAndCheckSuperseded(ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
+    private boolean trackKeyAndCheckSuperseded(
+            ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
         if (newest == null || record.key() == null) {
             return false;
         }

@@ -86,7 +86,9 @@ final class Following {
             }
             return;
         }
-        if (reading.confirmTopicId(now) && reading.selection.partitions == null && reading.selection.untilOffset == null) {
+        if (reading.confirmTopicId(now)
+                && reading.selection.partitions == null
+                && reading.selection.untilOffset == null) {
             for (; partitionCount < now.partitionCount(); partitionCount++) {
                 Span span = new Span(now.topicPartition(partitionCount), 0, Long.MAX_VALUE);
                 span.available = 0;

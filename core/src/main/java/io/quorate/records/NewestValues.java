@@ -70,7 +70,8 @@ final class NewestValues {
                 rival = Long.MAX_VALUE;
             } else if (time < last.timestamp()) {
                 rival = Math.max(rival, time);
-                keys.put(key, new Last(last.partition(), last.offset(), last.timestamp(), last.valueHash(), rival, use));
+                keys.put(
+                        key, new Last(last.partition(), last.offset(), last.timestamp(), last.valueHash(), rival, use));
                 return false;
             } else {
                 // The order of equal values at the same time does not matter.

@@ -146,8 +146,8 @@ final class Reading<K, V> {
                     .flatMap(Observed::value)
                     .ifPresent(found -> span.next = Math.max(span.next, found < 0 ? end : Math.min(found, end)));
             if (endless.contains(partition) && highWatermark < until) {
-                notes.add("The leader of " + partition + " cannot tell its log end and serves offsets before " + highWatermark
-                        + ". More may become readable when enough replicas are in sync.");
+                notes.add("The leader of " + partition + " cannot tell its log end and serves offsets before "
+                        + highWatermark + ". More may become readable when enough replicas are in sync.");
             }
             if (following) {
                 span.deletionIsGap |= !selection.hasStart(); // it must deliver every record written from now on
@@ -259,7 +259,8 @@ final class Reading<K, V> {
 
     private Map<TopicPartition, Long> readStarts(LeaderCalls leaders, List<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = new HashMap<>();
-        leaders.listOffsets(OffsetQuery.START, partitions).forEach((partition, reply) -> putOffsetOrGiveUp(partition, reply, starts));
+        leaders.listOffsets(OffsetQuery.START, partitions)
+                .forEach((partition, reply) -> putOffsetOrGiveUp(partition, reply, starts));
         return starts;
     }
 
@@ -287,8 +288,8 @@ final class Reading<K, V> {
     }
 
     void fail(Span span, Gap.Kind kind, String cause) {
-        span.failed =
-                giveUpOrAwait(span.partition, new Gap(subject(span.partition) + " from offset " + span.next, kind, cause));
+        span.failed = giveUpOrAwait(
+                span.partition, new Gap(subject(span.partition) + " from offset " + span.next, kind, cause));
     }
 
     /** Adds the gap. Returns false if the partition is awaited instead of given up. */

@@ -102,7 +102,8 @@ public final class Records {
      */
     public <K, V> ReadResult<K, V> first(RecordQuery<K, V> query, int count) {
         RecordQuery.requireAtLeast(0, "count", count);
-        return requireCompleteUnlessPartial(query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).first());
+        return requireCompleteUnlessPartial(
+                query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).first());
     }
 
     /**
@@ -123,7 +124,8 @@ public final class Records {
      */
     public <K, V> ReadResult<K, V> last(RecordQuery<K, V> query, int count) {
         RecordQuery.requireAtLeast(0, "count", count);
-        return requireCompleteUnlessPartial(query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).last());
+        return requireCompleteUnlessPartial(
+                query, new FirstAndLast<>(startReading(query, Scan.Mode.BOUNDED), count).last());
     }
 
     /**
@@ -301,7 +303,8 @@ public final class Records {
         });
     }
 
-    private static <K, V> ReadResult<K, V> requireCompleteUnlessPartial(RecordQuery<K, V> query, ReadResult<K, V> result) {
+    private static <K, V> ReadResult<K, V> requireCompleteUnlessPartial(
+            RecordQuery<K, V> query, ReadResult<K, V> result) {
         if (!query.selection().allowPartial) {
             result.throwIfFailed();
         }

@@ -92,7 +92,8 @@ final class Scan implements AutoCloseable {
         Map<String, Object> settings = cluster.settings()
                 .forConsumer(cluster.calls().callTimeout(), isolation, Duration.ofMillis(mode.fetchWaitMillis));
         settings.putIfAbsent("max.poll.records", mode.recordsPerPoll);
-        return ClientSettings.createOrThrowIllegalArgument(() -> KafkaClients.createConsumer("records", settings, new ByteArrayDeserializer()));
+        return ClientSettings.createOrThrowIllegalArgument(
+                () -> KafkaClients.createConsumer("records", settings, new ByteArrayDeserializer()));
     }
 
     /** Locates the spans while the consumer connects, which takes a dozen round trips and goes on only while it is polled. */

@@ -82,7 +82,8 @@ final class SizeRetention {
         String excess = "retention.bytes=" + limit + ", which applies to each partition";
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
         // Compaction may make room in time.
-        if (!config("cleanup.policy").contains("compact") && (minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment))) {
+        if (!config("cleanup.policy").contains("compact")
+                && (minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment))) {
             failure.accept(new Gap(
                     "the copies in topic " + topic,
                     Gap.Kind.FAILED,

@@ -70,7 +70,8 @@ final class Writing implements AutoCloseable {
     private static Producer<byte[], byte[]> open(Map<String, Object> settings, int batch) {
         Map<String, Object> own = new HashMap<>(settings);
         own.putIfAbsent("batch.size", batch);
-        return ClientSettings.createOrThrowIllegalArgument(() -> KafkaClients.createProducer("records", own, new ByteArraySerializer()));
+        return ClientSettings.createOrThrowIllegalArgument(
+                () -> KafkaClients.createProducer("records", own, new ByteArraySerializer()));
     }
 
     /** Replaces the producer if a topic that it has not written to needs smaller batches. */

@@ -14,7 +14,6 @@ public final class OperationFailedException extends KafkaOperationException {
         this.result = result;
     }
 
-
     /** {@return the result of the operation} */
     public OperationResult result() {
         return result;

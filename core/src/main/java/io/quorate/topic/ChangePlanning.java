@@ -78,8 +78,9 @@ final class ChangePlanning {
                 .filter(Risk::canBeConsentedTo)
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
         ChangePlanning allowed = new ChangePlanning(report, mode, all);
-        Approval approval =
-                new Approval().addTerms(approvalTerms).addPending(allowed.buildChanges().facts(), allowed.approvalTerms);
+        Approval approval = new Approval()
+                .addTerms(approvalTerms)
+                .addPending(allowed.buildChanges().facts(), allowed.approvalTerms);
         for (TopicStep step : allowed.steps) {
             if (step instanceof TopicStep.AlterConfigs alter) {
                 alter.set().forEach((key, value) -> {
@@ -106,14 +107,17 @@ final class ChangePlanning {
             if (reason.isEmpty()) {
                 addFix(drift);
             } else if (drift.severity() == TopicDrift.Severity.VIOLATION) {
-                leftOut.add(new TopicChanges.LeftOut(drift, segmentConfigRejection(drift).orElse(reason.get())));
+                leftOut.add(new TopicChanges.LeftOut(
+                        drift, segmentConfigRejection(drift).orElse(reason.get())));
             }
         }
         risks.editsByTopic(configDrifts).forEach(this::addAlterConfigsStep);
         steps.addAll(reassigned.values());
         dropRepairedRules();
         return new TopicChanges(
-                report.state().clusterId(), PlannedSteps.withTopicBasis(steps, uncompacted, elrRisks, warnings), leftOut);
+                report.state().clusterId(),
+                PlannedSteps.withTopicBasis(steps, uncompacted, elrRisks, warnings),
+                leftOut);
     }
 
     /** Runs before the other steps are chosen, because other changes of the same topics may have to wait for the reassignment. */
@@ -124,7 +128,10 @@ final class ChangePlanning {
                 reassigned.put(
                         drift.topic(),
                         new TopicStep.ChangeReplicationFactor(
-                                drift.topic(), observedTopic(drift.topic()).id(), replicas.partitions(), replicas.declared()));
+                                drift.topic(),
+                                observedTopic(drift.topic()).id(),
+                                replicas.partitions(),
+                                replicas.declared()));
             }
         }
     }
@@ -259,7 +266,8 @@ final class ChangePlanning {
         made.forEach(edit -> ConfigEffects.eligibleLeadersRisk(report.state(), topic, edit.key())
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk().name())));
         if (!made.isEmpty()) {
-            steps.add(new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));
+            steps.add(
+                    new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));
         }
     }
 

@@ -128,7 +128,9 @@ final class ConfigEffects {
                         .collect(Collectors.joining(" and ")));
             }
         }
-        if (inherits && edit.value().isPresent() && !inherited.unreadBrokersOf(topic).isEmpty()) {
+        if (inherits
+                && edit.value().isPresent()
+                && !inherited.unreadBrokersOf(topic).isEmpty()) {
             text.append("; the defaults of brokers ").append(inherited.unreadBrokersOf(topic));
             text.append(
                     inherited.hasPartitionOnlyOnUnreadBrokers(topic)

@@ -294,7 +294,9 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             ConfigRisk more = new ConfigRisk(Risk.AVAILABILITY, "a higher value may stop writes");
             return before.is(key, "1") ? List.of(more) : List.of(fewer, more);
         }
-        return mayBeLower(key) ? List.of(fewer) : risksOfHigherMinIsr(after.limit(key).getAsLong());
+        return mayBeLower(key)
+                ? List.of(fewer)
+                : risksOfHigherMinIsr(after.limit(key).getAsLong());
     }
 
     private List<ConfigRisk> risksOfHigherMinIsr(long wanted) {

@@ -16,8 +16,9 @@ final class Contradictions {
     private final Map<String, List<TopicDrift>> byTopic;
 
     Contradictions(List<TopicDrift> drifts) {
-        this.byTopic =
-                drifts.stream().filter(BrokenRule.CONTRADICTION::matches).collect(Collectors.groupingBy(TopicDrift::topic));
+        this.byTopic = drifts.stream()
+                .filter(BrokenRule.CONTRADICTION::matches)
+                .collect(Collectors.groupingBy(TopicDrift::topic));
     }
 
     /** The contradiction that forbids removing a drift. */

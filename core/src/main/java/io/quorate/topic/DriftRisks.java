@@ -142,7 +142,8 @@ final class DriftRisks {
         if (drift instanceof TopicDrift.TooFewPartitions
                 && drift.risk() == Risk.ORDERING
                 && isCompacted(drift.topic())) {
-            return "; the default cleanup.policy by broker is " + inherited.brokersByDefaultValue(EffectiveConfigs.CLEANUP_POLICY);
+            return "; the default cleanup.policy by broker is "
+                    + inherited.brokersByDefaultValue(EffectiveConfigs.CLEANUP_POLICY);
         }
         if (drift instanceof TopicDrift.TooFewPartitions && hasUnreadableConfigs(drift.topic())) {
             return "; its cleanup.policy could not be read, so it may be compacted";

@@ -112,7 +112,8 @@ final class KafkaLimits {
                 .or(() -> rangeProblem(key, value.trim()))
                 .ifPresent(problems::add));
         EffectiveConfigs all = new EffectiveConfigs(overrides);
-        exceedsBoundProblem(all, "min.compaction.lag.ms", "max.compaction.lag.ms").ifPresent(problems::add);
+        exceedsBoundProblem(all, "min.compaction.lag.ms", "max.compaction.lag.ms")
+                .ifPresent(problems::add);
         if (all.is(EffectiveConfigs.REMOTE_STORAGE, "true")) {
             if (all.compacts()) {
                 problems.add("a topic with tiered storage cannot be compacted");

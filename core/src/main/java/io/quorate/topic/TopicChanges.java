@@ -143,7 +143,8 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
             } else if (step instanceof TopicStep.GrowPartitions grow) {
                 facts.putTopicId(step.topic(), grow.id()).putChange("partitions" + of, grow.from(), grow.to());
             } else if (step instanceof TopicStep.ChangeReplicationFactor factor) {
-                facts.putTopicId(step.topic(), factor.id()).putChange("replication factor" + of, factor.from(), factor.to());
+                facts.putTopicId(step.topic(), factor.id())
+                        .putChange("replication factor" + of, factor.from(), factor.to());
             } else if (step instanceof TopicStep.AlterConfigs alter) {
                 facts.putTopicId(step.topic(), alter.id());
                 alter.set()
@@ -153,7 +154,9 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
                         .forEach(key -> facts.putChange(
                                 key + of,
                                 alter.before().get(key),
-                                "default " + alter.before().getOrDefault(InheritedConfigs.recordedDefaultName(key), "unknown")));
+                                "default "
+                                        + alter.before()
+                                                .getOrDefault(InheritedConfigs.recordedDefaultName(key), "unknown")));
             }
         }
         return facts.toMap();

@@ -64,8 +64,8 @@ final class TopicValidation {
         Map<String, TopicPolicy> byName = policies.byName();
         Map<String, List<String>> byFoldedName =
                 observedTopics.keySet().stream().collect(Collectors.groupingBy(TopicNames::folded));
-        byName.forEach(
-                (name, policy) -> addDriftsIfNotObserved(policy, name, byFoldedName.getOrDefault(TopicNames.folded(name), List.of())));
+        byName.forEach((name, policy) ->
+                addDriftsIfNotObserved(policy, name, byFoldedName.getOrDefault(TopicNames.folded(name), List.of())));
         Map<PolicyScope, RuleCheck> rules = new LinkedHashMap<>();
         policies.scopes().forEach(scope -> rules.put(scope, new RuleCheck(scope.rules(), state)));
         for (Topic topic : observedTopics.values()) {
@@ -90,7 +90,8 @@ final class TopicValidation {
         addRemainingTopicGaps();
         List<TopicDrift> distinct = List.copyOf(new LinkedHashSet<>(drifts));
         DriftRisks risks = new DriftRisks(state, distinct);
-        return new TopicReport(state, distinct.stream().map(risks::withRiskInContext).toList(), compared);
+        return new TopicReport(
+                state, distinct.stream().map(risks::withRiskInContext).toList(), compared);
     }
 
     private void compareWithPatterns(Topic topic) {
@@ -103,7 +104,9 @@ final class TopicValidation {
             // A Kafka Streams application creates and deletes its internal topics itself, so they are only remarks.
             drifts.add(new TopicDrift.Undeclared(
                     topic.name(),
-                    StreamsApplications.isStreamsInternalTopic(topic.name()) ? TopicDrift.Severity.REMARK : policies.undeclared()));
+                    StreamsApplications.isStreamsInternalTopic(topic.name())
+                            ? TopicDrift.Severity.REMARK
+                            : policies.undeclared()));
         }
     }
 
@@ -145,8 +148,8 @@ final class TopicValidation {
         Optional<ConfigSet> configs = configs(topic);
         if (configs.isPresent()) {
             policy.configs()
-                    .forEach((key, declared) ->
-                            compareConfig(policy, topic, key, configs.get().values().get(key)));
+                    .forEach((key, declared) -> compareConfig(
+                            policy, topic, key, configs.get().values().get(key)));
             addUndeclaredOverrides(policy, topic, configs.get());
         } else if (!policy.configs().isEmpty() || policy.isExact()) {
             drifts.add(new TopicDrift.NotReadable(topic.name(), configGap(topic.name())));

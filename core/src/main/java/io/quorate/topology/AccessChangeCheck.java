@@ -48,7 +48,8 @@ final class AccessChangeCheck {
         former.dynamicConfigs().forEach((key, value) -> runningSettings.put(key, value.value()));
         // The compared settings are the same in the new files of all nodes, so any file will do.
         this.newFile = after.nodeProperties(after.nodes().firstKey());
-        this.hasAuthorizer = !runningSettings.getOrDefault("authorizer.class.name", "").isBlank();
+        this.hasAuthorizer =
+                !runningSettings.getOrDefault("authorizer.class.name", "").isBlank();
         // Between two declared topologies, every difference is intended. A node that reports nothing cannot be
         // compared.
         if (before.declared().isPresent() || !former.hasKnownProperties()) {
@@ -67,7 +68,9 @@ final class AccessChangeCheck {
                 comparePrincipals(listener);
             }
         }
-        if (hasAuthorizer && former.keysWithUnknownValue().contains(ALLOW_EVERYONE) && !newFile.containsKey(ALLOW_EVERYONE)) {
+        if (hasAuthorizer
+                && former.keysWithUnknownValue().contains(ALLOW_EVERYONE)
+                && !newFile.containsKey(ALLOW_EVERYONE)) {
             warnings.add(
                     "The new files lack " + ALLOW_EVERYONE + ", whose value brokers do not report. If it is true,"
                             + " a node with those files denies access to resources without ACLs. Declare it with property(...).");
@@ -79,20 +82,26 @@ final class AccessChangeCheck {
         if (listener.usesTls()) {
             boolean topologyRequiresCertificates =
                     after.security().orElseThrow().clientCertificates() == TopologySecurity.ClientCertificates.REQUIRED;
-            boolean requiresCertificatesToday = effectiveValue(runningSettings, listener, CLIENT_AUTH).equals("required");
+            boolean requiresCertificatesToday =
+                    effectiveValue(runningSettings, listener, CLIENT_AUTH).equals("required");
             // A difference that requireClientCertificates() asks for is only a warning. Any other is refused if it
             // drops required certificates, or if there is an authorizer, whose principals depend on the certificates.
-            recordDifference(listener, CLIENT_AUTH, "who needs a client certificate", !topologyRequiresCertificates && (requiresCertificatesToday || hasAuthorizer));
+            recordDifference(
+                    listener,
+                    CLIENT_AUTH,
+                    "who needs a client certificate",
+                    !topologyRequiresCertificates && (requiresCertificatesToday || hasAuthorizer));
         }
         if (listener.usesSasl()) {
             // Declaring a mechanism that is not enabled yet asks for a change, which is only a warning. Declaring one
             // of several enabled mechanisms would drop the others unasked, which is refused.
-            boolean dropsOtherMechanisms = effectiveValue(runningSettings, listener, MECHANISMS).contains(effectiveValue(newFile, listener, MECHANISMS));
+            boolean dropsOtherMechanisms = effectiveValue(runningSettings, listener, MECHANISMS)
+                    .contains(effectiveValue(newFile, listener, MECHANISMS));
             recordDifference(
                     listener,
                     MECHANISMS,
-                    "who can log in (each mechanism that you declare also needs " + SecurityProperties.listenerPrefix(listener)
-                            + "<mechanism>.sasl.jaas.config)",
+                    "who can log in (each mechanism that you declare also needs "
+                            + SecurityProperties.listenerPrefix(listener) + "<mechanism>.sasl.jaas.config)",
                     dropsOtherMechanisms);
         }
     }
@@ -123,17 +132,21 @@ final class AccessChangeCheck {
     private void recordDifference(Listener listener, String plainKey, String effect, boolean isRefused) {
         String oldValue = effectiveValue(runningSettings, listener, plainKey);
         String newValue = effectiveValue(newFile, listener, plainKey);
-        if (plainKey.equals(MECHANISMS) ? TopologyComparison.sameValue(oldValue, newValue) : oldValue.equals(newValue)) {
+        if (plainKey.equals(MECHANISMS)
+                ? TopologyComparison.sameValue(oldValue, newValue)
+                : oldValue.equals(newValue)) {
             return;
         }
         String prefixedKey = SecurityProperties.listenerPrefix(listener) + plainKey;
-        String decidingKey = runningSettings.containsKey(prefixedKey) || newFile.containsKey(prefixedKey) ? prefixedKey : plainKey;
+        String decidingKey =
+                runningSettings.containsKey(prefixedKey) || newFile.containsKey(prefixedKey) ? prefixedKey : plainKey;
         changedKeys.add(decidingKey);
         if (after.properties().containsKey(decidingKey)) {
             return;
         }
-        String text = " new files change " + effect + ", with " + decidingKey + "=" + newValue + ". To keep what runs, declare "
-                + Remedies.propertyCall(decidingKey, oldValue) + ". If the change is intended, declare that key with the new value";
+        String text = " new files change " + effect + ", with " + decidingKey + "=" + newValue
+                + ". To keep what runs, declare " + Remedies.propertyCall(decidingKey, oldValue)
+                + ". If the change is intended, declare that key with the new value";
         if (isRefused) {
             problems.add("the" + text);
         } else {

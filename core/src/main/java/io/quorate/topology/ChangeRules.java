@@ -23,6 +23,7 @@ final class ChangeRules {
     private final ClusterTopology after;
     /** The ids of the controllers after the change. */
     private final Set<Integer> newVoters;
+
     private final List<String> problems = new ArrayList<>();
 
     ChangeRules(Predecessor before, ClusterTopology after) {
@@ -79,7 +80,8 @@ final class ChangeRules {
      */
     private void addQuorumProblems() {
         boolean canBecomeDynamic = after.release().isAtLeast(4, 1);
-        String brokersOnlyRemedy = "add brokers only, or upgrade to Kafka 4.1 or later, which can make the quorum dynamic";
+        String brokersOnlyRemedy =
+                "add brokers only, or upgrade to Kafka 4.1 or later, which can make the quorum dynamic";
         if (after.quorum() == QuorumKind.STATIC && before.quorum() == QuorumKind.DYNAMIC) {
             problems.add("the quorum is dynamic, and cannot become static again: declare quorum(QuorumKind.DYNAMIC)");
         } else if (after.quorum() == QuorumKind.STATIC && !newVoters.equals(before.voters())) {

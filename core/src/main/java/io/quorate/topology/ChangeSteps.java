@@ -37,6 +37,7 @@ final class ChangeSteps {
     private final Map<Integer, RemainingNode> remaining;
     /** The ids of the controllers after the change. */
     private final Set<Integer> newVoters;
+
     private final List<Step> steps = new ArrayList<>();
 
     ChangeSteps(Predecessor before, ClusterTopology after, Map<Integer, RemainingNode> remaining) {
@@ -64,7 +65,10 @@ final class ChangeSteps {
                             + after.bootstrapServers(after.listeners().get(0).network())
                             + " upgrade --feature kraft.version=1");
         }
-        addStepIfAnyNodes(Action.START, added, "Format and start " + nameAll("node", added) + " from the new files, in any order.");
+        addStepIfAnyNodes(
+                Action.START,
+                added,
+                "Format and start " + nameAll("node", added) + " from the new files, in any order.");
         // A broker that is down blocks a durability plan until its replicas have moved.
         boolean retiresOfflineNode = retired.stream().anyMatch(before.offline()::contains);
         if (!retiresOfflineNode) {
@@ -179,7 +183,8 @@ final class ChangeSteps {
         addStepIfAnyNodes(
                 Action.RESTART,
                 edits.keySet(),
-                "Restart " + nameAll("node", edits.keySet()) + " with the new settings: UpgradeRequest.restartFor(change)"
+                "Restart " + nameAll("node", edits.keySet())
+                        + " with the new settings: UpgradeRequest.restartFor(change)"
                         + (newVoters.size() == 1 || newVoters.size() == 2
                                 ? ", with a RestartPolicy whose quorum rule is MAY_BE_LOST"
                                 : "")
@@ -204,9 +209,7 @@ final class ChangeSteps {
         int replicas = Math.max(2, achievableReplicas);
         return "DurabilityPolicy.builder().replicationFactor(" + replicas + ").minInSyncReplicas("
                 + minIsrOfPolicy() + ")"
-                + (newVoters.isEmpty()
-                        ? ""
-                        : ".controllers(" + (newVoters.size() - (newVoters.size() + 1) % 2) + ")")
+                + (newVoters.isEmpty() ? "" : ".controllers(" + (newVoters.size() - (newVoters.size() + 1) % 2) + ")")
                 + (achievableReplicas < 2 ? ".topics(name -> false)" : "")
                 + controllerEndpointCalls();
     }

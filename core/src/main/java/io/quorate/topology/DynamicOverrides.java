@@ -64,7 +64,8 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
         return dynamic != null
                 && declaredValue != null
                 && !PINNABLE_KEYS.contains(strongestKey)
-                && (isClusterMinIsr(strongestKey, dynamic) || !BrokerSettings.isSameValue(declaredValue, dynamic.value()));
+                && (isClusterMinIsr(strongestKey, dynamic)
+                        || !BrokerSettings.isSameValue(declaredValue, dynamic.value()));
     }
 
     /**
@@ -80,7 +81,9 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
         return PINNABLE_KEYS.contains(dynamicKey)
                 && dynamic != null
                 && BrokerSettings.isSameValue(timeInOldFile, dynamic.value())
-                && effectiveSynonym(newFile, dynamicKey).filter(this::isChangedByNewFile).isPresent()
+                && effectiveSynonym(newFile, dynamicKey)
+                        .filter(this::isChangedByNewFile)
+                        .isPresent()
                 && !staysInFileUndeclared(dynamicKey);
     }
 
@@ -92,10 +95,9 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
     List<String> warnings(int raisedMinIsr) {
         return former.dynamicConfigs().entrySet().stream()
                 .filter(entry -> !isRaisedByDurabilityStep(entry.getKey(), entry.getValue(), raisedMinIsr))
-                .flatMap(
-                        entry -> effectiveSynonym(newFile, entry.getKey())
-                                .flatMap(declaredKey -> overrideWarning(declaredKey, entry.getKey(), entry.getValue()))
-                                .stream())
+                .flatMap(entry -> effectiveSynonym(newFile, entry.getKey())
+                        .flatMap(declaredKey -> overrideWarning(declaredKey, entry.getKey(), entry.getValue()))
+                        .stream())
                 .toList();
     }
 
@@ -119,17 +121,20 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
     private Optional<String> overrideWarning(String declaredKey, String dynamicKey, ConfigValue dynamic) {
         String declaredValue = valueInTopicUnit(newFile, declaredKey);
         String dynamicValue = InheritedConfigs.toTopicUnit(dynamicKey, dynamic.value());
-        if (BrokerSettings.isSameValue(declaredValue, dynamicValue) || TopologyComparison.sameValue(declaredValue, dynamicValue)) {
+        if (BrokerSettings.isSameValue(declaredValue, dynamicValue)
+                || TopologyComparison.sameValue(declaredValue, dynamicValue)) {
             return Optional.empty();
         }
         boolean isPerBroker = dynamic.source() == Source.DYNAMIC_BROKER;
         return Optional.of("The declared " + declaredKey + "=" + newFile.get(declaredKey) + " has no effect while "
-                + (isPerBroker ? "broker " + nodeId : "the cluster") + " has the dynamic value " + dynamicKey + "=" + dynamicValue + ". "
+                + (isPerBroker ? "broker " + nodeId : "the cluster") + " has the dynamic value " + dynamicKey + "="
+                + dynamicValue + ". "
                 + (isPinThatRestartMayChange(dynamicKey)
                         ? "The plan of restartFor(change) says whether its run changes this pin. If not, or if you restart in another way, call"
                         : "To apply the declared value, call")
                 + " quorate.configs().apply(quorate.configs().plan(ConfigUpdate.of(Configs."
-                + (isPerBroker ? "broker(" + nodeId + ")" : "cluster()") + ").set(\"" + dynamicKey + "\", \"" + declaredValue + "\")"
+                + (isPerBroker ? "broker(" + nodeId + ")" : "cluster()") + ").set(\"" + dynamicKey + "\", \""
+                + declaredValue + "\")"
                 + (isPerBroker ? "" : ".keepBrokerOverrides()") + ")).requireSuccess()."
                 + (staysInFileUndeclared(dynamicKey)
                         ? " Also declare " + dynamicKey + ", which stays in the file and overrides " + declaredKey + "."
@@ -156,9 +161,7 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
     }
 
     private static Optional<String> effectiveSynonym(Map<String, String> file, String key) {
-        return InheritedConfigs.synonyms(key).stream()
-                .filter(file::containsKey)
-                .findFirst();
+        return InheritedConfigs.synonyms(key).stream().filter(file::containsKey).findFirst();
     }
 
     private static String valueInTopicUnit(Map<String, String> file, String key) {

@@ -233,8 +233,8 @@ public final class FailureTolerance {
 
     /** {@return the tolerance as a text table for a runbook; the table is also valid Markdown} */
     public String table() {
-        StringBuilder text = new StringBuilder(
-                tableRow("lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));
+        StringBuilder text = new StringBuilder(tableRow(
+                "lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));
         text.append("|---|---|---|---|---|\n");
         rows().forEach((losses, outcome) -> {
             Losses degraded = losses.withOneBrokerDown();
@@ -243,8 +243,8 @@ public final class FailureTolerance {
                     describeWrites(losses),
                     outcome.data().describe(),
                     describeQuorum(losses),
-                    "writes " + describeWrites(degraded) + "; " + describeDataSafety(after(degraded).data()) + "; quorum "
-                            + describeQuorum(degraded)));
+                    "writes " + describeWrites(degraded) + "; "
+                            + describeDataSafety(after(degraded).data()) + "; quorum " + describeQuorum(degraded)));
         });
         unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.reason() + ".\n"));
         return text + dataSafetyCondition().map(words -> "\n" + words + "\n").orElse("");

@@ -11,9 +11,10 @@ import org.apache.kafka.common.Uuid;
  * evidence is each node's {@link Origin}.
  */
 final class GeneratedFileGuard {
-    private static final String OWN_MANIFEST_REMEDY = " Add nodes in your own manifest instead: give each its own node.id,"
-            + " advertised.listeners and volume, set controller.quorum.bootstrap.servers, and format it with"
-            + " --no-initial-controllers. See \"From one broker to three\" in the manual.";
+    private static final String OWN_MANIFEST_REMEDY =
+            " Add nodes in your own manifest instead: give each its own node.id,"
+                    + " advertised.listeners and volume, set controller.quorum.bootstrap.servers, and format it with"
+                    + " --no-initial-controllers. See \"From one broker to three\" in the manual.";
 
     private GeneratedFileGuard() {}
 
@@ -36,7 +37,8 @@ final class GeneratedFileGuard {
                 .toList();
         if (topology.isReadFromCluster && !addedControllers.isEmpty()) {
             throw new IllegalArgumentException("Cannot generate files from a topology that was read from a running"
-                    + " cluster: " + Text.named("controller", addedControllers) + " could found a second quorum in it. Declare the"
+                    + " cluster: " + Text.named("controller", addedControllers)
+                    + " could found a second quorum in it. Declare the"
                     + " nodes with ClusterTopology.builder, and generate the files from"
                     + " changeFrom(quorate.topology()).topology().");
         }
@@ -64,9 +66,9 @@ final class GeneratedFileGuard {
     /** Refuses manifests that would move a running node from its host to a pod with another DNS name, and so to an empty volume. */
     static void requireUnchangedHost(ClusterTopology topology, TopologyNode node, String podHost) {
         if (effectiveOrigin(topology, node) != Origin.DECLARED && !node.host().equals(podHost)) {
-            throw new IllegalArgumentException(
-                    "Cannot generate manifests: node " + node.nodeId() + " runs at " + node.host()
-                            + ", and they would move it to " + podHost + ", with an empty volume." + OWN_MANIFEST_REMEDY);
+            throw new IllegalArgumentException("Cannot generate manifests: node " + node.nodeId() + " runs at "
+                    + node.host() + ", and they would move it to " + podHost + ", with an empty volume."
+                    + OWN_MANIFEST_REMEDY);
         }
     }
 

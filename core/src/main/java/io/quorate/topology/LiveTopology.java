@@ -50,7 +50,10 @@ final class LiveTopology {
                                 .map(Gap::describe)
                                 .toList() + "." + DECLARE_INSTEAD_ADVICE));
         ClusterTopologyBuilder builder = new ClusterTopologyBuilder(state.clusterId())
-                .quorum(requireSection(state.features(), "features").isQuorumDynamic() ? QuorumKind.DYNAMIC : QuorumKind.STATIC)
+                .quorum(
+                        requireSection(state.features(), "features").isQuorumDynamic()
+                                ? QuorumKind.DYNAMIC
+                                : QuorumKind.STATIC)
                 .durability(durability(anyBrokerConfigs));
         Map<Integer, TopologyNode.Builder> nodes = new TreeMap<>();
         int port = brokers.stream()
@@ -85,7 +88,10 @@ final class LiveTopology {
 
     private void requireKRaft(Map<Integer, ConfigSet> configs) {
         boolean usesZooKeeper = configs.values().stream()
-                .anyMatch(brokerConfigs -> !brokerConfigs.value("zookeeper.connect").orElse("").isBlank()
+                .anyMatch(brokerConfigs -> !brokerConfigs
+                                .value("zookeeper.connect")
+                                .orElse("")
+                                .isBlank()
                         && brokerConfigs.value("process.roles").orElse("").isBlank());
         if (usesZooKeeper && state.quorum().value().isEmpty()) {
             throw new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()

@@ -97,7 +97,8 @@ final class NodeProperties {
                         .collect(Collectors.joining(",")));
         // Before Kafka 3.9, a controller listener must not be advertised. Other nodes find it in
         // controller.quorum.voters.
-        Set<Listener.Use> unadvertisedUses = topology.release().isAtLeast(3, 9) ? Set.of() : Set.of(Listener.Use.CONTROLLER);
+        Set<Listener.Use> unadvertisedUses =
+                topology.release().isAtLeast(3, 9) ? Set.of() : Set.of(Listener.Use.CONTROLLER);
         String advertised = topology.listeners(node).stream()
                 .filter(listener -> !unadvertisedUses.contains(listener.use()))
                 .map(listener -> listener.name() + "://" + topology.endpoint(node, listener))
@@ -111,6 +112,7 @@ final class NodeProperties {
                         .map(listener -> listener.name() + ":" + listener.protocol())
                         .collect(Collectors.joining(",")));
         // A dedicated controller does not use this listener, but still checks that its name is in the protocol map.
-        settings.put("inter.broker.listener.name", topology.interBrokerListener().name());
+        settings.put(
+                "inter.broker.listener.name", topology.interBrokerListener().name());
     }
 }

@@ -39,6 +39,7 @@ final class ObservedPredecessor {
     private static final Pattern VOTER = Pattern.compile("(\\d+)@([^,\\s]+):(\\d{1,5})");
     /** A voter that is further behind than this counts as down, unless it is also an online broker. */
     private static final Duration DOWN_AFTER = Duration.ofSeconds(10);
+
     private static final ConfigSet NO_CONFIGS = new ConfigSet(Map.of());
 
     private final ClusterState state;
@@ -75,7 +76,8 @@ final class ObservedPredecessor {
                 .map(features -> features.supported().get("metadata.version"))
                 .map(levels -> RELEASE_BY_METADATA_LEVEL.get(String.valueOf(levels.max())))
                 .map(Release::of);
-        return new Predecessor(state.clusterId(), Optional.empty(), release, kind, nodes, voters, offline, replicationFactors());
+        return new Predecessor(
+                state.clusterId(), Optional.empty(), release, kind, nodes, voters, offline, replicationFactors());
     }
 
     private FormerNode readNode(int id) {
@@ -133,7 +135,8 @@ final class ObservedPredecessor {
         Map<String, Endpoint> endpoints = new TreeMap<>();
         // Before Kafka 3.9, the quorum reports no endpoints.
         for (ConfigSet brokerConfigs : configs.values()) {
-            String listener = brokerConfigs.value("controller.listener.names").orElse("").replaceAll(",.*", "");
+            String listener =
+                    brokerConfigs.value("controller.listener.names").orElse("").replaceAll(",.*", "");
             VOTER.matcher(brokerConfigs.value("controller.quorum.voters").orElse(""))
                     .results()
                     .filter(voter -> voter.group(1).equals(String.valueOf(id)))
@@ -142,11 +145,13 @@ final class ObservedPredecessor {
         quorum.endpoints()
                 .getOrDefault(id, List.of())
                 .forEach(voter -> endpoints.put(voter.listener(), voter.endpoint()));
-        LISTENER.matcher(nodeConfigs.value("advertised.listeners")
+        LISTENER.matcher(nodeConfigs
+                        .value("advertised.listeners")
                         .or(() -> nodeConfigs.value("listeners"))
                         .orElse(""))
                 .results()
-                .forEach(listener -> putUnlessWildcard(endpoints, listener.group(1), listener.group(2), listener.group(3)));
+                .forEach(listener ->
+                        putUnlessWildcard(endpoints, listener.group(1), listener.group(2), listener.group(3)));
         return endpoints;
     }
 

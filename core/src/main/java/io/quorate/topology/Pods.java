@@ -64,7 +64,8 @@ final class Pods {
         ClusterTopologyBuilder builder = topology.toBuilder();
         builder.nodes.replaceAll(node -> {
             node.rack().ifPresent(Pods::requireValidRackLabel);
-            String currentNamespace = Address.of(node.host()).map(Address::namespace).orElse(namespace);
+            String currentNamespace =
+                    Address.of(node.host()).map(Address::namespace).orElse(namespace);
             if (!topology.isForNewCluster() && !currentNamespace.equals(namespace)) {
                 throw new IllegalArgumentException(
                         "Node " + node.nodeId() + " runs in the namespace " + currentNamespace + ", not in " + namespace

@@ -71,7 +71,10 @@ record Predecessor(
                 nodes,
                 controllerIds(topology),
                 Set.of(),
-                new Replicas(defaultReplicas, internalReplicas, Math.min(topology.brokers().size(), Math.max(defaultReplicas, internalReplicas))));
+                new Replicas(
+                        defaultReplicas,
+                        internalReplicas,
+                        Math.min(topology.brokers().size(), Math.max(defaultReplicas, internalReplicas))));
     }
 
     /** Returns the values that topics inherit from a properties file, by topic-level key. Kafka's own defaults are not included. */
@@ -87,7 +90,8 @@ record Predecessor(
         if (former == null) {
             return Origin.DECLARED;
         } else if (declared.isPresent()) {
-            return GeneratedFileGuard.effectiveOrigin(declared.get(), declared.get().node(node.nodeId()));
+            return GeneratedFileGuard.effectiveOrigin(
+                    declared.get(), declared.get().node(node.nodeId()));
         }
         // Every generated file has these three keys. A file that cannot be read may have them too.
         boolean mayBeGenerated = !former.hasKnownProperties()

@@ -30,7 +30,8 @@ final class RackSpread {
 
     private RackSpread(ClusterTopology topology, int replicas) {
         this.replicas = replicas;
-        this.allBrokersHaveRacks = topology.brokers().stream().allMatch(node -> node.rack().isPresent());
+        this.allBrokersHaveRacks =
+                topology.brokers().stream().allMatch(node -> node.rack().isPresent());
         topology.brokers().forEach(node -> brokerCounts.merge(rackOf(node), 1, Integer::sum));
         brokerCounts.keySet().forEach(rack -> guaranteedReplicas.put(rack, 0));
         int unplacedReplicas = replicas;
@@ -82,7 +83,8 @@ final class RackSpread {
                             .sum());
         }
         List<String> worstRacks = brokersPerRack.keySet().stream()
-                .sorted(Comparator.comparing((String rack) -> maxReplicasOnLostBrokers(Map.of(rack, brokersPerRack.getOrDefault(rack, 0))))
+                .sorted(Comparator.comparing((String rack) ->
+                                maxReplicasOnLostBrokers(Map.of(rack, brokersPerRack.getOrDefault(rack, 0))))
                         .reversed())
                 .limit(lostRackCount)
                 .toList();

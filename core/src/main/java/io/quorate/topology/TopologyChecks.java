@@ -125,7 +125,8 @@ final class TopologyChecks {
         checkReplicationFactor("default.replication.factor", durability.replicationFactor());
         checkReplicationFactor("offsets.topic.replication.factor", durability.internalReplicationFactor());
         checkMinIsr("min.insync.replicas", durability.minInSyncReplicas(), durability.replicationFactor());
-        checkMinIsr("transaction.state.log.min.isr", durability.internalMinIsr(), durability.internalReplicationFactor());
+        checkMinIsr(
+                "transaction.state.log.min.isr", durability.internalMinIsr(), durability.internalReplicationFactor());
         if (durability.uncleanElection() == Durability.UncleanElection.ALLOWED) {
             findings.add(new DurabilityFinding.UncleanElectionAllowed());
         }

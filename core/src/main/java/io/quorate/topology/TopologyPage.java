@@ -66,7 +66,8 @@ final class TopologyPage {
         Map<String, List<TopologyNode>> racks = TopologyText.nodesByRack(topology);
         int maxNodesPerRack = racks.values().stream().mapToInt(List::size).max().orElse(0);
         int height = RACK_HEADER_HEIGHT + maxNodesPerRack * NODE_HEIGHT + SPACING;
-        ContainerTag<?> svg = Svg.picture(racks.size() * (RACK_WIDTH + SPACING), height, "Nodes by rack, with their roles");
+        ContainerTag<?> svg =
+                Svg.picture(racks.size() * (RACK_WIDTH + SPACING), height, "Nodes by rack, with their roles");
         int x = 0;
         for (Map.Entry<String, List<TopologyNode>> rack : racks.entrySet()) {
             svg.with(rect("rack", x + 1, 1, RACK_WIDTH, height - 2));

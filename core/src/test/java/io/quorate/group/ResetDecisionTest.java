@@ -202,8 +202,8 @@ class ResetDecisionTest {
                 Observed.present(Map.of(ORDERS, 40L)),
                 Map.of(ORDERS, Observed.unavailable(Clusters.gap("log"))),
                 Map.of());
-        ResetObservation nothing =
-                new ResetObservation(Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Map.of());
+        ResetObservation nothing = new ResetObservation(
+                Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Map.of());
 
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), blind)))
                 .containsExactly(ResetProblem.Kind.UNREADABLE, ResetProblem.Kind.UNREADABLE);
@@ -217,7 +217,8 @@ class ResetDecisionTest {
     void aPlanIsOldOnceACommitOrTheLogHasMoved() {
         ResetPlan plan = decide(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
 
-        assertThat(ResetDecision.problemsSincePlanning(plan, seen(EMPTY, 40L, 60L))).isEmpty();
+        assertThat(ResetDecision.problemsSincePlanning(plan, seen(EMPTY, 40L, 60L)))
+                .isEmpty();
         assertThat(ResetDecision.problemsSincePlanning(plan, seen(EMPTY, 41L, 60L)))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.describe()).contains("MOVED_SINCE", "40", "41"));
@@ -333,7 +334,8 @@ class ResetDecisionTest {
                             decide(current, new ResetObservation(Observed.present(group), hidden, Map.of(), Map.of()))))
                     .isFalse();
         }
-        ResetObservation unread = new ResetObservation(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Map.of());
+        ResetObservation unread =
+                new ResetObservation(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Map.of());
         assertThat(ResetRun.hasNoCommits(decide(current, unread))).isFalse();
         assertThat(ResetRun.hasNoCommits(decide(current, seen(running, 40L, -1L))))
                 .isFalse();

@@ -40,11 +40,15 @@ class BrokerKeysTest {
     void valuesMustBeOfTheirType() {
         assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "three")).contains("an integer");
         assertThat(BrokerKeys.expectedIfInvalid("num.partitions", " 3 ")).isEmpty();
-        assertThat(BrokerKeys.expectedIfInvalid("auto.create.topics.enable", "yes")).contains("true or false");
-        assertThat(BrokerKeys.expectedIfInvalid("auto.create.topics.enable", "FALSE")).isEmpty();
-        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "${secrets:/x:y}")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("auto.create.topics.enable", "yes"))
+                .contains("true or false");
+        assertThat(BrokerKeys.expectedIfInvalid("auto.create.topics.enable", "FALSE"))
+                .isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "${secrets:/x:y}"))
+                .isEmpty();
         assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "2147483648")).isPresent();
-        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "-2147483648")).isEmpty();
+        assertThat(BrokerKeys.expectedIfInvalid("num.partitions", "-2147483648"))
+                .isEmpty();
         assertThat(BrokerKeys.expectedIfInvalid("log.dirs", "/a")).isEmpty();
         assertThat(BrokerKeys.expectedIfInvalid("plugin.key", "x")).isEmpty();
     }

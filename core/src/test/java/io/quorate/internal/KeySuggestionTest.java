@@ -22,7 +22,8 @@ class KeySuggestionTest {
         "batchSizeKb, batch.size, that key's unit"
     })
     void anotherUnitIsNamed(String written, String meant, String unit) {
-        assertThat(KeySuggestion.withUnitReminder(written, meant)).isEqualTo(meant + " (with the value converted to " + unit + ")");
+        assertThat(KeySuggestion.withUnitReminder(written, meant))
+                .isEqualTo(meant + " (with the value converted to " + unit + ")");
     }
 
     @ParameterizedTest

@@ -24,6 +24,7 @@ class RecognisedReasonsTest {
     void onlyALackingModeIsAboutTheMode() {
         assertThat(DriftText.isModeRequiredReason(DriftText.modeRequiredReason("reconcile", "create-missing")))
                 .isTrue();
-        assertThat(DriftText.isModeRequiredReason("mode reconcile needs a consent")).isFalse();
+        assertThat(DriftText.isModeRequiredReason("mode reconcile needs a consent"))
+                .isFalse();
     }
 }

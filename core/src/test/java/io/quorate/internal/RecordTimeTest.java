@@ -27,6 +27,7 @@ class RecordTimeTest {
                 .isEqualTo(Instant.MIN);
         assertThat(RecordTime.clampedMinus(Instant.EPOCH, Duration.ofSeconds(-Long.MAX_VALUE)))
                 .isEqualTo(Instant.MAX);
-        assertThat(RecordTime.clampedMinus(Instant.EPOCH, Duration.ofSeconds(-5))).isEqualTo(Instant.ofEpochSecond(5));
+        assertThat(RecordTime.clampedMinus(Instant.EPOCH, Duration.ofSeconds(-5)))
+                .isEqualTo(Instant.ofEpochSecond(5));
     }
 }

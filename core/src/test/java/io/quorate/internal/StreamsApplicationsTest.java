@@ -18,7 +18,8 @@ class StreamsApplicationsTest {
                 .singleElement()
                 .asString()
                 .contains("application shop-eu (internal topic shop-eu-counts-changelog)");
-        assertThat(streams.warningsForDeletion("shop-eu-counts-changelog", List.of())).hasSize(1);
+        assertThat(streams.warningsForDeletion("shop-eu-counts-changelog", List.of()))
+                .hasSize(1);
     }
 
     @Test

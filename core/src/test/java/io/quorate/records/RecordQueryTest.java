@@ -92,9 +92,11 @@ class RecordQueryTest {
 
     @Test
     void anIllegalNameAndASilentClusterComeWithARemedy() {
-        assertThat(ClusterAccess.gap("orders ", new InvalidTopicException("invalid")).describe())
+        assertThat(ClusterAccess.gap("orders ", new InvalidTopicException("invalid"))
+                        .describe())
                 .contains("\"orders \" is not a legal name");
-        assertThat(ClusterAccess.gap("orders", new TimeoutException("listNodes")).describe())
+        assertThat(ClusterAccess.gap("orders", new TimeoutException("listNodes"))
+                        .describe())
                 .contains("UNREACHABLE", "security settings");
     }
 }

@@ -80,7 +80,8 @@ class FailureCausesTest {
         String consent = Reasons.typed("no consent", ConsentRequiredException::new);
 
         assertThat(RefusalCause.decisiveReasons(List.of(consent))).containsExactly(consent);
-        assertThat(RefusalCause.decisiveReasons(List.of(consent, "open transaction"))).containsExactly("open transaction");
+        assertThat(RefusalCause.decisiveReasons(List.of(consent, "open transaction")))
+                .containsExactly("open transaction");
         assertThat(RefusalCause.decisiveTypedReasons(Stream.of("waits for it", consent)))
                 .containsExactly(consent);
     }

@@ -238,7 +238,9 @@ class TopicRulesTest {
             TopicDrift drift = rule.drift("a", "3, found 1");
             TopicDrift conflicting = BrokenRule.withConflicts(drift, List.of("a pattern declares 1"));
 
-            assertThat(BrokenRule.values()).filteredOn(kind -> kind.matches(drift)).containsExactly(rule);
+            assertThat(BrokenRule.values())
+                    .filteredOn(kind -> kind.matches(drift))
+                    .containsExactly(rule);
             assertThat(BrokenRule.values())
                     .filteredOn(kind -> kind.matches(conflicting))
                     .containsExactly(rule);

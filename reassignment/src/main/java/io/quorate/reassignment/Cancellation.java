@@ -81,7 +81,8 @@ final class Cancellation {
 
     private CancellationResult run() {
         targets.keySet()
-                .forEach(name -> unresolved.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
+                .forEach(
+                        name -> unresolved.put(name, AssignmentCheck.failure(name, "the partition could not be read")));
         if (!unresolved.isEmpty()) {
             resolveOrCancel(AssignmentCheck.read(quorate, unresolved.keySet(), SECTIONS));
         }
@@ -195,7 +196,8 @@ final class Cancellation {
                 && unchangedPolls.merge(name, 1, Integer::sum) < POLLS_TO_TRUST_UNCHANGED) {
             // Unchanged replicas may be outdated or final: a move that only adds replicas keeps the list when it
             // completes, and one that only removes replicas keeps it when it is cancelled. Poll again before deciding.
-            unresolved.put(name, unknown(name, "the reassignment ended, but the brokers did not report its result in time"));
+            unresolved.put(
+                    name, unknown(name, "the reassignment ended, but the brokers did not report its result in time"));
         } else if (replicas.equals(move.target()) && !accepted.contains(name)) {
             fail(
                     name,

@@ -137,7 +137,9 @@ public final class TopicReplicas implements TopicReassigner {
             try {
                 ReassignmentResult result = execution.await(timeout);
                 return Optional.of(new Result(
-                        result.outcome() == ReassignmentResult.Outcome.COMPLETED, describe(result), unfinishedByTopic(result)));
+                        result.outcome() == ReassignmentResult.Outcome.COMPLETED,
+                        describe(result),
+                        unfinishedByTopic(result)));
             } catch (StillRunningException e) {
                 return Optional.empty();
             }

@@ -120,7 +120,8 @@ class ZooKeeperOutageIT {
                                         .get())),
                         () -> AdminCalls.writeAndRecheck(
                                 () -> deleter.delete("old", old),
-                                () -> Recheck.appliedIf(!deleter.listNames().get().contains("old"))),
+                                () -> Recheck.appliedIf(
+                                        !deleter.listNames().get().contains("old"))),
                         () -> {
                             await(() -> held(cluster, 1) >= 6); // each write has timed out, and has a probe
                             pause.undo();

@@ -78,7 +78,9 @@ final class ClientSources {
     }
 
     private boolean isRejected(ClientSource source) {
-        return testConnection(source).filter(found -> !UNDECIDED.contains(found)).isPresent();
+        return testConnection(source)
+                .filter(found -> !UNDECIDED.contains(found))
+                .isPresent();
     }
 
     /** The admin's own settings if they work, and otherwise those of a client with the same address. */

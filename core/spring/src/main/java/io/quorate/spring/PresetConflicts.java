@@ -68,23 +68,28 @@ final class PresetConflicts {
     /** Kafka caps a back-off at its maximum. */
     private void dropBackoffConflicts() {
         dropPresetValueUnless(number(RETRY_BACKOFF) <= number(MAX_RETRY_BACKOFF), MAX_RETRY_BACKOFF);
-        dropPresetValueUnless(number("reconnect.backoff.ms") <= number("reconnect.backoff.max.ms"), "reconnect.backoff.max.ms");
+        dropPresetValueUnless(
+                number("reconnect.backoff.ms") <= number("reconnect.backoff.max.ms"), "reconnect.backoff.max.ms");
     }
 
     private void dropProducerConflicts() {
         // Kafka refuses a delivery timeout that is written out and too short, but stretches its default.
         for (String key : new String[] {DELIVERY, LINGER, REQUEST}) {
-            dropPresetValueUnless(!config.containsKey(DELIVERY) || number(LINGER) + number(REQUEST) <= number(DELIVERY), key);
+            dropPresetValueUnless(
+                    !config.containsKey(DELIVERY) || number(LINGER) + number(REQUEST) <= number(DELIVERY), key);
         }
         // Shorter pauses would use up a limited number of retries sooner.
         boolean unlimited = number("retries") >= Integer.MAX_VALUE;
         dropPresetValueUnless(unlimited, RETRY_BACKOFF);
         dropPresetValueUnless(unlimited, MAX_RETRY_BACKOFF);
-        dropPresetValueUnless(number(BATCH) <= number("buffer.memory") && number(BATCH) <= number("max.request.size"), BATCH);
-        dropPresetValueUnless(!text("transaction.two.phase.commit.enable").equalsIgnoreCase("true"), "transaction.timeout.ms");
+        dropPresetValueUnless(
+                number(BATCH) <= number("buffer.memory") && number(BATCH) <= number("max.request.size"), BATCH);
+        dropPresetValueUnless(
+                !text("transaction.two.phase.commit.enable").equalsIgnoreCase("true"), "transaction.timeout.ms");
         // Some builds exclude the native compression libraries.
         String codec = CODECS.get(text(COMPRESSION));
-        dropPresetValueUnless(codec == null || ClassUtils.isPresent(codec, ProducerConfig.class.getClassLoader()), COMPRESSION);
+        dropPresetValueUnless(
+                codec == null || ClassUtils.isPresent(codec, ProducerConfig.class.getClassLoader()), COMPRESSION);
     }
 
     private void dropConsumerConflicts() {

@@ -185,8 +185,9 @@ final class TopicCheck {
         if (drifts.stream().allMatch(drift -> readOnlyTopics.contains(drift.topic()))
                 || (settings.onDrift() != OnDrift.WARN
                         && drifts.stream()
-                                .anyMatch(drift ->
-                                        readOnlyTopics.contains(drift.topic()) && !isLeftToSpring(drift) && failsStart(drift)))) {
+                                .anyMatch(drift -> readOnlyTopics.contains(drift.topic())
+                                        && !isLeftToSpring(drift)
+                                        && failsStart(drift)))) {
             return found;
         }
         // Reduce the policies of the read-only topics to their names, which leads to no change.

@@ -46,6 +46,7 @@ final class TopicEntries {
     private final Set<String> written = new HashSet<>();
     /** The properties, as {@code key/property}, that are set in a source with a higher precedence than the variables. */
     private final Set<String> aboveVariables = new HashSet<>();
+
     private final Map<String, String> variables = new TreeMap<>();
     private final Set<String> unnamed = new HashSet<>();
     private final List<String> ineffective = new ArrayList<>();
@@ -70,7 +71,8 @@ final class TopicEntries {
             if (applyToDeclaredTopic(variable, value, beanTopics)) {
                 return;
             }
-            if (tokens.size() == 1 || propertyName(tokens.subList(1, tokens.size())).isPresent()) {
+            if (tokens.size() == 1
+                    || propertyName(tokens.subList(1, tokens.size())).isPresent()) {
                 newTopicKeys.add(tokens.get(0));
             } else {
                 ineffective.add(variable);
@@ -78,7 +80,9 @@ final class TopicEntries {
         });
         invented.removeIf(key -> newTopicKeys.contains(key) || written.contains(key));
         entries.keySet().removeAll(invented);
-        newTopicKeys.stream().filter(key -> !written.contains(key) && !isNamed(key)).forEach(unnamed::add);
+        newTopicKeys.stream()
+                .filter(key -> !written.contains(key) && !isNamed(key))
+                .forEach(unnamed::add);
     }
 
     /** The keys of a policy file, by entry. */

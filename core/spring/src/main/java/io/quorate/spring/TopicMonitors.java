@@ -95,7 +95,8 @@ final class TopicMonitors implements AutoCloseable {
      * Returns the clusters. If the declarations are invalid, adds an UNKNOWN status with the reason instead: only the start-up check, which
      * may be turned off, stops the application for that.
      */
-    private List<ClusterTopics> readClustersOrAddProblem(QuorateProperties properties, ConfigurableApplicationContext context) {
+    private List<ClusterTopics> readClustersOrAddProblem(
+            QuorateProperties properties, ConfigurableApplicationContext context) {
         try {
             return ClusterTopics.of(properties, context);
         } catch (StartRefusedException e) {

@@ -245,7 +245,12 @@ public final class AccessOperations {
      */
     public OperationResult setPassword(String user, ScramCredentialInfo credential, String password, Risk... accepted) {
         return passwords()
-                .set(user, credential.mechanism(), Optional.of(credential.iterations()), password, acceptsAvailabilityRisk(accepted));
+                .set(
+                        user,
+                        credential.mechanism(),
+                        Optional.of(credential.iterations()),
+                        password,
+                        acceptsAvailabilityRisk(accepted));
     }
 
     /**

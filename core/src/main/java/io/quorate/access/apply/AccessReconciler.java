@@ -267,7 +267,8 @@ public final class AccessReconciler {
     /** As {@link #applyPlan}, and no success unless brokers report every change. */
     OperationResult applyAndConfirm(AccessChanges changes) {
         if (changes.steps().isEmpty()) {
-            requireCluster(changes, observeCluster(EnumSet.noneOf(Section.class)).clusterId());
+            requireCluster(
+                    changes, observeCluster(EnumSet.noneOf(Section.class)).clusterId());
         }
         List<OperationResult> doubts = new ArrayList<>();
         List<OperationResult> results = new ArrayList<>(apply(

@@ -76,7 +76,8 @@ public record AccessResult(
                                 AccessStepResult::describe));
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()
-                .filter(left -> !left.reason().equals(left.drift().remedy()) && !DriftText.isModeRequiredReason(left.reason()))
+                .filter(left ->
+                        !left.reason().equals(left.drift().remedy()) && !DriftText.isModeRequiredReason(left.reason()))
                 .map(left -> "\nNot changed for " + left.drift().subject() + ": "
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());

@@ -42,7 +42,8 @@ final class AccessRun {
     List<AccessStepResult> apply(Caller caller) {
         LockOut lockOut = changes.lockOut(now, caller);
         StepStates states = new StepStates(now.access());
-        changes.steps().forEach(step -> resultWithoutWrite(step, states, lockOut).ifPresent(this::recordResult));
+        changes.steps()
+                .forEach(step -> resultWithoutWrite(step, states, lockOut).ifPresent(this::recordResult));
         // The second round creates the ALLOW ACLs that have waited for a DENY ACL of the first.
         writeSafeSteps(CreateAcl.class::isInstance);
         writeOrRefuse(CreateAcl.class::isInstance);

@@ -43,7 +43,9 @@ final class AccessWrites {
             StepStates states = new StepStates(SeenAccess.observe(calls.admin(), calls.callTimeout()));
             return step -> states.gap(step).isPresent()
                     ? Recheck.UNKNOWN
-                    : Recheck.fromAppliedOrUnchanged(states.isApplied(step), states.valueIfChangedSincePlanning(step).isEmpty());
+                    : Recheck.fromAppliedOrUnchanged(
+                            states.isApplied(step),
+                            states.valueIfChangedSincePlanning(step).isEmpty());
         });
         List<AccessStepResult> results = new ArrayList<>();
         for (AccessStep step : steps) {

@@ -55,7 +55,10 @@ final class Passwords {
 
     SortedMap<String, List<ScramCredentialInfo>> users() {
         SortedMap<String, List<ScramCredentialInfo>> users = new TreeMap<>();
-        calls.access().describeScramUsers().get().forEach((name, user) -> users.put(name, List.copyOf(user.credentialInfos())));
+        calls.access()
+                .describeScramUsers()
+                .get()
+                .forEach((name, user) -> users.put(name, List.copyOf(user.credentialInfos())));
         return users;
     }
 
@@ -135,14 +138,17 @@ final class Passwords {
                             ResourceNotFoundException::new));
         }
         Optional<String> objection = guard.againstDeleting(user, users.keySet())
-                .or(() -> consent ? Optional.empty() : guard.objectionIfBrokersMayUseIt(holders, () -> brokersMayUse(mechanism)));
+                .or(() -> consent
+                        ? Optional.empty()
+                        : guard.objectionIfBrokersMayUseIt(holders, () -> brokersMayUse(mechanism)));
         if (objection.isPresent()) {
             return WriteOutcome.refused(what, objection.get());
         }
         try {
             AdminCalls.writeAndRecheck(
                     () -> calls.access().alterScramCredential(new UserScramCredentialDeletion(user, mechanism)),
-                    () -> Recheck.appliedIf(!iterationsByUser(users(), mechanism).containsKey(user)));
+                    () -> Recheck.appliedIf(
+                            !iterationsByUser(users(), mechanism).containsKey(user)));
         } catch (KafkaException e) {
             return WriteOutcome.failed(what, e);
         }
@@ -161,11 +167,12 @@ final class Passwords {
                 AdminErrors.reason(error));
     }
 
-    private OperationResult awaitConfirmation(String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
+    private OperationResult awaitConfirmation(
+            String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {
             try {
-                return iterations.equals(
-                                Optional.ofNullable(iterationsByUser(users(), mechanism).get(user)))
+                return iterations.equals(Optional.ofNullable(
+                                iterationsByUser(users(), mechanism).get(user)))
                         ? ""
                         : "they still report the previous state";
             } catch (KafkaException e) {

@@ -31,7 +31,8 @@ final class AccessRules {
         Optional<Set<AclBinding>> target = aclsOrReportGaps("target", cutover.target(), findings);
         int compared = 0;
         if (source.isPresent() && target.isPresent()) {
-            Set<String> expected = texts(source.get().stream().map(this::withTargetTopicName).collect(Collectors.toSet()));
+            Set<String> expected =
+                    texts(source.get().stream().map(this::withTargetTopicName).collect(Collectors.toSet()));
             Set<String> there = texts(target.get());
             compared = expected.size();
             missing(expected, there)
@@ -43,9 +44,11 @@ final class AccessRules {
         return findings.toItem(Text.count(compared, "ACL"), cutover.settings().accepted());
     }
 
-    private static Optional<Set<AclBinding>> aclsOrReportGaps(String side, SeenCluster cluster, CutoverRuleFindings findings) {
+    private static Optional<Set<AclBinding>> aclsOrReportGaps(
+            String side, SeenCluster cluster, CutoverRuleFindings findings) {
         if (!cluster.acls().isComplete()) {
-            findings.addUnverified("ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);
+            findings.addUnverified(
+                    "ACLs of the " + side, Gaps.describe(cluster.acls().gaps()), NO_AUTHORIZER);
         }
         return cluster.acls().value();
     }
@@ -88,8 +91,10 @@ final class AccessRules {
 
     CutoverItem quotasEqual() {
         CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.QUOTAS_EQUAL);
-        var source = findings.valueOrReportGaps("quotas of the source", cutover.source().quotas());
-        var target = findings.valueOrReportGaps("quotas of the target", cutover.target().quotas());
+        var source = findings.valueOrReportGaps(
+                "quotas of the source", cutover.source().quotas());
+        var target = findings.valueOrReportGaps(
+                "quotas of the target", cutover.target().quotas());
         int compared = 0;
         if (source.isPresent() && target.isPresent()) {
             Map<String, String> expected = texts(source.get());

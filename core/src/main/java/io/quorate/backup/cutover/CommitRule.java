@@ -43,14 +43,16 @@ final class CommitRule {
                     String subject = "group " + group.getKey() + " in " + one.getKey();
                     cutover.mirrored(one.getKey())
                             .ifPresentOrElse(
-                                    log -> new Commit(subject, log, one.getValue(), targetOffset.get(), changelogs).judge(),
-                                    () -> findings.addUnverified(subject, "its log could not be read in both clusters"));
+                                    log -> new Commit(subject, log, one.getValue(), targetOffset.get(), changelogs)
+                                            .judge(),
+                                    () -> findings.addUnverified(
+                                            subject, "its log could not be read in both clusters"));
                 }
             }
         }
         return findings.toItem(
-                Text.count(compared, "committed offset") + " compared, none is ahead; at most " + Text.duration(longestRepeat)
-                        + " of records will be reprocessed",
+                Text.count(compared, "committed offset") + " compared, none is ahead; at most "
+                        + Text.duration(longestRepeat) + " of records will be reprocessed",
                 cutover.settings().accepted());
     }
 
@@ -63,6 +65,7 @@ final class CommitRule {
         private final List<String> changelogs;
         /** The consecutive sampled records of the source from the committed offset on, except those that the target has compacted away. */
         private final List<RecordStamp> unconsumed;
+
         private final Optional<RecordStamp> nextAtSource;
         private final Optional<RecordStamp> nextAtTarget;
         /** The offset of the target that corresponds to the source's committed offset; empty if the samples do not show it. */
@@ -79,7 +82,8 @@ final class CommitRule {
                     .toList();
             this.nextAtSource = unconsumed.stream().findFirst();
             this.nextAtTarget = log.target.next(targetOffset);
-            this.equivalentOffset = matchFromEnd().or(() -> nextAtSource.flatMap(log::copyOf).map(RecordStamp::offset));
+            this.equivalentOffset =
+                    matchFromEnd().or(() -> nextAtSource.flatMap(log::copyOf).map(RecordStamp::offset));
         }
 
         /**
@@ -100,23 +104,27 @@ final class CommitRule {
         }
 
         void judge() {
-            if (!checkSampled(cutover.source(), log.source, sourceOffset) || !checkSampled(cutover.target(), log.target, targetOffset)) {
+            if (!checkSampled(cutover.source(), log.source, sourceOffset)
+                    || !checkSampled(cutover.target(), log.target, targetOffset)) {
                 return;
             }
-            List<RecordStamp> skipped =
-                    log.target.isCompleteFrom(targetOffset) ? log.missingOriginals(unconsumed, log.target.from(targetOffset)) : List.of();
-            long lagAtSource =
-                    log.source.log().end() - Math.max(sourceOffset, log.source.log().start());
+            List<RecordStamp> skipped = log.target.isCompleteFrom(targetOffset)
+                    ? log.missingOriginals(unconsumed, log.target.from(targetOffset))
+                    : List.of();
+            long lagAtSource = log.source.log().end()
+                    - Math.max(sourceOffset, log.source.log().start());
             long lagAtTarget = Math.max(0, log.target.log().end() - targetOffset);
             if (!skipped.isEmpty()) {
                 reportSkipped(skipped, "");
-            } else if (log.source.isCompleteFrom(sourceOffset) && (unconsumed.isEmpty() || log.target.isCompleteFrom(targetOffset))) {
+            } else if (log.source.isCompleteFrom(sourceOffset)
+                    && (unconsumed.isEmpty() || log.target.isCompleteFrom(targetOffset))) {
                 checkRepeats();
             } else if (log.countable && lagAtTarget < lagAtSource) {
                 reportSkipped(
                         unconsumed.stream().limit(lagAtSource - lagAtTarget).toList(),
                         "; " + Text.count(lagAtSource, "record is", "records are") + " left to read at the source, "
-                                + lagAtTarget + " at the target (list a topic with transactions in transactionalTopics)");
+                                + lagAtTarget
+                                + " at the target (list a topic with transactions in transactionalTopics)");
             } else {
                 judgeByPartialSamples();
             }
@@ -164,7 +172,8 @@ final class CommitRule {
             return log.source.log().end() == log.target.log().end()
                     || (nextAtTarget.isPresent()
                             && nextAtSource.isPresent()
-                            && log.precedes(nextAtTarget.get(), nextAtSource.get().timestamp()));
+                            && log.precedes(
+                                    nextAtTarget.get(), nextAtSource.get().timestamp()));
         }
 
         /**
@@ -172,7 +181,8 @@ final class CommitRule {
          * those records have expired.
          */
         private void reportSkipped(List<RecordStamp> skipped, String counts) {
-            String seen = nextAtTarget.map(record -> "would skip records: it resumes at " + record.describe())
+            String seen = nextAtTarget
+                            .map(record -> "would skip records: it resumes at " + record.describe())
                             .orElse("nothing is left to read")
                     + " at the target, but " + skipped.get(0).describe() + " at the source is unread" + counts;
             String consume = "Let the group read these records at the source";
@@ -185,7 +195,8 @@ final class CommitRule {
                 findings.addViolation(
                         subject,
                         seen,
-                        resetRemedy().orElse(
+                        resetRemedy()
+                                .orElse(
                                         "Reset the group at the target to an earlier offset; a larger sampleSize of both observers lets the check name it"));
             }
         }
@@ -195,7 +206,9 @@ final class CommitRule {
          */
         private void checkRepeats() {
             if (nextAtTarget.isEmpty()
-                    || equivalentOffset.filter(offset -> nextAtTarget.get().offset() >= offset).isPresent()) {
+                    || equivalentOffset
+                            .filter(offset -> nextAtTarget.get().offset() >= offset)
+                            .isPresent()) {
                 return;
             }
             boolean equalLag = log.countable
@@ -204,8 +217,10 @@ final class CommitRule {
                 reportRepeatsIntoState();
             }
             Optional<RecordStamp> from = log.restamped ? nextAtTarget.flatMap(log::originalOf) : nextAtTarget;
-            Optional<RecordStamp> to =
-                    log.source.next(sourceOffset).or(log.source.log()::lastRecord).or(log.target.log()::lastRecord);
+            Optional<RecordStamp> to = log.source
+                    .next(sourceOffset)
+                    .or(log.source.log()::lastRecord)
+                    .or(log.target.log()::lastRecord);
             if (to.isEmpty()) {
                 reportUndecided("the group has no lag at the source, and the newest record could not be read");
             } else if (from.isEmpty() || !from.get().hasTimestamp() || !to.get().hasTimestamp()) {
@@ -244,7 +259,8 @@ final class CommitRule {
         }
 
         private void reportUndecided(String why) {
-            boolean undated = Stream.concat(nextAtSource.stream(), nextAtTarget.stream()).anyMatch(record -> !record.hasTimestamp());
+            boolean undated = Stream.concat(nextAtSource.stream(), nextAtTarget.stream())
+                    .anyMatch(record -> !record.hasTimestamp());
             findings.addUndecided(
                     log.topic,
                     subject,
@@ -255,7 +271,8 @@ final class CommitRule {
         }
 
         private Optional<String> resetRemedy() {
-            return equivalentOffset.filter(offset -> offset != targetOffset)
+            return equivalentOffset
+                    .filter(offset -> offset != targetOffset)
                     .map(offset -> "Reset the group at the target to offset " + offset);
         }
     }

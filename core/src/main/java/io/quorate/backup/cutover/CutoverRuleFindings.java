@@ -44,7 +44,10 @@ final class CutoverRuleFindings {
      * {@code acceptUnknown} in the remedy to the call that does so.
      */
     void addUndecided(String topic, String subject, String why, String remedy) {
-        addUnverified(subject, why, remedy.replace("acceptUnknown", "acceptUnknown(" + rule + ", \"" + topic + "\", reason)"));
+        addUnverified(
+                subject,
+                why,
+                remedy.replace("acceptUnknown", "acceptUnknown(" + rule + ", \"" + topic + "\", reason)"));
         undecidedTopics.put(unverified.get(unverified.size() - 1), topic);
     }
 

@@ -56,7 +56,8 @@ final class GroupCutoverRules {
 
     /** Reports share and Streams groups as unverified, because this check does not compare their offsets. */
     private void reportUncomparedGroupTypes(CutoverRuleFindings findings) {
-        findings.valueOrReportGaps("groups of every type of the source", cutover.source().members())
+        findings.valueOrReportGaps(
+                        "groups of every type of the source", cutover.source().members())
                 .ifPresent(all -> new TreeMap<>(all).forEach((id, group) -> group.value()
                         .filter(one -> cutover.settings().groups().test(id) && !COMPARED.contains(one.type()))
                         .ifPresent(one -> findings.addUnverified(
@@ -80,7 +81,8 @@ final class GroupCutoverRules {
         }
     }
 
-    private static void checkWithinLog(String subject, long commit, Optional<SeenLog> log, CutoverRuleFindings findings) {
+    private static void checkWithinLog(
+            String subject, long commit, Optional<SeenLog> log, CutoverRuleFindings findings) {
         if (log.isEmpty()) {
             findings.addUnverified(
                     subject, "the log could not be read, so committed offset " + commit + " may be out of range");
@@ -112,9 +114,13 @@ final class GroupCutoverRules {
 
     /** Adds a violation for each group that has members and is affected by the cutover. Returns the number of groups that were examined. */
     private int reportActiveGroups(
-            String side, Observed<Map<String, Observed<GroupDescription>>> members, String remedy, CutoverRuleFindings findings) {
-        Map<String, Observed<GroupDescription>> groups = new TreeMap<>(
-                findings.valueOrReportGaps("members of the groups of the " + side, members).orElse(Map.of()));
+            String side,
+            Observed<Map<String, Observed<GroupDescription>>> members,
+            String remedy,
+            CutoverRuleFindings findings) {
+        Map<String, Observed<GroupDescription>> groups =
+                new TreeMap<>(findings.valueOrReportGaps("members of the groups of the " + side, members)
+                        .orElse(Map.of()));
         groups.keySet().removeIf(id -> !cutover.settings().groups().test(id));
         groups.forEach((id, group) -> findings.valueOrReportGaps("members of group " + id + " at the " + side, group)
                 .filter(one -> !one.members().isEmpty() && isAffectedByCutover(side, one))

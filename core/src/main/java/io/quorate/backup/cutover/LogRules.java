@@ -49,8 +49,10 @@ final class LogRules {
         CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.DRAINED);
         int counted = 0;
         if (cutover.checkSourceTopics(findings)) {
-            findings.valueOrReportGaps("logs of the source", cutover.source().logs().partitions());
-            findings.valueOrReportGaps("logs of the target", cutover.target().logs().partitions());
+            findings.valueOrReportGaps(
+                    "logs of the source", cutover.source().logs().partitions());
+            findings.valueOrReportGaps(
+                    "logs of the target", cutover.target().logs().partitions());
         }
         for (TopicPartition partition : cutover.partitions()) {
             Optional<MirroredLog> log = cutover.mirrored(partition);

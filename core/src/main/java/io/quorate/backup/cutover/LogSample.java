@@ -19,6 +19,7 @@ final class LogSample {
     private final NavigableMap<Long, RecordStamp> records = new TreeMap<>();
     /** The ranges that were read completely: the exclusive end offset by start offset. Ranges may overlap. */
     private final NavigableMap<Long, Long> ranges = new TreeMap<>();
+
     private boolean skipsOffsets;
 
     private LogSample(SeenLog log) {

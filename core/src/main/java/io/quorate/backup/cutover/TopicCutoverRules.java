@@ -44,7 +44,8 @@ final class TopicCutoverRules {
         CutoverRuleFindings findings = new CutoverRuleFindings(CutoverRule.PARTITIONS_EQUAL);
         ClusterState target = cutover.target().state();
         if (cutover.checkSourceTopics(findings)
-                && findings.valueOrReportGaps("topics of the target", target.topics()).isPresent()) {
+                && findings.valueOrReportGaps("topics of the target", target.topics())
+                        .isPresent()) {
             for (Topic topic : cutover.topics()) {
                 String name = cutover.targetName(topic.name());
                 Optional<Topic> copy = target.topic(name);
@@ -116,7 +117,8 @@ final class TopicCutoverRules {
                     if (sourceConfigs == null || there == null) {
                         findings.addUnverified(
                                 "topic " + topic.name(),
-                                "its configs could not be read at the " + (sourceConfigs == null ? "source" : "target"));
+                                "its configs could not be read at the "
+                                        + (sourceConfigs == null ? "source" : "target"));
                     } else {
                         reportConfigDifferences(topic.name(), sourceConfigs, there, findings);
                     }
@@ -130,7 +132,8 @@ final class TopicCutoverRules {
                 cutover.settings().accepted());
     }
 
-    private void reportConfigDifferences(String topic, ConfigSet sourceConfigs, ConfigSet there, CutoverRuleFindings findings) {
+    private void reportConfigDifferences(
+            String topic, ConfigSet sourceConfigs, ConfigSet there, CutoverRuleFindings findings) {
         Set<String> keys = new TreeSet<>(CutoverCheck.COMPARED_CONFIGS);
         keys.addAll(overriddenKeys(sourceConfigs));
         keys.addAll(overriddenKeys(there));
@@ -157,7 +160,8 @@ final class TopicCutoverRules {
         if (sourceConfigs.value(key).isEmpty()) {
             return "Remove any override of " + key + " from " + copy + " at the target";
         }
-        if (overriddenKeys(sourceConfigs).contains(key) || NOT_SYNCED.matcher(key).matches()) {
+        if (overriddenKeys(sourceConfigs).contains(key)
+                || NOT_SYNCED.matcher(key).matches()) {
             return "Set " + key + " on " + copy + " at the target";
         }
         String value = "=" + sourceConfigs.value(key).orElseThrow();
@@ -196,8 +200,8 @@ final class TopicCutoverRules {
 
     /** Adds a violation for each partition that is offline or under min ISR. Returns the number of topics that were examined. */
     private static int reportUnderMinIsr(String side, ClusterState state, CutoverRuleFindings findings) {
-        Map<String, Topic> topics =
-                findings.valueOrReportGaps("topics of the " + side, state.topics()).orElse(Map.of());
+        Map<String, Topic> topics = findings.valueOrReportGaps("topics of the " + side, state.topics())
+                .orElse(Map.of());
         state.topicVisibility()
                 .gap()
                 .or(state::replicaGap)
@@ -205,7 +209,8 @@ final class TopicCutoverRules {
         for (Topic topic : topics.values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
             if (minIsr.isEmpty()) {
-                findings.addUnverified("topic " + topic.name(), "its min.insync.replicas could not be read at the " + side);
+                findings.addUnverified(
+                        "topic " + topic.name(), "its min.insync.replicas could not be read at the " + side);
             } else {
                 topic.partitions().stream()
                         .filter(one -> one.isOffline()

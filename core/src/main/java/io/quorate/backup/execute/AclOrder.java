@@ -52,7 +52,8 @@ final class AclOrder {
             List<RestoreStep> left = writeSafeSteps(writeSafeSteps(onCluster.getOrDefault(isOnCluster, List.of())));
             Map<AccessStep, String> reasons = missing.waiting(NO_ACLS, done);
             left.forEach(step -> failures.put(
-                    step, new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(toAccessStep(step)) + "; plan again")));
+                    step,
+                    new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(toAccessStep(step)) + "; plan again")));
         }
         return failures;
     }
@@ -67,7 +68,9 @@ final class AclOrder {
             failures.putAll(writer.apply(safe));
             safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(toAccessStep(step)));
         }
-        return steps.stream().filter(step -> waiting.containsKey(toAccessStep(step))).toList();
+        return steps.stream()
+                .filter(step -> waiting.containsKey(toAccessStep(step)))
+                .toList();
     }
 
     private static AccessStep toAccessStep(RestoreStep step) {

@@ -137,7 +137,8 @@ public final class ClusterRestore {
                 results.put(step.item(), new StepResult.AlreadyDone(step));
             }
         }
-        Map<RestoreStep, Gap> refused = writeAndCollectFailures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
+        Map<RestoreStep, Gap> refused =
+                writeAndCollectFailures(todo, WriteMode.VALIDATE_ONLY, unsure -> step -> Recheck.NOT_APPLIED);
         refused.forEach((step, gap) -> results.put(step.item(), new StepResult.Failed(step, gap)));
         if (refused.isEmpty()) {
             for (RestoreSection section : RestoreSection.values()) {

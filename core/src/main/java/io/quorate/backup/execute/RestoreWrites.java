@@ -76,7 +76,8 @@ final class RestoreWrites {
     private Map<AddPartitions, KafkaException> addPartitions(List<AddPartitions> steps, WriteMode mode) {
         Map<String, NewPartitions> wanted = new HashMap<>();
         steps.forEach(step -> wanted.put(step.topic(), NewPartitions.increaseTo(step.to())));
-        return AdminCalls.failuresByStep(steps, AddPartitions::topic, calls.topics().addPartitions(wanted, mode));
+        return AdminCalls.failuresByStep(
+                steps, AddPartitions::topic, calls.topics().addPartitions(wanted, mode));
     }
 
     private Map<SetConfigs, KafkaException> alterConfigs(List<SetConfigs> steps, WriteMode mode) {
@@ -88,7 +89,8 @@ final class RestoreWrites {
                     .toList();
             wanted.put(resource(step), sets);
         }
-        return AdminCalls.failuresByStep(steps, RestoreWrites::resource, calls.configs().alter(wanted, mode));
+        return AdminCalls.failuresByStep(
+                steps, RestoreWrites::resource, calls.configs().alter(wanted, mode));
     }
 
     private static ConfigResource resource(SetConfigs step) {
@@ -102,7 +104,8 @@ final class RestoreWrites {
                 step.quota().limits().entrySet().stream()
                         .map(limit -> new ClientQuotaAlteration.Op(limit.getKey(), limit.getValue()))
                         .toList()));
-        return AdminCalls.failuresByStep(steps, RestoreWrites::entity, calls.access().alterQuotas(wanted, mode));
+        return AdminCalls.failuresByStep(
+                steps, RestoreWrites::entity, calls.access().alterQuotas(wanted, mode));
     }
 
     private static ClientQuotaEntity entity(SetQuota step) {

@@ -111,7 +111,8 @@ public final class ClusterExport {
                     configs,
                     () -> ListedCommits.read(calls, state, listing.get()),
                     groups -> withRecordTimes(state, groups));
-            return DeletedTopics.resolve(backup, () -> calls.topics().listNames().observed("topics"));
+            return DeletedTopics.resolve(
+                    backup, () -> calls.topics().listNames().observed("topics"));
         }
     }
 
@@ -126,9 +127,9 @@ public final class ClusterExport {
         return recordTimes.isZero()
                 ? groups
                 : new CommitEnricher(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
-                        .addRangesAndTimes(
-                                groups,
-                                ids -> observeGroupsIntoBackup(state, ids::contains).groups().orElse(Map.of()));
+                        .addRangesAndTimes(groups, ids -> observeGroupsIntoBackup(state, ids::contains)
+                                .groups()
+                                .orElse(Map.of()));
     }
 
     /**
@@ -176,7 +177,8 @@ public final class ClusterExport {
     }
 
     private ClusterBackup backup(ClusterState state) {
-        return backup(state, SeenAccess.startReading(calls), new DynamicConfigs(calls), Optional::empty, groups -> groups);
+        return backup(
+                state, SeenAccess.startReading(calls), new DynamicConfigs(calls), Optional::empty, groups -> groups);
     }
 
     private ClusterBackup backup(

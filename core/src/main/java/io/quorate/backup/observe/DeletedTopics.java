@@ -51,7 +51,9 @@ final class DeletedTopics {
     }
 
     private static <T> Observed<T> withoutGaps(Observed<T> section, Predicate<String> deleted) {
-        var gaps = section.gaps().stream().filter(gap -> !mayBeCausedByDeletion(gap, deleted)).toList();
+        var gaps = section.gaps().stream()
+                .filter(gap -> !mayBeCausedByDeletion(gap, deleted))
+                .toList();
         return section.value().map(value -> Observed.of(value, gaps)).orElse(section);
     }
 

@@ -88,7 +88,10 @@ final class DynamicConfigs {
         String subject = "names of " + scope.subject("*");
         if (ClientFeature.CONFIG_RESOURCES.isAvailable()) {
             ConfigResource.Type type = scope.resource("").type();
-            return calls.configs().listResourceNames(type).<Set<String>>map(TreeSet::new).observedLater(subject);
+            return calls.configs()
+                    .listResourceNames(type)
+                    .<Set<String>>map(TreeSet::new)
+                    .observedLater(subject);
         }
         return scope == ConfigScope.CLIENT_METRICS
                 ? calls.configs()
@@ -101,7 +104,8 @@ final class DynamicConfigs {
     /** Leaves out resources without dynamic configs. The section is unavailable if the read failed for every resource. */
     private Supplier<Observed<Map<String, ConfigBackup>>> read(
             ConfigScope scope, Collection<String> names, List<Gap> known) {
-        var replies = calls.configs().describe(names, scope::resource, (name, config) -> ownConfigs(scope, name, config));
+        var replies =
+                calls.configs().describe(names, scope::resource, (name, config) -> ownConfigs(scope, name, config));
         return () -> {
             Map<String, ConfigBackup> configs = new TreeMap<>();
             List<Gap> unread = replies.forEachValueCollectingGaps(scope::subject, configs::put);

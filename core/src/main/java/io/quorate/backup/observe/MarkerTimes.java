@@ -93,7 +93,8 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
     }
 
     /** The positions whose time does not lead to a committed record. Removes from {@code unchecked} those whose time does. */
-    private Set<Position> findTimesWithoutRecord(Map<Position, PartitionTime> saved, Instant deadline, Set<Position> unchecked) {
+    private Set<Position> findTimesWithoutRecord(
+            Map<Position, PartitionTime> saved, Instant deadline, Set<Position> unchecked) {
         var firsts = new LogOffsets(leaders).atTimes(saved.values());
         Map<Position, Window> owners = new HashMap<>();
         Set<Position> without = new HashSet<>();

@@ -59,7 +59,8 @@ final class RecordTimes {
      * Returns the timestamp of each position. The value is an empty {@code Optional}, without a gap, if the log's range is unknown, the
      * offset is outside it, or no record up to the offset has a timestamp.
      */
-    Map<Position, Observed<Optional<Instant>>> findTimes(Set<Position> positions, Map<TopicPartition, LogRange> ranges) {
+    Map<Position, Observed<Optional<Instant>>> findTimes(
+            Set<Position> positions, Map<TopicPartition, LogRange> ranges) {
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
         Instant deadline = time.now().plus(patience);
         var highest = logs.ask(

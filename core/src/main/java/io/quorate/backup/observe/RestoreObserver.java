@@ -90,8 +90,8 @@ public final class RestoreObserver {
                 .collect(Collectors.toCollection(HashSet::new));
         keys.addAll(ConfigRisk.contextKeys());
         keys.add("message.timestamp.type");
-        ClusterExport.Seen seen =
-                export.observeRestoreTarget(keys, backup.topics().orElse(Map.of()).keySet());
+        ClusterExport.Seen seen = export.observeRestoreTarget(
+                keys, backup.topics().orElse(Map.of()).keySet());
         Map<TopicPartition, List<OffsetBackup>> offsets = options.sections().contains(RestoreSection.OFFSETS)
                 ? offsets(backup, seen.state().topics().orElse(Map.of()))
                 : Map.of();

@@ -33,7 +33,10 @@ public final class SeenAccess {
 
     /** Sends all three requests at once, and returns a supplier that waits for the responses. */
     static Supplier<AccessBackup> startReading(AdminCalls calls) {
-        var acls = calls.access().describeAcls(AclBindingFilter.ANY).map(List::copyOf).observedLater("ACLs");
+        var acls = calls.access()
+                .describeAcls(AclBindingFilter.ANY)
+                .map(List::copyOf)
+                .observedLater("ACLs");
         var quotas = calls.access().describeQuotas().map(SeenAccess::quotas).observedLater("quotas");
         var users = calls.access().describeScramUsers().map(SeenAccess::users).observedLater("SCRAM users");
         return () -> new AccessBackup(acls.get(), quotas.get(), users.get());

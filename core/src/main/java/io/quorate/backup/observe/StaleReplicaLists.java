@@ -39,8 +39,8 @@ final class StaleReplicaLists {
     static ClusterState resolve(ClusterState state, Function<Set<String>, Map<String, Topic>> describe, Time time) {
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));
         Set<String> suspects = topics.values().stream()
-                .filter(topic ->
-                        !topic.isInternal() && !ReplicationFactorEvidence.suspectPartitions(topic).isEmpty())
+                .filter(topic -> !topic.isInternal()
+                        && !ReplicationFactorEvidence.suspectPartitions(topic).isEmpty())
                 .map(Topic::name)
                 .collect(Collectors.toCollection(HashSet::new));
         if (suspects.isEmpty() || !state.reassignments().isComplete()) {
@@ -52,8 +52,8 @@ final class StaleReplicaLists {
                         "the end of a reassignment",
                         () -> {
                             Map<String, Topic> seen = describe.apply(Set.copyOf(suspects));
-                            seen.forEach((name, again) ->
-                                    topics.computeIfPresent(name, (key, first) -> withShorterReplicaLists(first, again)));
+                            seen.forEach((name, again) -> topics.computeIfPresent(
+                                    name, (key, first) -> withShorterReplicaLists(first, again)));
                             suspects.retainAll(unconfirmed(state, seen));
                             return suspects;
                         },
@@ -66,7 +66,8 @@ final class StaleReplicaLists {
     private static Set<String> unconfirmed(ClusterState state, Map<String, Topic> seen) {
         ClusterState now = state.toBuilder().topics(Observed.present(seen)).build();
         return now.topics().orElse(Map.of()).values().stream()
-                .filter(topic -> !ReplicationFactorEvidence.unconfirmedPartitions(now, topic).isEmpty())
+                .filter(topic -> !ReplicationFactorEvidence.unconfirmedPartitions(now, topic)
+                        .isEmpty())
                 .map(Topic::name)
                 .collect(Collectors.toSet());
     }

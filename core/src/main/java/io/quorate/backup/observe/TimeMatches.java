@@ -62,7 +62,8 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
             if (first.timestamp() != RecordTime.clampedMillis(at.time())) {
                 unmatched.put(at, new Window(at.partition(), first.offset() - 1, first.offset() + REACH));
             } else if (!isCompacted(topic)
-                    && saved.getOrDefault(at, List.of()).stream().anyMatch(one -> countsIndicateSkip(first.offset(), log, one))) {
+                    && saved.getOrDefault(at, List.of()).stream()
+                            .anyMatch(one -> countsIndicateSkip(first.offset(), log, one))) {
                 signs.put(topic, "has more records before a saved time than the original had, and fewer after it");
             }
         });

@@ -24,6 +24,7 @@ final class TimeSearch {
     private long lowerTime;
     /** The exclusive upper bound of the timestamp that is searched for. */
     private long upperTime;
+
     private long lowerOffset;
     private long upperOffset;
     private int answers;

@@ -48,8 +48,9 @@ final class AccessRestoreRules {
                 }
             });
             acls.stream().filter(there::contains).forEach(acl -> steps.keep(Phrases.acl(acl)));
-            List<ResourcePattern> closed =
-                    created.stream().filter(new FirstAcls(acls)::wouldBeFirstAclOn).toList();
+            List<ResourcePattern> closed = created.stream()
+                    .filter(new FirstAcls(acls)::wouldBeFirstAclOn)
+                    .toList();
             if (!closed.isEmpty() && FirstAcls.mayBeOpenWithoutAcls(cluster.state())) {
                 List<String> names = closed.stream()
                         .map(one -> (one.patternType() + " " + one.resourceType() + " ").toLowerCase(Locale.ROOT)

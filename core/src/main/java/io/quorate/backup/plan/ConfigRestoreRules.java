@@ -60,7 +60,8 @@ final class ConfigRestoreRules {
         int refusedBefore;
         do {
             refusedBefore = refused.size();
-            writes.forEach((resource, values) -> values.forEach((key, value) -> judge(resource.scope(), resource.name(), key, value)));
+            writes.forEach((resource, values) ->
+                    values.forEach((key, value) -> judge(resource.scope(), resource.name(), key, value)));
             writes.forEach((resource, values) -> values.keySet()
                     .removeIf(key -> refused.containsKey(item(resource.scope(), resource.name(), Optional.of(key)))));
         } while (refused.size() > refusedBefore);

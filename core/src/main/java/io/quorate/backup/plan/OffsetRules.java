@@ -68,7 +68,8 @@ final class OffsetRules {
                 RestoreItem item = item(id, Optional.empty());
                 // Ignore the gaps that cannot hide a group of this type. For example, the groups that only a newer
                 // kafka-clients can list are not consumer groups.
-                Observed<?> ofItsType = withoutGaps(all, isShare(group) ? UnknownGroups::isUnknownGroupsGap : Gap::needsNewerClient);
+                Observed<?> ofItsType =
+                        withoutGaps(all, isShare(group) ? UnknownGroups::isUnknownGroupsGap : Gap::needsNewerClient);
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,
@@ -173,8 +174,8 @@ final class OffsetRules {
      */
     private String stalePositionWarning(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
-        boolean wasDeleted =
-                sameCluster && (topic == null || (hasIds(topic) && !ClusterIdentityRules.isSameTopic(backup, target, topic)));
+        boolean wasDeleted = sameCluster
+                && (topic == null || (hasIds(topic) && !ClusterIdentityRules.isSameTopic(backup, target, topic)));
         return wasDeleted && isActive(there) && !isShare(there.orElseThrow())
                 ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
                         + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
@@ -282,7 +283,9 @@ final class OffsetRules {
             return decideByTimestamp(item, partition, saved, range, current);
         }
         OffsetDecision exact = decideWithinLog(saved.commit(), range, current);
-        if (sameTopic || !(exact instanceof CommitAt) || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
+        if (sameTopic
+                || !(exact instanceof CommitAt)
+                || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
             return exact;
         }
         return current != null && current.offset() == offset
@@ -373,8 +376,8 @@ final class OffsetRules {
                     ? new WithWarning(decision, reason, forward ? SKIPPING : List.of())
                     : notFound.apply(reason, Reasons.concat(Steps.consentRemedy(item, SKIPPING), "; or " + remedy));
         }
-        Gap unchecked =
-                savedGaps.get(GapSubjects.markerCheckSubject(partition, saved.commit().offset()));
+        Gap unchecked = savedGaps.get(
+                GapSubjects.markerCheckSubject(partition, saved.commit().offset()));
         // Neither the backup nor the lookup doubts the timestamp, or there is no earlier record to skip.
         if ((found.isComplete() && unchecked == null) || offset <= range.start()) {
             return decision;
@@ -399,12 +402,14 @@ final class OffsetRules {
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
-    private static OffsetDecision decideWithinLog(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
+    private static OffsetDecision decideWithinLog(
+            CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
         String outside = " is outside the log range " + range.start() + " to " + range.end();
         if (current != null && current.offset() > commit.offset()) {
             return current.offset() <= range.end()
                     ? new Reached(true)
-                    : new Refusal("its committed offset " + current.offset() + outside + ", so it may skip records", RESET);
+                    : new Refusal(
+                            "its committed offset " + current.offset() + outside + ", so it may skip records", RESET);
         }
         if (range.contains(commit.offset())) {
             return commit.equals(current) ? new Reached(false) : new CommitAt(commit);

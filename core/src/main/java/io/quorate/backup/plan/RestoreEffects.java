@@ -44,7 +44,8 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             for (int nodeId : InheritedConfigs.replicaBrokers(topic, brokers)) {
                 Map<String, String> after = effectiveTopicConfigs(topic, restoredDefaults(nodeId));
                 after.putAll(plannedWrites(scope, name));
-                risks.addAll(ConfigRisk.between(topic, key, effectiveTopicConfigs(topic, topicDefaults(brokerConfigs(nodeId))), after));
+                risks.addAll(ConfigRisk.between(
+                        topic, key, effectiveTopicConfigs(topic, topicDefaults(brokerConfigs(nodeId))), after));
             }
         } else if (name.equals(ConfigScope.EVERY_BROKER)) {
             // Old clients do not list a broker that is down.
@@ -53,7 +54,8 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                     .values()
                     .forEach(topic -> brokers.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
             brokers.stream()
-                    .filter(nodeId -> !currentOverrides(BROKER, String.valueOf(nodeId)).containsKey(key))
+                    .filter(nodeId ->
+                            !currentOverrides(BROKER, String.valueOf(nodeId)).containsKey(key))
                     .forEach(nodeId -> addBrokerRisks(nodeId, key, value, risks));
         } else {
             addBrokerRisks(Integer.parseInt(name), key, value, risks);

@@ -64,16 +64,18 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
         } else if (step instanceof RestoreStep.SetQuota set) {
             set.quota()
                     .limits()
-                    .forEach((key, limit) ->
-                            facts.putQuotaChange(set.quota().entity(), key, set.before().get(key), limit));
+                    .forEach((key, limit) -> facts.putQuotaChange(
+                            set.quota().entity(), key, set.before().get(key), limit));
         } else if (step instanceof RestoreStep.CreateAcl create) {
             facts.putAcl(create.acl(), "create");
         } else if (step instanceof RestoreStep.CommitOffsets group) {
-            addCommitFacts(group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
+            addCommitFacts(
+                    group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
         }
     }
 
-    private void addCommitFacts(RestoreStep.CommitOffsets group, Function<TopicPartition, Object> from, PlanFacts facts) {
+    private void addCommitFacts(
+            RestoreStep.CommitOffsets group, Function<TopicPartition, Object> from, PlanFacts facts) {
         group.commits().forEach((partition, commit) -> {
             addTopicIdFact(partition.topic(), facts);
             facts.putChange(

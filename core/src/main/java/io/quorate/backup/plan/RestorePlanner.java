@@ -54,7 +54,8 @@ public final class RestorePlanner {
             return new Approval()
                     .addTerms(steps.terms())
                     .addPending(
-                            RestoreFacts.of(plan(backup, target, all, allowed), allowed.commitsAwaitingStop()), allowed.terms());
+                            RestoreFacts.of(plan(backup, target, all, allowed), allowed.commitsAwaitingStop()),
+                            allowed.terms());
         });
         return new RestorePlan(backup, plan.targetId(), options, decided, plan.kept());
     }
@@ -162,7 +163,8 @@ public final class RestorePlanner {
             case QUOTAS -> steps -> AccessRestoreRules.planQuotas(backup.access(), target, options, steps);
             case ACLS -> steps -> AccessRestoreRules.planAcls(backup.access(), target, steps);
             case SCRAM_USERS ->
-                steps -> AccessRestoreRules.planScramUsers(backup.access(), target.cluster().access(), steps);
+                steps -> AccessRestoreRules.planScramUsers(
+                        backup.access(), target.cluster().access(), steps);
             case OFFSETS -> new OffsetRules(backup, target, options)::decide;
         };
     }

@@ -57,7 +57,8 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
         Map<K, V> values = new HashMap<>(saved.orElse(Map.of()));
         values.keySet().removeIf(wanted.negate());
         var gaps = saved.gaps().stream()
-                .filter(gap -> GapSubjects.affectedTopic(gap).map(topics::contains).orElse(true))
+                .filter(gap ->
+                        GapSubjects.affectedTopic(gap).map(topics::contains).orElse(true))
                 .toList();
         return saved.value().isEmpty() ? saved : Observed.of(values, gaps);
     }

@@ -134,7 +134,8 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return "partitions " + from + " -> " + to + "; keys will map to different partitions; " + DriftText.CONSUMERS_SKIP_RECORDS;
+            return "partitions " + from + " -> " + to + "; keys will map to different partitions; "
+                    + DriftText.CONSUMERS_SKIP_RECORDS;
         }
     }
 

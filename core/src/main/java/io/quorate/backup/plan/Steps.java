@@ -105,7 +105,9 @@ final class Steps {
         if (gap.needsNewerClient()) {
             return "restore with a newer kafka-clients, or exclude the section";
         }
-        return gap.kind() == Gap.Kind.UNSUPPORTED ? "enable it at the target, or exclude the section" : READ_ACCESS_REMEDY;
+        return gap.kind() == Gap.Kind.UNSUPPORTED
+                ? "enable it at the target, or exclude the section"
+                : READ_ACCESS_REMEDY;
     }
 
     /**

@@ -58,7 +58,8 @@ final class TopicRestoreRules {
                 if (topic.replicas().size() > there.partitionCount()) {
                     warnOfStreamsApplications(name, seen.get().keySet(), steps);
                 }
-            } else if (steps.confirmAbsentOrRefuse(new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
+            } else if (steps.confirmAbsentOrRefuse(
+                    new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
                 planMissingTopic(name, topic, steps);
             }
         });
@@ -125,7 +126,8 @@ final class TopicRestoreRules {
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
         ConfigSet configs = target.state().topicConfigs().orElse(Map.of()).get(there.name());
-        boolean compacted = wanted > now && configs != null && new InheritedConfigs(target.state()).isCompactedOnAnyBroker(configs);
+        boolean compacted =
+                wanted > now && configs != null && new InheritedConfigs(target.state()).isCompactedOnAnyBroker(configs);
         List<Risk> risks = compacted ? List.of(Risk.ORDERING, Risk.DATA_LOSS) : List.of(Risk.ORDERING);
         boolean accepted = options.acceptedRisks(item).containsAll(risks);
         if (compacted && !accepted) {
@@ -138,7 +140,8 @@ final class TopicRestoreRules {
                             "; for a topic of Kafka Streams, reset the" + " application instead, which recreates it"));
         } else if (wanted > now && accepted) {
             steps.addAcceptedRisks(item, risks);
-            ReplicationFactorEvidence.objectionToAddingPartitions(there, target.state().reassignments())
+            ReplicationFactorEvidence.objectionToAddingPartitions(
+                            there, target.state().reassignments())
                     .ifPresentOrElse(
                             reason -> steps.refuse(item, reason, "then plan again"),
                             () -> steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted)));
@@ -181,7 +184,8 @@ final class TopicRestoreRules {
             int first = partitionsWithFewerReplicas.get(0);
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
-                    "fewer replicas than in the backup in " + Text.named("partition", partitionsWithFewerReplicas) + " (partition " + first
+                    "fewer replicas than in the backup in " + Text.named("partition", partitionsWithFewerReplicas)
+                            + " (partition " + first
                             + " has " + there.targetReplicationFactor(first) + " instead of "
                             + topic.replicas().get(first).size() + ")",
                     "raise the replication factor by reassignment");

@@ -63,7 +63,8 @@ final class BudgetRules implements Rules {
         }
     }
 
-    private static void checkEvictionLimit(Workload workload, Resource budget, LintedCluster cluster, LintFindingCollector findings) {
+    private static void checkEvictionLimit(
+            Workload workload, Resource budget, LintedCluster cluster, LintFindingCollector findings) {
         int pods = cluster.workloads().stream()
                 .filter(other -> selects(budget, other))
                 .mapToInt(Workload::replicas)

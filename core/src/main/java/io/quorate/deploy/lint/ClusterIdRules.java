@@ -75,7 +75,8 @@ final class ClusterIdRules implements Rules {
         }
     }
 
-    private static void checkIdValue(String value, KafkaNode node, LintedSetting setting, LintFindingCollector findings) {
+    private static void checkIdValue(
+            String value, KafkaNode node, LintedSetting setting, LintFindingCollector findings) {
         if (value.contains("random-uuid")) {
             findings.error(
                     LintRule.K03,
@@ -94,14 +95,25 @@ final class ClusterIdRules implements Rules {
                     GENERATE_ID_FIX);
         } else if (!isUuid(value)) {
             // StorageTool of 3.8.1 refuses it, that of 3.9.2 does not.
-            boolean isRefused =
-                    node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 9)).isPresent();
+            boolean isRefused = node.image
+                    .kafkaRelease()
+                    .filter(kafka -> kafka.isBefore(3, 9))
+                    .isPresent();
             String what = setting.key() + "=" + value + " is not a valid Kafka UUID";
             if (isRefused) {
-                findings.error(LintRule.K03, node, setting.place(), what + ": the node does not start with it", GENERATE_ID_FIX);
+                findings.error(
+                        LintRule.K03,
+                        node,
+                        setting.place(),
+                        what + ": the node does not start with it",
+                        GENERATE_ID_FIX);
             } else {
                 findings.warning(
-                        LintRule.K03, node, setting.place(), what + ": releases before 3.9 do not start with it", GENERATE_ID_FIX);
+                        LintRule.K03,
+                        node,
+                        setting.place(),
+                        what + ": releases before 3.9 do not start with it",
+                        GENERATE_ID_FIX);
             }
         }
     }

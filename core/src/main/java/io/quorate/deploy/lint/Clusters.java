@@ -31,9 +31,12 @@ final class Clusters {
         composeCluster.keySet().forEach(node -> projectHosts
                 .computeIfAbsent(node.project, any -> new HashSet<>())
                 .addAll(node.hosts));
-        return groupBySharedKey(found.nodes, node -> groupingKeys(node, composeCluster.getOrDefault(node, ""), projectHosts, found)).stream()
-                .map(group ->
-                        new LintedCluster(found.nodes.stream().filter(group::contains).toList(), found))
+        return groupBySharedKey(
+                        found.nodes,
+                        node -> groupingKeys(node, composeCluster.getOrDefault(node, ""), projectHosts, found))
+                .stream()
+                .map(group -> new LintedCluster(
+                        found.nodes.stream().filter(group::contains).toList(), found))
                 .toList();
     }
 
@@ -78,9 +81,8 @@ final class Clusters {
                         .count()
                 > 1;
         if ((hosts.size() > 1 && !isCopy) || (hosts.size() == 1 && node.origin == KafkaNode.Origin.FILE)) {
-            keys.add(
-                    "voters " + Voter.of(node).stream().map(Voter::id).sorted().toList() + " "
-                            + hosts.stream().sorted().toList());
+            keys.add("voters " + Voter.of(node).stream().map(Voter::id).sorted().toList() + " "
+                    + hosts.stream().sorted().toList());
         }
         if (node.usesZooKeeper()
                 && !ZooKeepers.areAllInProject(node, found)

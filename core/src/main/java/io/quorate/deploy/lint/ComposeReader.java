@@ -25,11 +25,13 @@ final class ComposeReader {
 
     void read() {
         found.projects.add(project);
-        project.services().forEach((name, service) -> readService(name, resolveExtends(name, service, new HashSet<>())));
+        project.services()
+                .forEach((name, service) -> readService(name, resolveExtends(name, service, new HashSet<>())));
     }
 
     private void readService(String name, Yaml service) {
-        KafkaImage image = KafkaImage.of(variables.interpolateKnown(service.at("image").textOr("")));
+        KafkaImage image =
+                KafkaImage.of(variables.interpolateKnown(service.at("image").textOr("")));
         Map<String, LintedSetting> own = variables.of(service);
         String command = (service.at("entrypoint").words() + " "
                         + service.at("command").words())
@@ -81,7 +83,8 @@ final class ComposeReader {
         return ComposeMerge.over(resolveExtends(wanted, other.get(), seen), service);
     }
 
-    private KafkaNode node(String name, Yaml service, KafkaImage image, Map<String, LintedSetting> own, String command) {
+    private KafkaNode node(
+            String name, Yaml service, KafkaImage image, Map<String, LintedSetting> own, String command) {
         Place place = service.place();
         KafkaNode node = new KafkaNode(name, place, image);
         node.origin = KafkaNode.Origin.COMPOSE;

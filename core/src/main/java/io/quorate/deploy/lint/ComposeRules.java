@@ -11,7 +11,8 @@ final class ComposeRules implements Rules {
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         Map<String, String> ports = new HashMap<>();
-        Set<String> names = cluster.composeNodes().stream().map(node -> node.name).collect(Collectors.toSet());
+        Set<String> names =
+                cluster.composeNodes().stream().map(node -> node.name).collect(Collectors.toSet());
         for (KafkaNode node : cluster.composeNodes()) {
             checkPortConflicts(node, ports, findings);
             Yaml depends = node.service.at("depends_on");

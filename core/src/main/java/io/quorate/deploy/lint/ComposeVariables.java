@@ -32,7 +32,8 @@ final class ComposeVariables {
         this.place = new Place(file, 1);
         String directory = PathNames.directory(file);
         files.forEach((name, settings) -> {
-            if (PathNames.fileName(name).equals(".env") && PathNames.directory(name).equals(directory)) {
+            if (PathNames.fileName(name).equals(".env")
+                    && PathNames.directory(name).equals(directory)) {
                 found.used.add(name);
                 settings.forEach(setting -> setting.value().ifPresent(value -> environment.put(setting.key(), value)));
             }
@@ -45,7 +46,8 @@ final class ComposeVariables {
         envFiles(service).forEach(name -> addEnvFile(name.textOr(""), name.place(), all));
         ComposeMerge.pairs(service.at("environment"))
                 .entries()
-                .forEach((key, value) -> all.put(key, new LintedSetting(key, interpolate(value.textOr("")), value.place())));
+                .forEach((key, value) ->
+                        all.put(key, new LintedSetting(key, interpolate(value.textOr("")), value.place())));
         return all;
     }
 

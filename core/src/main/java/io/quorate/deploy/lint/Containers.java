@@ -49,8 +49,8 @@ final class Containers {
         if (TOOL.matcher(command).find() && !Commands.runsEntryPoint(command)) {
             return Kind.OTHER;
         }
-        boolean hasNodeVariable =
-                variables.stream().anyMatch(variable -> NODE_VARIABLE.matcher(variable).matches());
+        boolean hasNodeVariable = variables.stream()
+                .anyMatch(variable -> NODE_VARIABLE.matcher(variable).matches());
         boolean imageStartsKafka = image.isKnown() && !image.name.isMissing() && !image.facts.isTrue("idle");
         if (hasNodeVariable) {
             return Kind.NODE;
@@ -76,7 +76,8 @@ final class Containers {
                     + ", which implements Kafka's protocol but is a different product, so no lint rule applies."
                     + " Check it with its own tools";
         }
-        return name + " may be a Kafka node, but its properties cannot be determined: " + describeUnknownImage(name, image);
+        return name + " may be a Kafka node, but its properties cannot be determined: "
+                + describeUnknownImage(name, image);
     }
 
     /** Returns the reason why the defaults of an image are unknown, with a remedy. */

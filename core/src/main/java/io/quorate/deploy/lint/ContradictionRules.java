@@ -36,7 +36,8 @@ final class ContradictionRules implements Rules {
                 checkDedicatedControllerListeners(node, findings);
             }
             // Some releases of Bitnami's image remove the protocol if the listener is named.
-            if (node.getsAsWritten(INTER_BROKER_LISTENER, PROTOCOL) && !(node.stockEntryPoint && node.image.isBitnami())) {
+            if (node.getsAsWritten(INTER_BROKER_LISTENER, PROTOCOL)
+                    && !(node.stockEntryPoint && node.image.isBitnami())) {
                 findings.error(
                         LintRule.K10,
                         node,
@@ -44,7 +45,8 @@ final class ContradictionRules implements Rules {
                         INTER_BROKER_LISTENER + " and " + PROTOCOL + " are both set: Kafka does not start",
                         "Remove one of them; in an existing cluster, keep the one that selects the listener that the brokers already use");
             }
-            if (node.value(INTER_BROKER_LISTENER).isPresent() && node.list(CONTROLLER_LISTENERS).contains(node.interBrokerListener())) {
+            if (node.value(INTER_BROKER_LISTENER).isPresent()
+                    && node.list(CONTROLLER_LISTENERS).contains(node.interBrokerListener())) {
                 reportInterBrokerOnControllerListener(node, findings);
             }
         }
@@ -56,7 +58,10 @@ final class ContradictionRules implements Rules {
         if (node.getsAsWritten(PROTOCOL)
                 && !node.isSet(INTER_BROKER_LISTENER)
                 && !protocol.equals(node.interBrokerListener())
-                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 5)).isEmpty()) {
+                && node.image
+                        .kafkaRelease()
+                        .filter(kafka -> kafka.isBefore(3, 5))
+                        .isEmpty()) {
             findings.error(
                     LintRule.K34,
                     node,
@@ -71,11 +76,18 @@ final class ContradictionRules implements Rules {
         String breaks = INTER_BROKER_LISTENER + " is a controller listener: Kafka does not start";
         String fix = "Use a separate listener for inter-broker traffic";
         if (node.isBroker()
-                || node.image.kafkaRelease().filter(kafka -> !kafka.isBefore(4, 0)).isPresent()) {
+                || node.image
+                        .kafkaRelease()
+                        .filter(kafka -> !kafka.isBefore(4, 0))
+                        .isPresent()) {
             findings.error(LintRule.K10, node, INTER_BROKER_LISTENER, breaks, fix);
         } else {
             findings.warning(
-                    LintRule.K10, node, INTER_BROKER_LISTENER, breaks + " from release 4.0 on", "Remove it from this controller");
+                    LintRule.K10,
+                    node,
+                    INTER_BROKER_LISTENER,
+                    breaks + " from release 4.0 on",
+                    "Remove it from this controller");
         }
     }
 
@@ -165,7 +177,10 @@ final class ContradictionRules implements Rules {
         boolean advertised = node.listeners(ADVERTISED).keySet().stream().anyMatch(names::contains);
         if (node.isBroker()
                 && advertised
-                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 9)).isPresent()) {
+                && node.image
+                        .kafkaRelease()
+                        .filter(kafka -> kafka.isBefore(3, 9))
+                        .isPresent()) {
             findings.error(
                     LintRule.K10,
                     node,

@@ -41,7 +41,8 @@ final class DurabilityRules implements Rules {
     }
 
     /** Reports a default replication factor above the number of brokers, and returns whether it did. */
-    private static boolean reportIfReplicasExceedBrokers(KafkaNode node, OptionalInt brokers, LintFindingCollector findings) {
+    private static boolean reportIfReplicasExceedBrokers(
+            KafkaNode node, OptionalInt brokers, LintFindingCollector findings) {
         int replicas = node.number(REPLICAS).orElse(1);
         if (brokers.isEmpty() || replicas <= brokers.getAsInt()) {
             return false;
@@ -93,7 +94,9 @@ final class DurabilityRules implements Rules {
         if (minIsr.isEmpty() || replicas.isEmpty()) {
             return;
         }
-        int effectiveReplicas = replicas.getAsInt() > 1 ? replicas.getAsInt() : Math.min(RECOMMENDED_REPLICAS, brokers.orElse(RECOMMENDED_REPLICAS));
+        int effectiveReplicas = replicas.getAsInt() > 1
+                ? replicas.getAsInt()
+                : Math.min(RECOMMENDED_REPLICAS, brokers.orElse(RECOMMENDED_REPLICAS));
         if (minIsr.getAsInt() > 1 && minIsr.getAsInt() >= effectiveReplicas) {
             findings.error(
                     LintRule.K11,
@@ -103,7 +106,8 @@ final class DurabilityRules implements Rules {
                             + (effectiveReplicas == 1
                                     ? ", but there is one broker: writes with acks=all fail up to Kafka 3.6, and later it has"
                                             + " no effect"
-                                    : " of " + effectiveReplicas + " replicas: every broker restart stops writes with acks=all"),
+                                    : " of " + effectiveReplicas
+                                            + " replicas: every broker restart stops writes with acks=all"),
                     "Set " + MIN_ISR + "=" + Math.max(1, effectiveReplicas - 1) + LintRemedies.STORED_MIN_ISR);
         } else if (minIsr.getAsInt() < 2 && brokers.orElse(RECOMMENDED_REPLICAS) >= RECOMMENDED_REPLICAS) {
             findings.warning(

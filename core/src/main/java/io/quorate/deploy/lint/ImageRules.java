@@ -139,16 +139,18 @@ final class ImageRules implements Rules {
                     LintRule.K25,
                     node,
                     node.place,
-                    LintFindingCollector.names(ignored) + Text.plural(ignored.size(), " is", " are") + " ignored: the image reads only "
-                            + file,
-                    "Mount an edited copy of that file at the same path. " + LintRemedies.checkValues(ignored.toString()));
+                    LintFindingCollector.names(ignored) + Text.plural(ignored.size(), " is", " are")
+                            + " ignored: the image reads only " + file,
+                    "Mount an edited copy of that file at the same path. "
+                            + LintRemedies.checkValues(ignored.toString()));
         }
     }
 
     /** Why variables with the wrong prefix have no effect, that prefix, and the correct one. */
     private record Renaming(String wrong, String begins, String should) {}
 
-    private static void reportWrongPrefix(KafkaNode node, List<LintedSetting> variables, Renaming renaming, LintFindingCollector findings) {
+    private static void reportWrongPrefix(
+            KafkaNode node, List<LintedSetting> variables, Renaming renaming, LintFindingCollector findings) {
         if (variables.isEmpty()) {
             return;
         }
@@ -175,7 +177,8 @@ final class ImageRules implements Rules {
 
     /** Whether the official image would turn the variable into a known broker property. */
     private static boolean isProperty(String variable) {
-        return OFFICIAL_IMAGE.property(variable)
+        return OFFICIAL_IMAGE
+                .property(variable)
                 .filter(key -> BrokerKeys.isKnown(key, 3, 9))
                 .isPresent();
     }

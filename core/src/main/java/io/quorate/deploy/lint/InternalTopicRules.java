@@ -17,7 +17,11 @@ final class InternalTopicRules implements Rules {
 
     private static final List<InternalTopic> TOPICS = List.of(
             new InternalTopic(
-                    "__consumer_offsets", "offsets.topic.replication.factor", "", "consumer groups", new MinorRelease(0, 0)),
+                    "__consumer_offsets",
+                    "offsets.topic.replication.factor",
+                    "",
+                    "consumer groups",
+                    new MinorRelease(0, 0)),
             new InternalTopic(
                     "__transaction_state",
                     "transaction.state.log.replication.factor",
@@ -88,11 +92,13 @@ final class InternalTopicRules implements Rules {
      * <p>{@code targetReplicas} is 3 if three brokers are known, and 1 for a whole cluster with fewer, which is not asked for more. For a
      * partial cluster, it is the number of brokers that the node's settings imply, up to 3.
      */
-    private static void checkInternalTopics(KafkaNode node, int brokers, boolean isWhole, LintFindingCollector findings) {
+    private static void checkInternalTopics(
+            KafkaNode node, int brokers, boolean isWhole, LintFindingCollector findings) {
         Map<String, List<InternalTopic>> tooMany = new LinkedHashMap<>();
         Map<String, List<InternalTopic>> tooFew = new LinkedHashMap<>();
         boolean hasThreeBrokers = brokers >= DEFAULT_REPLICAS;
-        int targetReplicas = hasThreeBrokers ? DEFAULT_REPLICAS : isWhole ? 1 : Math.min(DEFAULT_REPLICAS, impliedBrokers(node));
+        int targetReplicas =
+                hasThreeBrokers ? DEFAULT_REPLICAS : isWhole ? 1 : Math.min(DEFAULT_REPLICAS, impliedBrokers(node));
         for (InternalTopic topic : TOPICS) {
             OptionalInt replicas = node.number(topic.replicas(), DEFAULT_REPLICAS);
             if (!topic.appliesTo(node) || replicas.isEmpty()) {
@@ -116,7 +122,8 @@ final class InternalTopicRules implements Rules {
             }
         }
         tooMany.values().forEach(topics -> reportTooManyReplicas(node, topics, brokers, findings));
-        tooFew.values().forEach(topics -> reportTooLittleRedundancy(node, topics, targetReplicas, hasThreeBrokers, findings));
+        tooFew.values()
+                .forEach(topics -> reportTooLittleRedundancy(node, topics, targetReplicas, hasThreeBrokers, findings));
     }
 
     /** How many brokers a node's own settings suggest: by the replicas that it asks for, or by the peers of a combined node. */
@@ -141,7 +148,8 @@ final class InternalTopicRules implements Rules {
         return Text.and(topics.stream().map(InternalTopic::users).toList());
     }
 
-    private static void reportTooManyReplicas(KafkaNode node, List<InternalTopic> topics, int brokers, LintFindingCollector findings) {
+    private static void reportTooManyReplicas(
+            KafkaNode node, List<InternalTopic> topics, int brokers, LintFindingCollector findings) {
         List<String> keys = topics.stream().map(InternalTopic::replicas).toList();
         int replicas = node.number(keys.get(0)).orElse(DEFAULT_REPLICAS);
         int enough = Math.max(1, brokers - 1);
@@ -162,20 +170,27 @@ final class InternalTopicRules implements Rules {
         }
     }
 
-    private static void reportMinIsrAboveReplicas(KafkaNode node, InternalTopic topic, int replicas, LintFindingCollector findings) {
+    private static void reportMinIsrAboveReplicas(
+            KafkaNode node, InternalTopic topic, int replicas, LintFindingCollector findings) {
         findings.error(
                 LintRule.K14,
                 node,
                 topic.minIsr(),
                 node.describeValue(topic.minIsr(), topic.minIsr(node).orElse(DEFAULT_MIN_ISR)) + ", but the topic has "
                         + Text.count(replicas, "replica") + ": " + topic.users() + " cannot work before Kafka 3.7",
-                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1) + existingTopicsAdvice(List.of(topic.name())));
+                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1)
+                        + existingTopicsAdvice(List.of(topic.name())));
     }
 
     /** Examples for one broker set these to 1, and so do some images. */
     private static void reportTooLittleRedundancy(
-            KafkaNode node, List<InternalTopic> topics, int targetReplicas, boolean hasThreeBrokers, LintFindingCollector findings) {
-        List<String> keys = topics.stream().map(topic -> topic.keyToReport(node)).toList();
+            KafkaNode node,
+            List<InternalTopic> topics,
+            int targetReplicas,
+            boolean hasThreeBrokers,
+            LintFindingCollector findings) {
+        List<String> keys =
+                topics.stream().map(topic -> topic.keyToReport(node)).toList();
         List<String> fixes = new ArrayList<>();
         List<String> altered = new ArrayList<>();
         for (InternalTopic topic : topics) {
@@ -194,7 +209,11 @@ final class InternalTopicRules implements Rules {
             findings.error(LintRule.K13, node, keys.get(0), breaks, "Set " + fix);
         } else {
             findings.warning(
-                    LintRule.K13, node, keys.get(0), breaks, "If there are " + targetReplicas + " brokers or more, set " + fix);
+                    LintRule.K13,
+                    node,
+                    keys.get(0),
+                    breaks,
+                    "If there are " + targetReplicas + " brokers or more, set " + fix);
         }
     }
 

@@ -79,7 +79,8 @@ final class KafkaImage {
         TreeMap<MinorRelease, MinorRelease> releases = new TreeMap<>();
         for (String pair : facts.words("kafka")) {
             String[] both = pair.split(":", 2);
-            MinorRelease.in(both[0]).ifPresent(from -> MinorRelease.in(both[1]).ifPresent(to -> releases.put(from, to)));
+            MinorRelease.in(both[0])
+                    .ifPresent(from -> MinorRelease.in(both[1]).ifPresent(to -> releases.put(from, to)));
         }
         return releases.isEmpty()
                 ? Optional.of(image)

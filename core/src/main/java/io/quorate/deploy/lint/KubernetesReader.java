@@ -53,7 +53,8 @@ final class KubernetesReader {
                     found.reportNotRead(
                             container.place(),
                             "container "
-                                    + Containers.describeUnclear(container.at("name").textOr(""), image));
+                                    + Containers.describeUnclear(
+                                            container.at("name").textOr(""), image));
                 case OTHER -> {}
             }
         }
@@ -91,7 +92,8 @@ final class KubernetesReader {
         found.workloads.add(workload);
         found.nodes.addAll(nodes);
         if (!image.isKnown() && (nodes.isEmpty() || nodes.stream().anyMatch(KafkaNode::needsUnknownImage))) {
-            found.reportNotRead(workload.place(container.at("image")), Containers.describeUnknownImage(workload.name(), image));
+            found.reportNotRead(
+                    workload.place(container.at("image")), Containers.describeUnknownImage(workload.name(), image));
         }
     }
 

@@ -88,7 +88,8 @@ final class KubernetesServiceRules implements Rules {
         }
     }
 
-    private static void reportStartupDeadlock(Workload workload, LintFindingCollector findings, Place place, String breaks, String fix) {
+    private static void reportStartupDeadlock(
+            Workload workload, LintFindingCollector findings, Place place, String breaks, String fix) {
         if (workload.isProbed()) {
             findings.error(LintRule.K20, place, breaks, fix);
         } else {
@@ -124,7 +125,8 @@ final class KubernetesServiceRules implements Rules {
     }
 
     /** A NodePort is only a warning, because the machines are often behind a firewall that the files do not show. */
-    private static void reportExposedListener(Resource service, Yaml port, String type, String listener, LintFindingCollector findings) {
+    private static void reportExposedListener(
+            Resource service, Yaml port, String type, String listener, LintFindingCollector findings) {
         String breaks = "service " + service.name() + " (" + type + ") exposes listener "
                 + listener.replaceFirst(",", " outside the cluster,");
         String fix = "For a new cluster, expose only listeners that use SSL or SASL_SSL" + LintRemedies.ADD_LISTENER;

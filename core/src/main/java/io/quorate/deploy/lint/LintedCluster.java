@@ -84,8 +84,8 @@ record LintedCluster(
                         .allMatch(node -> node.origin != KafkaNode.Origin.FILE
                                 && (node.isSet("process.roles") || node.isSet("zookeeper.connect")))
                 && nodes.stream()
-                        .noneMatch(node ->
-                                node.service.at("deploy", "mode").is("global") || refersToOtherMachines(node, here, ids, found));
+                        .noneMatch(node -> node.service.at("deploy", "mode").is("global")
+                                || refersToOtherMachines(node, here, ids, found));
     }
 
     /** Whether a node of Compose names machines that are not in the files. */

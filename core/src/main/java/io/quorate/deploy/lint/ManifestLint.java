@@ -161,9 +161,11 @@ public final class ManifestLint {
         return name.endsWith(".yaml") || name.endsWith(".yml") || name.endsWith(".json");
     }
 
-    private static void parseFile(ManifestFile file, Map<String, List<LintedSetting>> texts, Map<String, List<Yaml>> documents) {
+    private static void parseFile(
+            ManifestFile file, Map<String, List<LintedSetting>> texts, Map<String, List<Yaml>> documents) {
         String name = file.name();
-        String text = file.content().startsWith(BYTE_ORDER_MARK) ? file.content().substring(1) : file.content();
+        String text =
+                file.content().startsWith(BYTE_ORDER_MARK) ? file.content().substring(1) : file.content();
         TextFile.sizeProblem(text).ifPresent(why -> {
             throw new UnreadableFile(1, why);
         });

@@ -57,7 +57,8 @@ final class Manifests {
     int limitNodeCount(Yaml replicas, int wanted) {
         int room = Math.max(0, Math.min(wanted, MOST_NODES - nodes.size()));
         if (room < wanted) {
-            reportNotRead(replicas.place(), "there are more than " + MOST_NODES + " nodes, and the rest were not checked");
+            reportNotRead(
+                    replicas.place(), "there are more than " + MOST_NODES + " nodes, and the rest were not checked");
         }
         return room;
     }
@@ -81,8 +82,8 @@ final class Manifests {
 
     private boolean isOfAProject(String file, String name) {
         return composeFiles.keySet().stream()
-                .anyMatch(other ->
-                        !other.equals(file) && PathNames.resolveAgainst(other, name).equals(PathNames.normalize(file)));
+                .anyMatch(other -> !other.equals(file)
+                        && PathNames.resolveAgainst(other, name).equals(PathNames.normalize(file)));
     }
 
     /** Environments repeat names, so the ConfigMap in the workload's directory comes first. */

@@ -46,8 +46,9 @@ final class MemoryRules implements Rules {
         if (memory.isEmpty() || (options != null && options.value().isEmpty()) || !node.isComplete) {
             return;
         }
-        Optional<Long> set =
-                options == null ? Optional.empty() : parseMaxHeap(options.value().orElse(""));
+        Optional<Long> set = options == null
+                ? Optional.empty()
+                : parseMaxHeap(options.value().orElse(""));
         long heap = set.orElse(DEFAULT_HEAP);
         if (options != null && set.isEmpty()) {
             return; // a percentage, for example

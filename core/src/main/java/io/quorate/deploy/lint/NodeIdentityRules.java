@@ -25,7 +25,8 @@ final class NodeIdentityRules implements Rules {
         }
     }
 
-    private static void checkIdIsNumericAndUnique(KafkaNode node, Map<String, KafkaNode> seen, LintFindingCollector findings) {
+    private static void checkIdIsNumericAndUnique(
+            KafkaNode node, Map<String, KafkaNode> seen, LintFindingCollector findings) {
         String key = node.isSet("node.id") ? "node.id" : "broker.id";
         Optional<String> id = node.value(key);
         if (id.isEmpty() || id.get().equals("-1")) { // with ZooKeeper, -1 lets the broker choose
@@ -71,7 +72,10 @@ final class NodeIdentityRules implements Rules {
         OptionalInt brokerId = node.number("broker.id");
         // Kafka compares them since release 3.1, and some images take an id from a command instead of its variable.
         boolean areCompared = node.getsAsWritten("node.id", "broker.id")
-                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 1)).isEmpty()
+                && node.image
+                        .kafkaRelease()
+                        .filter(kafka -> kafka.isBefore(3, 1))
+                        .isEmpty()
                 && node.variables.keySet().stream().noneMatch(name -> name.endsWith("_ID_COMMAND"));
         if (areCompared && nodeId.isPresent() && brokerId.isPresent() && !nodeId.equals(brokerId)) {
             findings.error(

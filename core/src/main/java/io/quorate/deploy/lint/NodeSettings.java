@@ -37,8 +37,8 @@ final class NodeSettings {
             applySpecialVariables(node);
         }
         Commands.overrides(command)
-                .forEach((key, value) ->
-                        node.settings.put(key, new LintedSetting(key, Commands.expanded(value, node.variables), node.place)));
+                .forEach((key, value) -> node.settings.put(
+                        key, new LintedSetting(key, Commands.expanded(value, node.variables), node.place)));
         boolean isConfigured = !node.settings.isEmpty() || mounted.isPresent();
         mounted.ifPresent(file -> file.forEach(node.settings::putIfAbsent));
         if (node.stockEntryPoint && !fileReplacesVariables) {

@@ -69,7 +69,10 @@ final class PodRules implements Rules {
         }
         Optional<String> property = node.image.property(port);
         boolean number = List.of("port", "advertised.port").contains(property.orElse(""))
-                && node.image.kafkaRelease().filter(kafka -> kafka.isBefore(3, 0)).isPresent();
+                && node.image
+                        .kafkaRelease()
+                        .filter(kafka -> kafka.isBefore(3, 0))
+                        .isPresent();
         if (number) {
             return "which is not a number, so Kafka does not start";
         }

@@ -15,12 +15,14 @@ final class RackRules implements Rules {
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         List<KafkaNode> brokers = cluster.brokers();
-        List<KafkaNode> withRack = brokers.stream().filter(node -> node.isSet(RACK)).toList();
+        List<KafkaNode> withRack =
+                brokers.stream().filter(node -> node.isSet(RACK)).toList();
         if (withRack.isEmpty() || !cluster.isWhole()) {
             return;
         }
-        Set<String> racks =
-                withRack.stream().flatMap(node -> node.value(RACK).stream()).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> racks = withRack.stream()
+                .flatMap(node -> node.value(RACK).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
         boolean known = withRack.stream().allMatch(node -> node.value(RACK).isPresent());
         if (withRack.size() < brokers.size()) {
             warn(
@@ -30,7 +32,10 @@ final class RackRules implements Rules {
                             + " a broker.rack: replicas of a partition can share a rack",
                     findings);
         } else if (racks.contains("")) {
-            warn(withRack, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);
+            warn(
+                    withRack,
+                    "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread",
+                    findings);
         } else if (racks.size() == 1 && brokers.size() >= DurabilityRules.RECOMMENDED_REPLICAS && known) {
             warn(
                     withRack,

@@ -15,8 +15,9 @@ final class SecretRules implements Rules {
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
-            List<LintedSetting> open =
-                    node.variables.values().stream().filter(SecretRules::isPlaintextSecret).toList();
+            List<LintedSetting> open = node.variables.values().stream()
+                    .filter(SecretRules::isPlaintextSecret)
+                    .toList();
             List<LintedSetting> passwords =
                     open.stream().filter(SecretRules::isPassword).toList();
             List<LintedSetting> others =

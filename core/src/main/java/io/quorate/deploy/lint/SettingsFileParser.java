@@ -39,7 +39,8 @@ final class SettingsFileParser {
                 whole.append('\n').append(lines[i]);
             }
             parseEntry(whole.toString(), line)
-                    .forEach((key, value) -> settings.add(LintedSetting.of(key, value.stripTrailing(), places.apply(line))));
+                    .forEach((key, value) ->
+                            settings.add(LintedSetting.of(key, value.stripTrailing(), places.apply(line))));
         }
         return settings;
     }

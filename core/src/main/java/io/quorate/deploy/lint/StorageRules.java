@@ -57,7 +57,8 @@ final class StorageRules implements Rules {
     }
 
     /** Adds finding K17. It is only a warning if variables that were not read may move the default log dir onto an existing volume. */
-    private static void report(KafkaNode node, LintFinding.Place place, String breaks, String fix, LintFindingCollector findings) {
+    private static void report(
+            KafkaNode node, LintFinding.Place place, String breaks, String fix, LintFindingCollector findings) {
         boolean isUnknown = hasDefaultDir(node) && !node.hasAllVariables;
         String text = isUnknown ? "unless a variable that is not in these files sets " + DIRS + ", " + breaks : breaks;
         if (isUnknown && Mount.of(node).stream().anyMatch(Mount::isForRecords)) {
@@ -73,14 +74,17 @@ final class StorageRules implements Rules {
     }
 
     /** Reports the first problem of one log dir, judged by the innermost mount that contains it. */
-    private static void checkLogDir(KafkaNode node, String dir, List<Mount> mounts, boolean hasStorageMount, LintFindingCollector findings) {
+    private static void checkLogDir(
+            KafkaNode node, String dir, List<Mount> mounts, boolean hasStorageMount, LintFindingCollector findings) {
         Optional<Mount> mount = mounts.stream()
                 .filter(each -> each.containsDir(dir))
                 .max(Comparator.comparingInt(each -> each.path().length()));
         if (mount.isEmpty()) {
             // A properties file has no mounts, so only /tmp is wrong. A container without any storage mount is left to
             // K28 or K18, unless it is a Compose service that writes to /tmp.
-            if (node.origin == KafkaNode.Origin.FILE ? isTemporary(dir) : hasStorageMount || (isTemporary(dir) && !isPod(node))) {
+            if (node.origin == KafkaNode.Origin.FILE
+                    ? isTemporary(dir)
+                    : hasStorageMount || (isTemporary(dir) && !isPod(node))) {
                 reportOutsideVolume(node, dir, mounts, findings);
             }
         } else if (isHiddenByImageVolume(node, dir, mount.get())) {
@@ -136,7 +140,8 @@ final class StorageRules implements Rules {
         return node.origin == KafkaNode.Origin.KUBERNETES;
     }
 
-    private static void reportOutsideVolume(KafkaNode node, String dir, List<Mount> mounts, LintFindingCollector findings) {
+    private static void reportOutsideVolume(
+            KafkaNode node, String dir, List<Mount> mounts, LintFindingCollector findings) {
         Optional<Mount> volume = mounts.stream().filter(Mount::isForRecords).findFirst();
         String lost = node.origin == KafkaNode.Origin.FILE
                 ? ", which many systems clear at boot"

@@ -31,7 +31,9 @@ final class StrimziReader {
     }
 
     static List<Resource> resources(Manifests found, String kind) {
-        return found.resources(kind).stream().filter(StrimziReader::isStrimziResource).toList();
+        return found.resources(kind).stream()
+                .filter(StrimziReader::isStrimziResource)
+                .toList();
     }
 
     void read() {
@@ -41,7 +43,8 @@ final class StrimziReader {
                     .toList();
             Yaml spec = kafka.document().at("spec", "kafka");
             if (!pools.isEmpty()) {
-                pools.forEach(pool -> addNodes(kafka, pool.name(), pool.document().at("spec"), roles(pool)));
+                pools.forEach(
+                        pool -> addNodes(kafka, pool.name(), pool.document().at("spec"), roles(pool)));
             } else if (!spec.at("replicas").isMissing()) {
                 addNodes(kafka, "kafka", spec, Optional.empty());
             } else {
@@ -75,8 +78,8 @@ final class StrimziReader {
         Yaml cluster = kafka.document().at("spec", "kafka");
         Place place = kafka.place(cluster);
         List<KafkaNode> nodes = new ArrayList<>();
-        int replicas =
-                found.limitNodeCount(spec.at("replicas"), spec.at("replicas").number().orElse(0));
+        int replicas = found.limitNodeCount(
+                spec.at("replicas"), spec.at("replicas").number().orElse(0));
         for (int i = 0; i < replicas; i++) {
             KafkaNode node = new KafkaNode(kafka.name() + "-" + pool + "-" + i, place, KafkaImage.NONE);
             node.origin = KafkaNode.Origin.STRIMZI;
@@ -84,14 +87,16 @@ final class StrimziReader {
             node.storage = spec.at("storage").isMissing() ? cluster.at("storage") : spec.at("storage");
             cluster.at("config")
                     .entries()
-                    .forEach((key, value) -> node.settings.put(key, new LintedSetting(key, value.text(), value.place())));
+                    .forEach((key, value) ->
+                            node.settings.put(key, new LintedSetting(key, value.text(), value.place())));
             Yaml rack = cluster.at("rack");
             if (!rack.isMissing()) {
                 node.settings.put("broker.rack", new LintedSetting("broker.rack", Optional.empty(), rack.place()));
             }
             node.settings.put(
                     roles.isPresent() ? "process.roles" : "zookeeper.connect",
-                    roles.orElseGet(() -> LintedSetting.of("zookeeper.connect", kafka.name() + "-zookeeper-client", place)));
+                    roles.orElseGet(
+                            () -> LintedSetting.of("zookeeper.connect", kafka.name() + "-zookeeper-client", place)));
             found.expansion.countNode(node, place);
             nodes.add(node);
         }

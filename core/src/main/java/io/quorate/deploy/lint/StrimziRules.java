@@ -43,8 +43,8 @@ final class StrimziRules implements Rules {
                 checkKafkaResource(kafka, findings);
                 StrimziReader.resources(cluster.found(), "KafkaTopic").stream()
                         .filter(topic -> StrimziReader.clusterOf(topic).equals(kafka.name()))
-                        .forEach(topic ->
-                                checkTopic(topic, OptionalInt.of(cluster.brokers().size()), findings));
+                        .forEach(topic -> checkTopic(
+                                topic, OptionalInt.of(cluster.brokers().size()), findings));
             }
         }
     }

@@ -22,9 +22,9 @@ final class VoterListRules implements Rules {
         /** Empty unless the files hold all of them, each with an id of its own. */
         static Optional<Controllers> of(LintedCluster cluster) {
             Map<String, KafkaNode> byId = new TreeMap<>();
-            cluster.controllers()
-                    .forEach(each ->
-                            each.value("node.id").filter(VoterListRules::isNumber).ifPresent(id -> byId.put(id, each)));
+            cluster.controllers().forEach(each -> each.value("node.id")
+                    .filter(VoterListRules::isNumber)
+                    .ifPresent(id -> byId.put(id, each)));
             Set<String> voting = byId.entrySet().stream()
                     .filter(each -> listsItselfAsVoter(each.getValue(), each.getKey()))
                     .map(Map.Entry::getKey)
@@ -64,7 +64,8 @@ final class VoterListRules implements Rules {
         return all;
     }
 
-    private static void checkVoterList(KafkaNode node, LintedCluster cluster, Optional<Controllers> known, LintFindingCollector findings) {
+    private static void checkVoterList(
+            KafkaNode node, LintedCluster cluster, Optional<Controllers> known, LintFindingCollector findings) {
         boolean complete = checkVoterSyntax(node, findings);
         List<Voter> voters = Voter.of(node);
         Set<String> ids = voters.stream().map(Voter::id).collect(Collectors.toCollection(TreeSet::new));
@@ -96,7 +97,8 @@ final class VoterListRules implements Rules {
                     Voter.KEY,
                     Voter.KEY + " lists " + ids + ", but the controllers are " + controllers.keySet()
                             + ": unlisted controllers never vote, or no majority can form",
-                    "For a new cluster, list exactly the controllers, the same on every node" + LintRemedies.KEEP_VOTERS);
+                    "For a new cluster, list exactly the controllers, the same on every node"
+                            + LintRemedies.KEEP_VOTERS);
             return;
         }
         if (podsHaveDnsNames(cluster)) {
@@ -126,7 +128,11 @@ final class VoterListRules implements Rules {
     }
 
     private static void checkVoterAddress(
-            KafkaNode node, Voter voter, LintedCluster cluster, Map<String, KafkaNode> controllers, LintFindingCollector findings) {
+            KafkaNode node,
+            Voter voter,
+            LintedCluster cluster,
+            Map<String, KafkaNode> controllers,
+            LintFindingCollector findings) {
         KafkaNode controller = controllers.get(voter.id());
         if (controller == null) {
             return;
@@ -147,7 +153,8 @@ final class VoterListRules implements Rules {
         }
         boolean aloneWithItself = cluster.nodes().size() == 1 && LOOPBACK.contains(voter.host());
         boolean compose = controller.origin == KafkaNode.Origin.COMPOSE;
-        boolean mayBeOtherMachine = compose && !LOOPBACK.contains(voter.host()) && LintedCluster.mayBeOtherMachine(node, voter.host());
+        boolean mayBeOtherMachine =
+                compose && !LOOPBACK.contains(voter.host()) && LintedCluster.mayBeOtherMachine(node, voter.host());
         if (aloneWithItself || controller.hosts.contains(voter.host()) || mayBeOtherMachine) {
             return;
         }

@@ -37,7 +37,8 @@ final class VoterMachines implements Rules {
         return LOOPBACK.matcher(host).matches() ? "localhost" : host;
     }
 
-    private static void reportSharedMachine(KafkaNode node, String machine, Set<String> ids, LintFindingCollector findings) {
+    private static void reportSharedMachine(
+            KafkaNode node, String machine, Set<String> ids, LintFindingCollector findings) {
         int voters = node.list(Voter.KEY).size();
         findings.warning(
                 LintRule.K08,

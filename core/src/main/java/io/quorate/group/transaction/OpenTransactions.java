@@ -11,8 +11,8 @@ import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.Durations;
 import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.TransactionCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.admin.TransactionCalls;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -116,7 +116,8 @@ public final class OpenTransactions {
                     .topics(this.topics)
                     .build()
                     .observe();
-            return ListingVisibility.withGap(observe(state), state.topicVisibility().gap(this.topics));
+            return ListingVisibility.withGap(
+                    observe(state), state.topicVisibility().gap(this.topics));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }
@@ -149,8 +150,8 @@ public final class OpenTransactions {
         // Without READ, a partition's producers cannot be listed. Drop that gap if a lookup by timestamp shows that its
         // open transactions are too young to be reported.
         if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
-            Set<TopicPartition> young =
-                    LastStableOffsets.heldOnlySince(calls.leaders(topics), held, RecordTime.clampedMinus(now, openFor), now);
+            Set<TopicPartition> young = LastStableOffsets.heldOnlySince(
+                    calls.leaders(topics), held, RecordTime.clampedMinus(now, openFor), now);
             Set<String> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
             unread.removeIf(gap ->
                     gap.kind() == Gap.Kind.DENIED && (young.size() == held.size() || subjects.contains(gap.subject())));

@@ -56,7 +56,8 @@ final class ProducerStates {
         gaps.addAll(known.gaps());
         Optional<Gap> hidden = known.value()
                 .filter(listed -> !listed.keySet().containsAll(ids))
-                .flatMap(listed -> new ListingVisibility(calls).findHiddenTransactionsGap().or(this::offlineCoordinators));
+                .flatMap(listed ->
+                        new ListingVisibility(calls).findHiddenTransactionsGap().or(this::offlineCoordinators));
         hidden.ifPresent(gaps::add);
         // A transaction that no coordinator lists is hanging only if the listing is known to be complete.
         Standing unlisted = known.value().isEmpty() || hidden.isPresent() ? Standing.UNKNOWN : Standing.HANGING;
@@ -108,13 +109,15 @@ final class ProducerStates {
                 .toList();
     }
 
-    private Map<TopicPartition, List<ProducerState>> readProducersInTransaction(Collection<TopicPartition> partitions, List<Gap> gaps) {
+    private Map<TopicPartition, List<ProducerState>> readProducersInTransaction(
+            Collection<TopicPartition> partitions, List<Gap> gaps) {
         Map<TopicPartition, List<ProducerState>> states = new HashMap<>();
         if (partitions.isEmpty()) {
             return states;
         }
-        gaps.addAll(
-                calls.leaders(List.of()).describeProducers(partitions).forEachValueCollectingGaps(ProducerStates::subject, (partition, found) -> {
+        gaps.addAll(calls.leaders(List.of())
+                .describeProducers(partitions)
+                .forEachValueCollectingGaps(ProducerStates::subject, (partition, found) -> {
                     List<ProducerState> writing = found.activeProducers().stream()
                             .filter(state ->
                                     state.currentTransactionStartOffset().isPresent())
@@ -150,7 +153,8 @@ final class ProducerStates {
             String id = listing.transactionalId();
             known.put(
                     listing.producerId(),
-                    new CoordinatorView(id, Optional.ofNullable(described.orElse(Map.of()).get(id))));
+                    new CoordinatorView(
+                            id, Optional.ofNullable(described.orElse(Map.of()).get(id))));
         }
         return Observed.of(known, described.gaps());
     }

@@ -115,7 +115,8 @@ public final class TransactionChanges {
             return new TransactionResult(List.of(), failures);
         }
         List<OpenTransaction> now = new ProducerStates(calls)
-                .findOpenTransactions(plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
+                .findOpenTransactions(
+                        plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
         Set<String> unread = failures.stream().map(Gap::subject).collect(Collectors.toSet());
         List<OpenTransaction> ended = new ArrayList<>();
         Set<String> fenced = new HashSet<>();
@@ -176,7 +177,13 @@ public final class TransactionChanges {
 
     /** A leader remembers a producer after its transaction has ended, for {@code producer.id.expiration.ms}. */
     private boolean leaderKnowsProducer(OpenTransaction planned) {
-        return calls.leaders(List.of()).describeProducers(List.of(planned.partition())).only().get().activeProducers().stream()
+        return calls
+                .leaders(List.of())
+                .describeProducers(List.of(planned.partition()))
+                .only()
+                .get()
+                .activeProducers()
+                .stream()
                 .anyMatch(producer -> producer.producerId() == planned.writer().producerId()
                         && producer.producerEpoch() >= planned.writer().epoch());
     }

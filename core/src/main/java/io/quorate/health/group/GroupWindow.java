@@ -46,6 +46,7 @@ final class GroupWindow {
     private int pollsWithoutMembers;
     /** Polls that counted no members since the last that counted some, up to 2. A poll that could not count them leaves it unchanged. */
     private int pollsSinceMembers;
+
     private int missedPolls;
 
     /** Records a poll that did not return this group, and returns the number of such polls in a row. */
@@ -83,8 +84,8 @@ final class GroupWindow {
         }
         checkpoints.add(pollsSinceMembers, poll.advanced, poll.maxLag.orElse(0) > 0);
         pollsBeyondEnd = poll.beyondEnd == null ? 0 : pollsBeyondEnd + 1;
-        PartitionVerdict verdict =
-                verdictIfStopped(poll).orElseGet(() -> poll.verdict(group.partitions().gaps()));
+        PartitionVerdict verdict = verdictIfStopped(poll)
+                .orElseGet(() -> poll.verdict(group.partitions().gaps()));
         boolean caughtUp = poll.unread == null && poll.maxLag.orElse(0) <= 1; // a final marker may remain
         verdict = loss.recordPollAndAdjust(crashLoop.recordPollAndAdjust(verdict, poll.advanced || caughtUp), caughtUp);
         boolean lagMayBeHidden = poll.unread != null && poll.maxLag.orElse(0) == 0;

@@ -52,10 +52,11 @@ public final class GroupWindows {
                 : Observed.unavailable(seen.gaps().get(0));
     }
 
-    private void evictOrReportMissingGroups(Map<String, ConsumerGroup> groups, String why, Map<String, GroupHealth> health) {
+    private void evictOrReportMissingGroups(
+            Map<String, ConsumerGroup> groups, String why, Map<String, GroupHealth> health) {
         windows.entrySet()
-                .removeIf(one ->
-                        !groups.containsKey(one.getKey()) && one.getValue().recordMissedPoll() > PartitionWindow.WINDOW_POLLS);
+                .removeIf(one -> !groups.containsKey(one.getKey())
+                        && one.getValue().recordMissedPoll() > PartitionWindow.WINDOW_POLLS);
         windows.keySet().forEach(id -> health.computeIfAbsent(id, any -> GroupHealth.unknown(id, why)));
     }
 

@@ -44,7 +44,8 @@ final class OwnMeters {
                     common.and("status", name(each)),
                     blind -> (blind ? HealthStatus.UNKNOWN : freshness.status()) == each ? 1 : 0));
         }
-        shown.add(gauges.register(AGE, "Time since the last snapshot was taken", common, blind -> freshness.ageSeconds()));
+        shown.add(gauges.register(
+                AGE, "Time since the last snapshot was taken", common, blind -> freshness.ageSeconds()));
         for (Outcome outcome : Outcome.values()) {
             Counter counter = Counter.builder(COLLECTIONS)
                     .description("Polls of the cluster by outcome")

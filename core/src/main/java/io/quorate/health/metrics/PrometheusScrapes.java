@@ -39,7 +39,10 @@ final class PrometheusScrapes {
             return () -> {};
         }
         PrometheusScrapes scrapes = new PrometheusScrapes(
-                prometheusRegistriesIn(registry).map(PrometheusMeterRegistry::getPrometheusRegistry).collect(Collectors.toSet()), () -> {
+                prometheusRegistriesIn(registry)
+                        .map(PrometheusMeterRegistry::getPrometheusRegistry)
+                        .collect(Collectors.toSet()),
+                () -> {
                     callback.run();
                     return null;
                 });

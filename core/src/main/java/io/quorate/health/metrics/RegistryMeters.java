@@ -45,7 +45,9 @@ final class RegistryMeters {
             table.publish(samples);
             own.count(outcome(snapshot));
             events.forEach(this::count);
-            snapshot.state().flatMap(state -> state.topics().value()).ifPresent(topics -> isr.retainTopics(topics.keySet()));
+            snapshot.state()
+                    .flatMap(state -> state.topics().value())
+                    .ifPresent(topics -> isr.retainTopics(topics.keySet()));
         });
     }
 

@@ -50,7 +50,8 @@ final class SnapshotFreshness {
     }
 
     void update(HealthSnapshot snapshot) {
-        latest = new TimedSnapshot(snapshot, time.nanos() - snapshot.collectedIn().toNanos());
+        latest = new TimedSnapshot(
+                snapshot, time.nanos() - snapshot.collectedIn().toNanos());
     }
 
     /** Returns the time since the poll of the last snapshot began or, without a snapshot, how long one has been awaited. */

@@ -6,9 +6,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.BackgroundRead;
 import io.quorate.internal.ClientFeature;
-import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.PollingAdmin;
@@ -53,7 +53,9 @@ final class BrokerPings {
                 .toList();
         // Take the first leader of each rack, and then fill up with the other leaders.
         Set<String> coveredRacks = new HashSet<>();
-        return Stream.concat(shuffledLeaders.stream().filter(broker -> coveredRacks.add(String.valueOf(broker.rack()))), shuffledLeaders.stream())
+        return Stream.concat(
+                        shuffledLeaders.stream().filter(broker -> coveredRacks.add(String.valueOf(broker.rack()))),
+                        shuffledLeaders.stream())
                 .map(Broker::nodeId)
                 .distinct()
                 .limit(MAX_LEADERS)
@@ -87,7 +89,8 @@ final class BrokerPings {
                         && !replies.containsKey(topic.leader(index))) {
                     replies.put(
                             topic.leader(index),
-                            leaderCalls.listOffsets(OffsetQuery.START, List.of(topic.topicPartition(index)))
+                            leaderCalls
+                                    .listOffsets(OffsetQuery.START, List.of(topic.topicPartition(index)))
                                     .only());
                 }
             }
@@ -101,7 +104,9 @@ final class BrokerPings {
                 Map<String, Object> directSettings = new HashMap<>(settings);
                 directSettings.put("bootstrap.servers", BootstrapAddresses.format(broker.endpoint()));
                 PollingAdmin check = new PollingAdmin("health", () -> directSettings, calls.timeLeft());
-                connectionChecks.put(broker.nodeId(), new BackgroundRead<>("a broker's response", check::anyBootstrapServerResponds));
+                connectionChecks.put(
+                        broker.nodeId(),
+                        new BackgroundRead<>("a broker's response", check::anyBootstrapServerResponds));
             }
         }
         // Wait for each check, and drop the brokers that responded.

@@ -62,10 +62,12 @@ final class CertificateWatch implements AutoCloseable {
                         .finding(ExpiringCertificates.class)
                         .isPresent();
         pollsSinceReadStarted++;
-        if (runningRead == null && pollsSinceReadStarted >= (urgent ? POLLS_BETWEEN_URGENT_READS : POLLS_BETWEEN_READS)) {
+        if (runningRead == null
+                && pollsSinceReadStarted >= (urgent ? POLLS_BETWEEN_URGENT_READS : POLLS_BETWEEN_READS)) {
             pollsSinceReadStarted = 0;
             readStartedAt = now;
-            runningRead = prepareRead.apply(state)
+            runningRead = prepareRead
+                    .apply(state)
                     .map(read -> new BackgroundRead<>("the brokers' certificates", read))
                     .orElse(null);
         }

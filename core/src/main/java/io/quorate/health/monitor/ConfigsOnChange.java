@@ -49,7 +49,8 @@ final class ConfigsOnChange {
             return;
         }
         Set<String> dueTopics = topics.values().stream()
-                .filter(topic -> !Objects.equals(topic, topicsAtLastConfigRead.get(topic.name())) || isBelowMinIsr(topic, withCachedSections))
+                .filter(topic -> !Objects.equals(topic, topicsAtLastConfigRead.get(topic.name()))
+                        || isBelowMinIsr(topic, withCachedSections))
                 .map(Topic::name)
                 .collect(Collectors.toSet());
         if (dueTopics.isEmpty()) {

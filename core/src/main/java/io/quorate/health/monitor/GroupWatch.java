@@ -93,9 +93,11 @@ final class GroupWatch {
             // committing.
             lastResult = windows.add(read.get().groups(), read.get().endedAt());
             readAt = startedAt;
-            deniedBackoff = lastResult.value().isEmpty() && lastResult.gaps().get(0).kind() == Gap.Kind.DENIED
-                    ? Collections.min(List.of(deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.configInterval()))
-                    : Duration.ZERO;
+            deniedBackoff =
+                    lastResult.value().isEmpty() && lastResult.gaps().get(0).kind() == Gap.Kind.DENIED
+                            ? Collections.min(List.of(
+                                    deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.configInterval()))
+                            : Duration.ZERO;
         }
     }
 

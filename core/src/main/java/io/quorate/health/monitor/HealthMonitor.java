@@ -197,7 +197,8 @@ public final class HealthMonitor implements AutoCloseable {
     public Optional<TopicReadiness> topicReadiness() {
         Latest last = latest;
         if (last == null) {
-            return ownTopics.map(any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, describeMissingSnapshot()));
+            return ownTopics.map(
+                    any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, describeMissingSnapshot()));
         }
         return last.topics().map(topics -> reasonIfOutdated(last)
                 .map(reason -> new TopicReadiness(Status.DOWN, reason))
@@ -279,9 +280,12 @@ public final class HealthMonitor implements AutoCloseable {
                 Duration restOfInterval = Duration.ofMillis(jittered.apply(1)).minusNanos(time.nanos() - startNanos);
                 // Check the flag before pausing, because a listener may have swallowed the interruption from close().
                 if (!closed) {
-                    Duration usualPause = restOfInterval.compareTo(settings.minPause()) < 0 ? settings.minPause() : restOfInterval;
+                    Duration usualPause =
+                            restOfInterval.compareTo(settings.minPause()) < 0 ? settings.minPause() : restOfInterval;
                     Poller.pause(
-                            time, ownTopics.map(own -> own.takeNextPause(usualPause)).orElse(usualPause), "the next poll");
+                            time,
+                            ownTopics.map(own -> own.takeNextPause(usualPause)).orElse(usualPause),
+                            "the next poll");
                 }
             }
         } catch (OperationInterruptedException e) {
@@ -324,7 +328,8 @@ public final class HealthMonitor implements AutoCloseable {
         lastProgressNanos = time.nanos();
         MonitorCycle.PollResult result = cycle.poll();
         long startNanos = time.nanos() - result.snapshot().collectedIn().toNanos();
-        latest = new Latest(result.snapshot(), ownTopics.map(own -> own.updateReadiness(result.snapshot())), startNanos);
+        latest =
+                new Latest(result.snapshot(), ownTopics.map(own -> own.updateReadiness(result.snapshot())), startNanos);
         lastProgressNanos = time.nanos();
         if (!closed) {
             listeners.deliver(result.events(), result.snapshot());

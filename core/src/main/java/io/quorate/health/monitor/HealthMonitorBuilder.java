@@ -277,7 +277,8 @@ public final class HealthMonitorBuilder {
         ClientFeature.requireSupportedClient();
         // Validate the configs here, so that the caller gets the exception and not the monitor's thread. Host names
         // need not resolve yet. The values are not logged, because the client itself will log them.
-        Map<String, Object> own = ClientSettings.of(clientSettingsSupplier().get()).forAdmin(callTimeout);
+        Map<String, Object> own =
+                ClientSettings.of(clientSettingsSupplier().get()).forAdmin(callTimeout);
         KafkaClients.runAndExplainFailure(own, () -> new AdminClientConfig(own, false) {});
         AdminSource source = new AdminSource(
                 clientSettingsSupplier(),
@@ -311,7 +312,14 @@ public final class HealthMonitorBuilder {
 
     private MonitorSettings settings() {
         return new MonitorSettings(
-                interval, callTimeout, configInterval, logDirInterval, effectivePolicy(), groups != null, probeEvery, time);
+                interval,
+                callTimeout,
+                configInterval,
+                logDirInterval,
+                effectivePolicy(),
+                groups != null,
+                probeEvery,
+                time);
     }
 
     private HealthPolicy effectivePolicy() {

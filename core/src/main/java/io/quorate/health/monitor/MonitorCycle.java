@@ -212,11 +212,13 @@ final class MonitorCycle {
         // If an own topic has fewer replicas than its min.insync.replicas, the leader's release decides whether writes
         // succeed, and the features or broker configs reveal that release. A monitor of own topics gets these sections
         // only when the observer reads such a topic together with its configs.
-        Set<String> topicsNeedingRelease = OwnTopics.withUnknownMinIsrCap(source.ownTopics().orElse(Set.of()), state);
+        Set<String> topicsNeedingRelease =
+                OwnTopics.withUnknownMinIsrCap(source.ownTopics().orElse(Set.of()), state);
         if (topicsNeedingRelease.isEmpty()) {
             return state;
         }
-        ClusterState reread = source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), topicsNeedingRelease::contains);
+        ClusterState reread =
+                source.observe(EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS), topicsNeedingRelease::contains);
         cache.store(reread, EnumSet.of(Section.FEATURES, Section.BROKER_CONFIGS));
         return cache.pruneAndFillIn(observed, now);
     }
@@ -279,7 +281,8 @@ final class MonitorCycle {
     /**
      * Finishes a poll whose read of the cluster threw: records the failure, finds out its cause, and replaces the client if that may help.
      */
-    private PollResult finishFailedPoll(Gap gap, Throwable e, PollCircuitBreaker.Permission permission, Instant at, long startNanos) {
+    private PollResult finishFailedPoll(
+            Gap gap, Throwable e, PollCircuitBreaker.Permission permission, Instant at, long startNanos) {
         failedPolls++;
         groupWatch.reset();
         breaker.recordFailure(e);
@@ -288,7 +291,8 @@ final class MonitorCycle {
         // A permission other than EVERYTHING means that several polls have already failed, so the client may be
         // holding on to addresses that are gone. Replace it, unless its login failed and it renews its token by
         // itself.
-        if (permission != PollCircuitBreaker.Permission.EVERYTHING && !(FailedLogins.isFailedLogin(gap) && source.clientRenewsItsToken())) {
+        if (permission != PollCircuitBreaker.Permission.EVERYTHING
+                && !(FailedLogins.isFailedLogin(gap) && source.clientRenewsItsToken())) {
             source.discardClients();
             newClients++;
         }
@@ -303,7 +307,8 @@ final class MonitorCycle {
             events.add(new HealthEvent.ClusterLost(at, lastFailureGap.describe()));
         }
         ClusterHealth previous = previousHealth;
-        ClusterHealth health = previous == null ? ClusterHealth.unreachable(lastFailureGap, at) : previous.lost(lastFailureGap, at);
+        ClusterHealth health =
+                previous == null ? ClusterHealth.unreachable(lastFailureGap, at) : previous.lost(lastFailureGap, at);
         recordHealthAndAddStatusEvent(health, at, events);
         HealthSnapshot.Builder snapshot = HealthSnapshot.builder(health, at)
                 .number(pollCount)
@@ -322,7 +327,8 @@ final class MonitorCycle {
         ClusterHealth previous = previousHealth;
         previousHealth = health;
         if (previous != null && previous.status() != health.status()) {
-            events.add(new HealthEvent.StatusChanged(at, previous.status(), health.status(), describeCauses(health, MAX_CAUSES_IN_EVENT)));
+            events.add(new HealthEvent.StatusChanged(
+                    at, previous.status(), health.status(), describeCauses(health, MAX_CAUSES_IN_EVENT)));
         }
     }
 

@@ -30,7 +30,8 @@ record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisib
      * Configures {@code observer} to read the {@code due} sections and the {@code wantedTopics}, as far as they are in this scope. For own
      * topics, all sections but topics and topic configs are dropped, and the topics are requested by name instead of being listed.
      */
-    ClusterObserver.Builder configureObserver(ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wantedTopics) {
+    ClusterObserver.Builder configureObserver(
+            ClusterObserver.Builder observer, Set<Section> due, Predicate<String> wantedTopics) {
         observer.time(time);
         if (topics == null) {
             if (assumeVisible) {

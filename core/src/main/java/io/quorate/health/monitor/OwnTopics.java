@@ -69,7 +69,8 @@ final class OwnTopics {
         TopicReadiness readiness = snapshot.state()
                 .map(this::readPermissionsAndJudge)
                 .orElseGet(() -> new TopicReadiness(
-                        Status.DOWN, "the cluster is unreachable: " + MonitorCycle.describeCauses(snapshot.health(), 1)));
+                        Status.DOWN,
+                        "the cluster is unreachable: " + MonitorCycle.describeCauses(snapshot.health(), 1)));
         if (readiness.status() != Status.DOWN) {
             earlyPollsLeft = 0;
         }

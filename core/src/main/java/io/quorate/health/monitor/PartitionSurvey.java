@@ -72,7 +72,8 @@ final class PartitionSurvey<T> {
         statusAtLastRead = status;
         // At this point, troubled still describes the previous read. The backoff grows while trouble continues, and
         // starts from zero for new trouble or after the cluster has improved.
-        Duration backoff = troubled && !clusterImproved ? pause.multipliedBy(2).plus(settings.interval()) : Duration.ZERO;
+        Duration backoff =
+                troubled && !clusterImproved ? pause.multipliedBy(2).plus(settings.interval()) : Duration.ZERO;
         troubled = lastResult.orElse(List.of()).stream().anyMatch(isProblem)
                 || lastResult.gaps().stream()
                         .anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED);

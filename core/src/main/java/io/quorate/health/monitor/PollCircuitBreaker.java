@@ -47,8 +47,8 @@ final class PollCircuitBreaker {
     private final CircuitBreaker breaker;
 
     PollCircuitBreaker(Duration interval, Time time) {
-        IntervalFunction pauses = RequiredJar.RESILIENCE4J.call(
-                () -> IntervalFunction.ofExponentialRandomBackoff(interval, 2.0, 0.1, interval.multipliedBy(MAX_PAUSE_IN_INTERVALS)));
+        IntervalFunction pauses = RequiredJar.RESILIENCE4J.call(() -> IntervalFunction.ofExponentialRandomBackoff(
+                interval, 2.0, 0.1, interval.multipliedBy(MAX_PAUSE_IN_INTERVALS)));
         CircuitBreakerConfig.Builder config = CircuitBreakerConfig.custom()
                 .slidingWindowType(SlidingWindowType.COUNT_BASED)
                 .slidingWindowSize(FAILURES_TO_OPEN)
@@ -56,8 +56,8 @@ final class PollCircuitBreaker {
                 .failureRateThreshold(100)
                 .permittedNumberOfCallsInHalfOpenState(1)
                 .waitIntervalFunctionInOpenState(pauses);
-        this.breaker =
-                CircuitBreaker.of("quorate-health", withMonotonicClock(config, time).build());
+        this.breaker = CircuitBreaker.of(
+                "quorate-health", withMonotonicClock(config, time).build());
     }
 
     /** Gives the breaker a monotonic clock if possible. Its default clock is the time of day, which may be set back. */

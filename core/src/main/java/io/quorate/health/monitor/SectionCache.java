@@ -36,7 +36,8 @@ final class SectionCache {
     /** A cached section expires after this many of its read intervals. */
     private static final int MAX_AGE_IN_INTERVALS = 3;
 
-    private static final Set<Section> READ_AT_EVERY_POLL = EnumSet.of(Section.QUORUM, Section.TOPICS, Section.REASSIGNMENTS);
+    private static final Set<Section> READ_AT_EVERY_POLL =
+            EnumSet.of(Section.QUORUM, Section.TOPICS, Section.REASSIGNMENTS);
 
     private final Map<Section, Duration> intervals;
     private final CachedSection<ClusterFeatures> features = new CachedSection<>();
@@ -182,8 +183,10 @@ final class SectionCache {
      *
      * @param state supplies the topic ids
      */
-    void addTopicConfigs(ClusterState state, Set<String> requestedTopics, Observed<Map<String, ConfigSet>> freshConfigs) {
-        Set<String> subjects = requestedTopics.stream().map(Gap::topicConfigsSubject).collect(Collectors.toSet());
+    void addTopicConfigs(
+            ClusterState state, Set<String> requestedTopics, Observed<Map<String, ConfigSet>> freshConfigs) {
+        Set<String> subjects =
+                requestedTopics.stream().map(Gap::topicConfigsSubject).collect(Collectors.toSet());
         topicConfigs.amend(all -> {
             Map<String, ConfigSet> merged = new HashMap<>(all.orElse(Map.of()));
             merged.putAll(freshConfigs.orElse(Map.of()));
@@ -219,15 +222,20 @@ final class SectionCache {
         ClusterState.Builder state = observed.toBuilder();
         visibility.ifPresent(state::topicVisibility);
         state.features(cachedOrObserved(Section.FEATURES, features, observed.features(), now));
-        state.clusterDefaults(cachedOrObserved(Section.BROKER_CONFIGS, clusterDefaults, observed.clusterDefaults(), now));
+        state.clusterDefaults(
+                cachedOrObserved(Section.BROKER_CONFIGS, clusterDefaults, observed.clusterDefaults(), now));
         Set<Integer> online = observed.onlineBrokers();
         brokersAskedForConfigs.retainAll(online);
         staticLogDefaults.keySet().retainAll(online);
         state.staticLogDefaults(staticLogDefaults);
-        state.brokerConfigs(restrictToKeys(online, cachedOrObserved(Section.BROKER_CONFIGS, brokerConfigs, observed.brokerConfigs(), now)));
+        state.brokerConfigs(restrictToKeys(
+                online, cachedOrObserved(Section.BROKER_CONFIGS, brokerConfigs, observed.brokerConfigs(), now)));
         state.logDirs(restrictToKeys(online, cachedOrObserved(Section.LOG_DIRS, logDirs, observed.logDirs(), now)));
-        Observed<Map<String, ConfigSet>> configs = cachedOrObserved(Section.TOPIC_CONFIGS, topicConfigs, observed.topicConfigs(), now);
-        observed.topics().value().ifPresent(topics -> topicIdsAtConfigRead.keySet().retainAll(topics.keySet()));
+        Observed<Map<String, ConfigSet>> configs =
+                cachedOrObserved(Section.TOPIC_CONFIGS, topicConfigs, observed.topicConfigs(), now);
+        observed.topics()
+                .value()
+                .ifPresent(topics -> topicIdsAtConfigRead.keySet().retainAll(topics.keySet()));
         state.topicConfigs(observed.topics()
                 .value()
                 .map(topics -> restrictToKeys(topics.keySet(), configs))
@@ -246,7 +254,8 @@ final class SectionCache {
     }
 
     /** Returns the cached section, or this poll's own result if the cache is empty or has expired. */
-    private <T> Observed<T> cachedOrObserved(Section section, CachedSection<T> entry, Observed<T> observed, Instant now) {
+    private <T> Observed<T> cachedOrObserved(
+            Section section, CachedSection<T> entry, Observed<T> observed, Instant now) {
         Duration maxAge = intervals.getOrDefault(section, Duration.ZERO).multipliedBy(MAX_AGE_IN_INTERVALS);
         // Without the timer nothing expires: no entry is too old at Instant.MIN.
         return entry.unlessExpired(timerEnabled ? now : Instant.MIN, maxAge).orElse(observed);

@@ -42,8 +42,9 @@ final class SilentBrokers {
     ClusterState pingAndAddGaps(ClusterState state) {
         // A quorum that could be read has an active controller, which fences dead brokers, so no ping is needed. The
         // state has no quorum with ZooKeeper, when the read of the quorum failed, and in a monitor of own topics.
-        Set<Integer> silent =
-                state.quorum().value().isPresent() ? Set.of() : source.findUnresponsiveBrokers(state, relevantBrokers(state), interval);
+        Set<Integer> silent = state.quorum().value().isPresent()
+                ? Set.of()
+                : source.findUnresponsiveBrokers(state, relevantBrokers(state), interval);
         silentSince.keySet().retainAll(silent);
         silent.forEach(broker -> silentSince.putIfAbsent(broker, state.observedAt()));
         if (silent.isEmpty()) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Whatever a poll could not read is assumed to be unchanged. Not thread-safe.
  */
 final class StateDiffer {
-    private static final MetadataQuorum.Leadership NO_CONTROLLER = new MetadataQuorum.Leadership(Partition.NO_LEADER, -1, -1);
+    private static final MetadataQuorum.Leadership NO_CONTROLLER =
+            new MetadataQuorum.Leadership(Partition.NO_LEADER, -1, -1);
 
     private final Map<String, Topic> previousTopics = new HashMap<>();
 
@@ -78,7 +79,8 @@ final class StateDiffer {
             return;
         }
         if (activeController.leaderId() >= 0 && activeController.leaderId() != observed.leaderId()) {
-            events.add(new HealthEvent.QuorumLeaderChanged(state.observedAt(), activeController.leaderId(), observed.leaderId()));
+            events.add(new HealthEvent.QuorumLeaderChanged(
+                    state.observedAt(), activeController.leaderId(), observed.leaderId()));
         }
         activeController = observed;
     }

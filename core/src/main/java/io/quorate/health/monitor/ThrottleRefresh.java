@@ -33,13 +33,19 @@ final class ThrottleRefresh {
     /** If a read is due, updates the cached configs of the throttled topics and of all brokers. Returns whether it read them. */
     boolean rereadIfDue(ClusterState state) {
         Set<String> throttledTopics = throttledResources(state.topicConfigs());
-        boolean nothingIsReassigned = state.reassignments().value().filter(List::isEmpty).isPresent();
-        idleThrottledPolls = nothingIsReassigned && !(throttledTopics.isEmpty() && throttledResources(state.brokerConfigs()).isEmpty()) ? idleThrottledPolls + 1 : 0;
+        boolean nothingIsReassigned =
+                state.reassignments().value().filter(List::isEmpty).isPresent();
+        idleThrottledPolls = nothingIsReassigned
+                        && !(throttledTopics.isEmpty()
+                                && throttledResources(state.brokerConfigs()).isEmpty())
+                ? idleThrottledPolls + 1
+                : 0;
         // Read only when the count is a power of two.
         if (Long.bitCount(idleThrottledPolls) != 1) {
             return false;
         }
-        ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS), throttledTopics::contains);
+        ClusterState reread =
+                source.observe(EnumSet.of(Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS), throttledTopics::contains);
         cache.store(reread, EnumSet.of(Section.BROKER_CONFIGS));
         // A topic whose configs could not be read keeps its cached configs.
         Map<String, ConfigSet> answered = reread.topicConfigs().orElse(Map.of());

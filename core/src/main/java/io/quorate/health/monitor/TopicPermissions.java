@@ -68,7 +68,8 @@ final class TopicPermissions {
             lost.retainAll(everHeld.getOrDefault(topic, Set.of()));
             lost.removeAll(heldNow);
             if (!lost.isEmpty()) {
-                (heldNow.isEmpty() ? downReasons : unknownReasons).add("the principal has lost " + joinNames(lost) + " on topic " + topic);
+                (heldNow.isEmpty() ? downReasons : unknownReasons)
+                        .add("the principal has lost " + joinNames(lost) + " on topic " + topic);
             } else if (heldNow.isEmpty()) {
                 unknownReasons.add("the monitor's principal has neither READ nor WRITE on topic " + topic);
             }
@@ -77,7 +78,8 @@ final class TopicPermissions {
             return new TopicReadiness(Status.DOWN, Text.clauses(downReasons, MAX_REASONS_SHOWN));
         }
         if (!unknownReasons.isEmpty()) {
-            return new TopicReadiness(Status.UNKNOWN, Text.clauses(unknownReasons, MAX_REASONS_SHOWN) + "; " + fromMetadata.reason());
+            return new TopicReadiness(
+                    Status.UNKNOWN, Text.clauses(unknownReasons, MAX_REASONS_SHOWN) + "; " + fromMetadata.reason());
         }
         return new TopicReadiness(fromMetadata.status(), fromMetadata.reason() + "; " + describeGrants());
     }
@@ -88,7 +90,8 @@ final class TopicPermissions {
         }
         Set<AclOperation> heldOnEveryTopic = EnumSet.copyOf(READ_AND_WRITE);
         held.values().forEach(heldOnEveryTopic::retainAll);
-        return "the principal has " + (heldOnEveryTopic.isEmpty() ? "READ or WRITE" : joinNames(heldOnEveryTopic)) + " on every topic";
+        return "the principal has " + (heldOnEveryTopic.isEmpty() ? "READ or WRITE" : joinNames(heldOnEveryTopic))
+                + " on every topic";
     }
 
     private static String joinNames(Set<AclOperation> operations) {

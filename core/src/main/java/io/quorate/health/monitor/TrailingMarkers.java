@@ -116,12 +116,15 @@ final class TrailingMarkers {
                         .sorted(Comparator.reverseOrder())
                         .skip(tail.lag() - 1)
                         .findFirst()
-                        .ifPresentOrElse(time -> oldestMarkerTimes.put(partition, time), () -> holdsOnlyMarkers.put(tail, false));
+                        .ifPresentOrElse(
+                                time -> oldestMarkerTimes.put(partition, time),
+                                () -> holdsOnlyMarkers.put(tail, false));
             }
         });
         // Step 2: the first offset at or after that time must be the committed one, and the log must end n offsets
         // later.
-        var offsetsAtMarkerTime = OffsetQuery.atTime(partition -> Objects.requireNonNull(oldestMarkerTimes.get(partition)))
+        var offsetsAtMarkerTime = OffsetQuery.atTime(
+                        partition -> Objects.requireNonNull(oldestMarkerTimes.get(partition)))
                 .send(leaders, oldestMarkerTimes.keySet());
         // Read the log end again, because a marker may have been written after the lag was computed.
         var endOffsets = OffsetQuery.END.send(leaders, oldestMarkerTimes.keySet());
@@ -129,7 +132,8 @@ final class TrailingMarkers {
             Tail tail = Objects.requireNonNull(tailsToCheck.get(partition));
             if (endOffsets.get(partition).get() instanceof Observed.Present<Long> end
                     && offsetsAtMarkerTime.get(partition).get() instanceof Observed.Present<Long> first) {
-                holdsOnlyMarkers.put(tail, first.content() == tail.commit() && end.content() == tail.commit() + tail.lag());
+                holdsOnlyMarkers.put(
+                        tail, first.content() == tail.commit() && end.content() == tail.commit() + tail.lag());
             }
         });
     }
@@ -144,7 +148,8 @@ final class TrailingMarkers {
         Map<TopicPartition, GroupPartition> all =
                 new HashMap<>(group.partitions().orElse(Map.of()));
         markerTails.forEach(tail -> all.computeIfPresent(
-                tail.partition(), (partition, position) -> new GroupPartition(position.commit(), new PartitionLag.Lag(0))));
+                tail.partition(),
+                (partition, position) -> new GroupPartition(position.commit(), new PartitionLag.Lag(0))));
         return new ConsumerGroup(
                 group.groupId(),
                 group.type(),

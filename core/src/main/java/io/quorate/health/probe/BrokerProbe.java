@@ -50,6 +50,7 @@ public final class BrokerProbe implements AutoCloseable {
     private final PollingAdmin admin;
     /** The partition count to wait for at the next run, because the topic was just created or grown; otherwise 0. */
     private int awaitedPartitions;
+
     private @Nullable ProbeClients clients;
 
     private BrokerProbe(Builder builder) {
@@ -152,7 +153,8 @@ public final class BrokerProbe implements AutoCloseable {
         if (answers.stream().noneMatch(BrokerAnswer.Failed.class::isInstance)) {
             return answers;
         }
-        Optional<Diagnoser.Fault> fault = Diagnoses.of(configs).diagnose(ClientContext.DIAGNOSIS_MAX_AGE, timeout.dividedBy(2));
+        Optional<Diagnoser.Fault> fault =
+                Diagnoses.of(configs).diagnose(ClientContext.DIAGNOSIS_MAX_AGE, timeout.dividedBy(2));
         return answers.stream()
                 .map(answer -> fault.isPresent() && answer instanceof BrokerAnswer.Failed failed
                         ? new BrokerAnswer.Failed(

@@ -58,11 +58,12 @@ public final class AccessCalls {
     }
 
     public Reply<Map<String, UserScramCredentialsDescription>> describeScramUsers() {
-        return calls.read(Call.withoutKeys("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
-                                List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
-                        .all())
-                .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
-                .needsClusterAcl(AclOperation.DESCRIBE));
+        return calls.read(
+                Call.withoutKeys("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
+                                        List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
+                                .all())
+                        .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
+                        .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** The ZooKeeper probe for reads and writes of quotas. */

@@ -53,7 +53,8 @@ public final class AdminCalls {
         this(admin, callTimeout, DEFAULT_QUOTA_WAIT, true, Deadline.NONE);
     }
 
-    private AdminCalls(Admin admin, Duration callTimeout, Duration quotaWait, boolean retriesReads, Deadline overallDeadline) {
+    private AdminCalls(
+            Admin admin, Duration callTimeout, Duration quotaWait, boolean retriesReads, Deadline overallDeadline) {
         ClientFeature.requireSupportedClient();
         this.admin = requireNonNull(admin, "admin");
         this.callTimeout = callTimeout;
@@ -171,7 +172,8 @@ public final class AdminCalls {
         // ZooKeeperGuard has resent these keys, so their conflict may be with their own first request.
         awaitAppliedAndClearFailures(keysWithError(failures, LateWrites::isConflictAfterResend), read, failures);
         // After the overall deadline, neither a read nor another write could succeed.
-        List<K> transientlyFailed = keysWithError(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.isExceededError(error));
+        List<K> transientlyFailed = keysWithError(
+                failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.isExceededError(error));
         List<K> toRewrite = clearAppliedAndListNotApplied(transientlyFailed, read, failures);
         if (!toRewrite.isEmpty()) {
             toRewrite.forEach(failures::remove);
@@ -179,8 +181,10 @@ public final class AdminCalls {
             failures.putAll(rewriteFailures);
             // The first write may have arrived late and made the second one fail, so any error of the second is
             // checked.
-            List<K> stillNotApplied = clearAppliedAndListNotApplied(keysWithError(rewriteFailures, error -> !Deadline.isExceededError(error)), read, failures);
-            awaitAppliedAndClearFailures(keysWithError(subset(rewriteFailures, stillNotApplied), LateWrites::isConflict), read, failures);
+            List<K> stillNotApplied = clearAppliedAndListNotApplied(
+                    keysWithError(rewriteFailures, error -> !Deadline.isExceededError(error)), read, failures);
+            awaitAppliedAndClearFailures(
+                    keysWithError(subset(rewriteFailures, stillNotApplied), LateWrites::isConflict), read, failures);
         }
         return failures;
     }

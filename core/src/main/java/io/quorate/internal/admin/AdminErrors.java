@@ -317,7 +317,8 @@ public final class AdminErrors {
             return new GroupAuthorizationException(denialMessage(error, required, ResourceType.GROUP), group.groupId());
         }
         if (error instanceof TransactionalIdAuthorizationException) {
-            return new TransactionalIdAuthorizationException(denialMessage(error, required, ResourceType.TRANSACTIONAL_ID));
+            return new TransactionalIdAuthorizationException(
+                    denialMessage(error, required, ResourceType.TRANSACTIONAL_ID));
         }
         if (error instanceof ClusterAuthorizationException) {
             return new ClusterAuthorizationException(denialMessage(error, required, ResourceType.CLUSTER), error);

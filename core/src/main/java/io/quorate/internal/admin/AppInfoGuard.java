@@ -108,7 +108,8 @@ final class AppInfoGuard implements NotificationListener {
 
     private synchronized void unwatch() {
         if (--activeWatches == 0) {
-            runIgnoringFailure(() -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
+            runIgnoringFailure(
+                    () -> server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, null, null));
         }
     }
 

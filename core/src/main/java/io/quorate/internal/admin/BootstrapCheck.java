@@ -90,7 +90,8 @@ final class BootstrapCheck {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the completion service hands them out
-    private static BootstrapCheck run(Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> tlsHelloFor) {
+    private static BootstrapCheck run(
+            Map<String, Object> resolved, Duration limit, Function<Endpoint, byte[]> tlsHelloFor) {
         BootstrapCheck check = new BootstrapCheck();
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "quorate-bootstrap-check");
@@ -101,14 +102,18 @@ final class BootstrapCheck {
             CompletionService<Map.Entry<Endpoint, Answer>> done = new ExecutorCompletionService<>(threads);
             for (Endpoint address : BootstrapAddresses.validAddressesIn(resolved)) {
                 check.answers.put(address, Answer.SILENT);
-                done.submit(
-                        () -> Map.entry(address, testAddress(address, usesTls(resolved) ? tlsHelloFor.apply(address) : null, limit)));
+                done.submit(() -> Map.entry(
+                        address, testAddress(address, usesTls(resolved) ? tlsHelloFor.apply(address) : null, limit)));
             }
             Deadline deadline = Deadline.after(limit);
             Deadline deadlineOnceUsable = Deadline.after(deadline.cap(BRIEF_LIMIT));
             // Once one address is usable, the others get only the short deadline, so that a silent one costs little.
             for (int left = check.answers.size(); left > 0; left--) {
-                var next = done.poll((check.isUsable() ? deadlineOnceUsable : deadline).timeLeft().toMillis(), TimeUnit.MILLISECONDS);
+                var next = done.poll(
+                        (check.isUsable() ? deadlineOnceUsable : deadline)
+                                .timeLeft()
+                                .toMillis(),
+                        TimeUnit.MILLISECONDS);
                 if (next != null) {
                     check.answers.put(next.get().getKey(), next.get().getValue());
                 }

@@ -45,7 +45,8 @@ public final class BrokerCertificates {
     private final Duration timeout;
 
     private BrokerCertificates(Map<String, Object> settings, Duration callTimeout) {
-        List<?> suites = (List<?>) ConfigDef.parseType(CIPHER_SUITES, settings.getOrDefault(CIPHER_SUITES, ""), ConfigDef.Type.LIST);
+        List<?> suites = (List<?>)
+                ConfigDef.parseType(CIPHER_SUITES, settings.getOrDefault(CIPHER_SUITES, ""), ConfigDef.Type.LIST);
         this.cipherSuites = suites.stream().map(String::valueOf).toArray(String[]::new);
         this.timeout = Collections.min(List.of(callTimeout, MAX_TIMEOUT));
     }
@@ -96,7 +97,8 @@ public final class BrokerCertificates {
         return Stream.of(addresses)
                 .map(address -> new InetSocketAddress(address, endpoint.port()))
                 .flatMap(address ->
-                        TlsGreeting.readCertificate(address, timeout.dividedBy(addresses.length), cipherSuites).stream())
+                        TlsGreeting.readCertificate(address, timeout.dividedBy(addresses.length), cipherSuites)
+                                .stream())
                 .findFirst()
                 .orElseThrow();
     }

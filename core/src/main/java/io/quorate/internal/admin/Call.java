@@ -131,7 +131,8 @@ final class Call<K, V> {
      * @param keyNeedsZooKeeper tells which keys need ZooKeeper
      * @param harmlessCounterpart a {@link ZooKeeperProbe.Request}, which changes nothing and should be permitted wherever the write is
      */
-    Call<K, V> writesZooKeeper(Predicate<K> keyNeedsZooKeeper, BiFunction<Admin, List<K>, KafkaFuture<?>> harmlessCounterpart) {
+    Call<K, V> writesZooKeeper(
+            Predicate<K> keyNeedsZooKeeper, BiFunction<Admin, List<K>, KafkaFuture<?>> harmlessCounterpart) {
         needsZooKeeper = keyNeedsZooKeeper;
         probe = harmlessCounterpart;
         return this;

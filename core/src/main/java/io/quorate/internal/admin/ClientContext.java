@@ -45,7 +45,9 @@ public final class ClientContext {
 
     /** The context in the settings, or else a new one without a diagnosis. */
     public static ClientContext of(Map<String, ?> settings) {
-        return settings.get(SETTINGS_KEY) instanceof ClientContext context ? context : new ClientContext(Diagnoser.NONE);
+        return settings.get(SETTINGS_KEY) instanceof ClientContext context
+                ? context
+                : new ClientContext(Diagnoser.NONE);
     }
 
     /** A copy of the settings with this context. */

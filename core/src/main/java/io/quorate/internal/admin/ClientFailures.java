@@ -80,7 +80,8 @@ public final class ClientFailures {
                 String originalMessage = String.valueOf(link.getMessage());
                 // The JAAS parser may quote any part of a password, so its message is replaced as a whole, and so is
                 // that of a wrapper that repeats it.
-                String reason = isFromJaasParser(link) || (safeChain != null && isFromJaasParser(safeChain) && repeatsCause(link))
+                String reason = isFromJaasParser(link)
+                                || (safeChain != null && isFromJaasParser(safeChain) && repeatsCause(link))
                         ? describeInvalidJaas(link) + " Expected: LoginModuleClass required name=\"value\" ...;"
                         : withoutSecrets(settings, originalMessage);
                 // The original exception is kept only if its message needed no change, it has no suppressed exceptions
@@ -163,7 +164,8 @@ public final class ClientFailures {
     public static Optional<String> keyWithContentInsteadOfPath(Map<String, ?> settings) {
         return Stream.of("ssl.keystore.location", "ssl.truststore.location")
                 .filter(key -> BootstrapCheck.usesTls(settings) && !settings.containsKey("ssl.engine.factory.class"))
-                .filter(key -> STORE_CONTENT.matcher(String.valueOf(settings.get(key)).strip())
+                .filter(key -> STORE_CONTENT
+                        .matcher(String.valueOf(settings.get(key)).strip())
                         .matches())
                 .findFirst();
     }

@@ -79,7 +79,9 @@ public final class ClientSettings {
         return Duration.ofMillis(statedMillis(API_TIMEOUT)
                 .orElse(Math.max(
                         defaultTimeout.toMillis(),
-                        Math.min(Integer.MAX_VALUE, 2 * statedMillis(REQUEST_TIMEOUT).orElse(0L)))));
+                        Math.min(
+                                Integer.MAX_VALUE,
+                                2 * statedMillis(REQUEST_TIMEOUT).orElse(0L)))));
     }
 
     /**
@@ -115,7 +117,8 @@ public final class ClientSettings {
 
     /** The bootstrap addresses, of brokers or else of controllers. */
     List<Optional<Endpoint>> addresses() {
-        return BootstrapAddresses.parse(resolved.getOrDefault(BOOTSTRAP, resolved.getOrDefault("bootstrap.controllers", "")));
+        return BootstrapAddresses.parse(
+                resolved.getOrDefault(BOOTSTRAP, resolved.getOrDefault("bootstrap.controllers", "")));
     }
 
     /**
@@ -124,8 +127,9 @@ public final class ClientSettings {
      * After an even number it gets all servers, because a client skips a dead one at once.
      */
     public ClientSettings withBootstrapAfterFailures(int failures) {
-        List<String> servers =
-                BootstrapAddresses.validAddressesIn(resolved).stream().map(BootstrapAddresses::format).toList();
+        List<String> servers = BootstrapAddresses.validAddressesIn(resolved).stream()
+                .map(BootstrapAddresses::format)
+                .toList();
         if (failures % 2 == 0 || servers.size() < 2) {
             return this;
         }
@@ -173,7 +177,8 @@ public final class ClientSettings {
         derived.put("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
         derived.put("fetch.min.bytes", 1);
         // Brokers before 3.8 need a longer wait to read from remote storage, so a stated one is kept.
-        derived.put(FETCH_WAIT, (int) Math.min(request / 2, statedMillis(FETCH_WAIT).orElse(fetchWait.toMillis())));
+        derived.put(
+                FETCH_WAIT, (int) Math.min(request / 2, statedMillis(FETCH_WAIT).orElse(fetchWait.toMillis())));
         // This limit applies to each broker, so Kafka's default of 50 MB would fill a small heap. A larger batch is
         // still returned.
         derived.putIfAbsent("fetch.max.bytes", 4 << 20);
@@ -197,7 +202,9 @@ public final class ClientSettings {
         // Kafka demands that the delivery timeout is at least the request timeout plus the linger. So a request timeout
         // that is not stated is lowered to fit, and otherwise the delivery timeout is raised.
         long request = statedMillis(REQUEST_TIMEOUT)
-                .orElse(Math.min(defaultRequestMillis, Math.max(1, statedMillis(DELIVERY_TIMEOUT).orElse(defaultDeliveryMillis) - linger)));
+                .orElse(Math.min(
+                        defaultRequestMillis,
+                        Math.max(1, statedMillis(DELIVERY_TIMEOUT).orElse(defaultDeliveryMillis) - linger)));
         long delivery = Math.max(statedMillis(DELIVERY_TIMEOUT).orElse(defaultDeliveryMillis), request + linger);
         Map<String, Object> derived = withRequestTimeout(given, request);
         derived.put(DELIVERY_TIMEOUT, (int) Math.min(Integer.MAX_VALUE, delivery));

@@ -107,14 +107,15 @@ public final class ConfigCalls {
                         })
                         .withPrecheck(batch -> key -> Optional.ofNullable(ConfigTypeSupport.BY_TYPE_NAME.get(
                                         resource.apply(key).type().name()))
-                                .flatMap(support ->
-                                        unsupportedErrors.computeIfAbsent(support, any -> support.errorIfUnsupported(calls.withoutRetries()))))
+                                .flatMap(support -> unsupportedErrors.computeIfAbsent(
+                                        support, any -> support.errorIfUnsupported(calls.withoutRetries()))))
                         .readsZooKeeper(
                                 key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
                                 (client, batch) -> client.describeConfigs(
                                                 batch.stream().map(resource).toList())
                                         .all())
-                        .translatingErrors((key, error) -> AdminErrors.translateDescribeConfigsError(resource.apply(key), error))
+                        .translatingErrors(
+                                (key, error) -> AdminErrors.translateDescribeConfigsError(resource.apply(key), error))
                         .needsAcl(key -> requiredAcl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
     }
 
@@ -141,8 +142,10 @@ public final class ConfigCalls {
     public <T> Replies<Integer, T> describeBrokersWithSynonyms(
             Collection<Integer> nodeIds, Function<Config, T> convert) {
         return describe(
-                nodeIds, ConfigCalls::brokerResource, (key, config) -> convert.apply(config), () -> new DescribeConfigsOptions()
-                        .includeSynonyms(true));
+                nodeIds,
+                ConfigCalls::brokerResource,
+                (key, config) -> convert.apply(config),
+                () -> new DescribeConfigsOptions().includeSynonyms(true));
     }
 
     /**
@@ -151,7 +154,9 @@ public final class ConfigCalls {
      */
     public Map<ConfigResource, KafkaException> alter(
             Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes, WriteMode mode) {
-        return mode == WriteMode.APPLY ? new LogDefaultWrites(calls).applyAndPinIfNeeded(changes) : alterWithoutPins(changes, mode);
+        return mode == WriteMode.APPLY
+                ? new LogDefaultWrites(calls).applyAndPinIfNeeded(changes)
+                : alterWithoutPins(changes, mode);
     }
 
     /**
@@ -202,7 +207,8 @@ public final class ConfigCalls {
     private static KafkaFuture<?> probeWithEmptyChange(Admin client, List<ConfigResource> resources) {
         Map<ConfigResource, Collection<AlterConfigOp>> emptyChanges = new HashMap<>();
         resources.forEach(resource -> emptyChanges.put(
-                resource.type() == ConfigResource.Type.BROKER ? new ConfigResource(resource.type(), "") : resource, List.of()));
+                resource.type() == ConfigResource.Type.BROKER ? new ConfigResource(resource.type(), "") : resource,
+                List.of()));
         return client.incrementalAlterConfigs(emptyChanges, new AlterConfigsOptions().validateOnly(true))
                 .all();
     }
@@ -234,7 +240,9 @@ public final class ConfigCalls {
                                         new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
                                 .all())
                         .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS))
-                .map(subscriptions -> subscriptions.stream().map(ClientMetricsResourceListing::name).toList());
+                .map(subscriptions -> subscriptions.stream()
+                        .map(ClientMetricsResourceListing::name)
+                        .toList());
     }
 
     /**
@@ -325,7 +333,8 @@ public final class ConfigCalls {
                             .map(synonym -> toConfigValue(entry, synonym.value(), synonym.source()));
             values.put(
                     entry.name(),
-                    valuesOfKey.flatMap(Optional::stream)
+                    valuesOfKey
+                            .flatMap(Optional::stream)
                             .sorted(Comparator.comparing(ConfigValue::source))
                             .toList());
         }

@@ -28,9 +28,14 @@ record ConfigTypeSupport(String release, int metadataVersionLevel) {
      * empty, so that no config is missed.
      */
     Optional<KafkaException> errorIfUnsupported(AdminCalls calls) {
-        FeatureMetadata featuresOfAnyBroker =
-                calls.cluster().describeFeatures().observed(METADATA_VERSION).value().orElse(null);
-        var finalized = featuresOfAnyBroker == null ? null : featuresOfAnyBroker.finalizedFeatures().get(METADATA_VERSION);
+        FeatureMetadata featuresOfAnyBroker = calls.cluster()
+                .describeFeatures()
+                .observed(METADATA_VERSION)
+                .value()
+                .orElse(null);
+        var finalized = featuresOfAnyBroker == null
+                ? null
+                : featuresOfAnyBroker.finalizedFeatures().get(METADATA_VERSION);
         // Send if the features could not be read, or if the finalized level proves that all brokers are new enough.
         if (featuresOfAnyBroker == null || (finalized != null && finalized.maxVersionLevel() >= metadataVersionLevel)) {
             return Optional.empty();

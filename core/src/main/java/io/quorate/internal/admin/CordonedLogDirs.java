@@ -28,7 +28,8 @@ final class CordonedLogDirs {
 
     /** Sends the requests for the brokers' configs. {@link #markCordonedDirs} waits for the replies. */
     static CordonedLogDirs request(AdminCalls calls, Collection<Integer> onlineBrokers) {
-        return new CordonedLogDirs(calls.configs().describe(onlineBrokers, ConfigCalls::brokerResource, (nodeId, config) -> cordonedPaths(config)));
+        return new CordonedLogDirs(calls.configs()
+                .describe(onlineBrokers, ConfigCalls::brokerResource, (nodeId, config) -> cordonedPaths(config)));
     }
 
     /** Brokers before 4.3 do not have this config, and cordon nothing. */

@@ -139,7 +139,8 @@ public final class GroupCalls {
                                 "ListGroups", timeoutMs -> send.apply(timeoutMs).thenApply(listing -> {
                                     lastListing.set(listing);
                                     for (Throwable failure : listing.errors()) {
-                                        if (failure instanceof KafkaException kafkaError && AdminErrors.isTransient(kafkaError)) {
+                                        if (failure instanceof KafkaException kafkaError
+                                                && AdminErrors.isTransient(kafkaError)) {
                                             throw kafkaError;
                                         }
                                     }
@@ -227,30 +228,33 @@ public final class GroupCalls {
         return fetchOffsets(ids, true);
     }
 
-    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> fetchOffsets(Collection<String> ids, boolean requireStable) {
+    private Replies<String, Map<TopicPartition, OffsetAndMetadata>> fetchOffsets(
+            Collection<String> ids, boolean requireStable) {
         return readGroups(
                 ids,
                 "OffsetFetch",
                 (batch, timeoutMs) -> batchesReads
                         ? sendOffsetFetch(batch, requireStable, timeoutMs)
-                        : id -> sendOffsetFetch(List.of(id), requireStable, timeoutMs).of(id));
+                        : id -> sendOffsetFetch(List.of(id), requireStable, timeoutMs)
+                                .of(id));
     }
 
     private Call.Futures<String, Map<TopicPartition, OffsetAndMetadata>> sendOffsetFetch(
             List<String> ids, boolean requireStable, int timeoutMs) {
         var specs = ids.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
         return admin.listConsumerGroupOffsets(
-                        specs,
-                        new ListConsumerGroupOffsetsOptions()
-                                .requireStable(requireStable)
-                                .timeoutMs(timeoutMs))::partitionsToOffsetAndMetadata;
+                specs,
+                new ListConsumerGroupOffsetsOptions()
+                        .requireStable(requireStable)
+                        .timeoutMs(timeoutMs))::partitionsToOffsetAndMetadata;
     }
 
     /**
      * Sends a read for each group. A member whose assignment cannot be parsed makes {@code Admin} fail the whole batch, so the call is
      * splittable: a batch is halved until only the groups of such members have the error.
      */
-    private <T> Replies<String, T> readGroups(Collection<String> ids, String requestName, Call.Sender<String, T> sender) {
+    private <T> Replies<String, T> readGroups(
+            Collection<String> ids, String requestName, Call.Sender<String, T> sender) {
         Call<String, T> call = new Call<>(requestName, sender)
                 .needsAcl(id -> RequiredAcl.group(AclOperation.DESCRIBE, id))
                 .splittable()
@@ -259,7 +263,9 @@ public final class GroupCalls {
                                 "A member's assignment cannot be parsed; fix or stop its client. " + error.getMessage(),
                                 error)
                         : error);
-        return calls.read(ids, batchesReads ? call : call.maxKeysPerBatch(MAX_UNBATCHED_GROUPS).sequential());
+        return calls.read(
+                ids,
+                batchesReads ? call : call.maxKeysPerBatch(MAX_UNBATCHED_GROUPS).sequential());
     }
 
     /**

@@ -43,7 +43,10 @@ public final class GuardedSslEngineFactory implements SslEngineFactory {
         try {
             clientSettings.put(
                     DELEGATE_KEY,
-                    ConfigDef.parseType(FACTORY_KEY, resolved.getOrDefault(FACTORY_KEY, KAFKA_DEFAULT_FACTORY), ConfigDef.Type.CLASS));
+                    ConfigDef.parseType(
+                            FACTORY_KEY,
+                            resolved.getOrDefault(FACTORY_KEY, KAFKA_DEFAULT_FACTORY),
+                            ConfigDef.Type.CLASS));
             clientSettings.put(FACTORY_KEY, GuardedSslEngineFactory.class);
         } catch (ConfigException e) {
             // The class was not found, so the settings stay unchanged. The client reports a wrong name itself, and

@@ -73,24 +73,25 @@ public final class KafkaClients {
     }
 
     public static <T> Consumer<T, T> createConsumer(String purpose, Map<String, ?> settings, Deserializer<T> format) {
-        return create(purpose, settings, (clientSettings, guard) -> new KafkaConsumer<T, T>(clientSettings, format, format) {
-            @Override
-            public void close() {
-                guard.closeGuarded(super::close);
-            }
+        return create(
+                purpose, settings, (clientSettings, guard) -> new KafkaConsumer<T, T>(clientSettings, format, format) {
+                    @Override
+                    public void close() {
+                        guard.closeGuarded(super::close);
+                    }
 
-            @Override
-            public void close(CloseOptions options) {
-                ClientFeature.CLOSE_OPTIONS.require();
-                guard.closeGuarded(() -> super.close(options));
-            }
+                    @Override
+                    public void close(CloseOptions options) {
+                        ClientFeature.CLOSE_OPTIONS.require();
+                        guard.closeGuarded(() -> super.close(options));
+                    }
 
-            @Override
-            @SuppressWarnings("deprecation") // clients before 4.1 have no CloseOptions
-            public void close(Duration timeout) {
-                guard.closeGuarded(() -> super.close(timeout));
-            }
-        });
+                    @Override
+                    @SuppressWarnings("deprecation") // clients before 4.1 have no CloseOptions
+                    public void close(Duration timeout) {
+                        guard.closeGuarded(() -> super.close(timeout));
+                    }
+                });
     }
 
     public static <T> Producer<T, T> createProducer(String purpose, Map<String, ?> settings, Serializer<T> format) {
@@ -124,7 +125,9 @@ public final class KafkaClients {
     /** A copy without the keys that only the application's clients may have, and without null values. */
     static Map<String, Object> withoutApplicationKeys(Map<String, ?> settings) {
         Map<String, Object> clientSettings = new HashMap<>(settings);
-        clientSettings.entrySet().removeIf(entry -> entry.getValue() == null || APPLICATION_ONLY_KEYS.contains(entry.getKey()));
+        clientSettings
+                .entrySet()
+                .removeIf(entry -> entry.getValue() == null || APPLICATION_ONLY_KEYS.contains(entry.getKey()));
         return clientSettings;
     }
 
@@ -152,7 +155,11 @@ public final class KafkaClients {
         Map<String, Object> clientSettings = withoutApplicationKeys(settings);
         Map<String, Object> resolved = resolveAndCheck(clientSettings);
         String statedClientId = resolved.getOrDefault(CLIENT_ID, "").toString().trim();
-        clientSettings.put(CLIENT_ID, statedClientId.isEmpty() ? "quorate-" + purpose + "-" + CLIENT_COUNTER.incrementAndGet() : statedClientId);
+        clientSettings.put(
+                CLIENT_ID,
+                statedClientId.isEmpty()
+                        ? "quorate-" + purpose + "-" + CLIENT_COUNTER.incrementAndGet()
+                        : statedClientId);
         ClientContext.of(clientSettings).removeContextAndAvoidedAddresses(clientSettings, resolved);
         AppInfoGuard guard = new AppInfoGuard(statedClientId);
         return ClientFailures.runAndExplainFailure(resolved, () -> {

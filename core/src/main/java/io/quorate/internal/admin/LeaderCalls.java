@@ -121,7 +121,8 @@ public final class LeaderCalls {
             Collection<TopicPartition> partitions,
             Function<TopicPartition, Long> millis,
             Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<Long>>> readPrecedingTimestamps) {
-        return new TimeLookup(this, partitions.stream().collect(Collectors.toMap(partition -> partition, millis))).findOffsets(readPrecedingTimestamps);
+        return new TimeLookup(this, partitions.stream().collect(Collectors.toMap(partition -> partition, millis)))
+                .findOffsets(readPrecedingTimestamps);
     }
 
     public Replies<TopicPartition, Long> listOffsets(OffsetQuery query, Collection<TopicPartition> partitions) {
@@ -147,13 +148,15 @@ public final class LeaderCalls {
      * the log: Kafka takes -1 to mean the high watermark, and would delete everything.
      */
     public Map<TopicPartition, KafkaException> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {
-        describeUncachedTopics(beforeOffsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        describeUncachedTopics(
+                beforeOffsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         return calls.write(
                 beforeOffsets.keySet(),
                 new Call<TopicPartition, DeletedRecords>("DeleteRecords", (batch, timeoutMs) -> {
                             Map<TopicPartition, RecordsToDelete> records = new HashMap<>();
                             batch.forEach(partition -> records.put(
-                                    partition, RecordsToDelete.beforeOffset(requireNonNull(beforeOffsets.get(partition)))));
+                                    partition,
+                                    RecordsToDelete.beforeOffset(requireNonNull(beforeOffsets.get(partition)))));
                             return calls.admin()
                                     .deleteRecords(records, new DeleteRecordsOptions().timeoutMs(timeoutMs))
                                     .lowWatermarks()::get;
@@ -167,7 +170,8 @@ public final class LeaderCalls {
     public List<Integer> offlinePartitions(String topic) {
         int count = partitionCounts(Set.of(topic)).orElse(Map.of()).getOrDefault(topic, 0);
         return IntStream.range(0, count)
-                .filter(index -> errorIfNoLeader(new TopicPartition(topic, index)).isPresent())
+                .filter(index ->
+                        errorIfNoLeader(new TopicPartition(topic, index)).isPresent())
                 .boxed()
                 .toList();
     }
@@ -178,7 +182,8 @@ public final class LeaderCalls {
         Map<String, Integer> counts = new HashMap<>();
         List<Gap> gaps = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {
-            Observed<TopicLeaders> topicLeaders = requireNonNull(leadersByTopic.get(name)).observed(() -> Gap.topicSubject(name));
+            Observed<TopicLeaders> topicLeaders =
+                    requireNonNull(leadersByTopic.get(name)).observed(() -> Gap.topicSubject(name));
             topicLeaders.value().ifPresent(found -> counts.put(name, found.partitions()));
             gaps.addAll(topicLeaders.gaps());
         }
@@ -214,8 +219,9 @@ public final class LeaderCalls {
                             // Send all pings before waiting for any of them.
                             keys.forEach(partition -> leaderIfAloneInIsr(partition)
                                     .ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
-                            Function<TopicPartition, Optional<KafkaException>> leaderError = partition -> errorIfNoLeader(partition)
-                                    .or(() -> leaderIfAloneInIsr(partition).flatMap(leader -> errorIfPingFailed(leader, partition)));
+                            Function<TopicPartition, Optional<KafkaException>> leaderError =
+                                    partition -> errorIfNoLeader(partition).or(() -> leaderIfAloneInIsr(partition)
+                                            .flatMap(leader -> errorIfPingFailed(leader, partition)));
                             // On a retry, test whether a reachable leader cannot report the end of its log. A leader
                             // that is alone in the ISR is tested before the second attempt. Other leaders usually know
                             // the end again soon, so they get the whole timeout, and are tested only before the third.
@@ -223,9 +229,11 @@ public final class LeaderCalls {
                                     .filter(key -> needsLogEnd
                                             && attempt > 1
                                             && leaderError.apply(key).isEmpty()
-                                            && (attempt > 2 || leaderIfAloneInIsr(key).isPresent()))
+                                            && (attempt > 2
+                                                    || leaderIfAloneInIsr(key).isPresent()))
                                     .toList());
-                            return key -> leaderError.apply(key).or(() -> Optional.ofNullable(unknownEndErrors.get(key)));
+                            return key ->
+                                    leaderError.apply(key).or(() -> Optional.ofNullable(unknownEndErrors.get(key)));
                         }));
     }
 
@@ -252,7 +260,8 @@ public final class LeaderCalls {
         if (errorIfNoLeader(partition).isPresent()) {
             return Optional.empty();
         }
-        TopicLeaders topicLeaders = requireNonNull(leadersByTopic.get(partition.topic())).get();
+        TopicLeaders topicLeaders =
+                requireNonNull(leadersByTopic.get(partition.topic())).get();
         return topicLeaders.isrSize().applyAsInt(partition.partition()) == 1
                 ? Optional.of(topicLeaders.leader().applyAsInt(partition.partition()))
                 : Optional.empty();
@@ -270,7 +279,8 @@ public final class LeaderCalls {
                     String message = "Broker " + leader + ", the leader and only in-sync replica of " + partition
                             + ", does not respond.";
                     return new LeaderNotAvailableException(
-                            DiagnosedGap.diagnosisIn(String.valueOf(calls.explain(error).getMessage()))
+                            DiagnosedGap.diagnosisIn(
+                                            String.valueOf(calls.explain(error).getMessage()))
                                     .map(diagnosis -> diagnosis.addTo(message))
                                     .orElse(message),
                             error);

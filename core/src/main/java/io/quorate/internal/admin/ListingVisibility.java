@@ -69,7 +69,8 @@ public final class ListingVisibility {
             Collection<AclBinding> aclsAllowingUnusedName = readTopicAcls(UNUSED_NAME, AclPermissionType.ALLOW);
             return aclsAllowingUnusedName.isEmpty()
                     ? mayAllowWithoutAcls()
-                    : aclsAllowingUnusedName.stream().anyMatch(acl -> !acl.pattern().name().equals("*"));
+                    : aclsAllowingUnusedName.stream()
+                            .anyMatch(acl -> !acl.pattern().name().equals("*"));
         } catch (KafkaException e) {
             // Without an authorizer nothing is hidden, and without DESCRIBE on the cluster the search cannot run.
             return !AdminErrors.isSecurityDisabled(e) && !AdminErrors.isMissingAcl(e);
@@ -82,7 +83,9 @@ public final class ListingVisibility {
     private Collection<AclBinding> readTopicAcls(@Nullable String name, AclPermissionType permission) {
         var topics = new ResourcePatternFilter(ResourceType.TOPIC, name, PatternType.MATCH);
         var entries = new AccessControlEntryFilter(null, null, AclOperation.ANY, permission);
-        return calls.access().describeAcls(new AclBindingFilter(topics, entries)).get();
+        return calls.access()
+                .describeAcls(new AclBindingFilter(topics, entries))
+                .get();
     }
 
     /**
@@ -210,7 +213,8 @@ public final class ListingVisibility {
                 ? Observed.unavailable(hiddenGaps.get(0))
                 : Observed.of(
                         listing.value().get(),
-                        Stream.concat(hiddenGaps.stream(), listing.gaps().stream()).toList());
+                        Stream.concat(hiddenGaps.stream(), listing.gaps().stream())
+                                .toList());
     }
 
     /** Adds the gap, if there is one, which makes the result partial. A result that is unavailable is returned as it is. */

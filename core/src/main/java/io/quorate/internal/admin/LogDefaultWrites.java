@@ -42,7 +42,8 @@ final class LogDefaultWrites {
      * Applies changes of any resources, and returns the error of each resource that failed. It reads the brokers only if a log default
      * changes.
      */
-    Map<ConfigResource, KafkaException> applyAndPinIfNeeded(Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes) {
+    Map<ConfigResource, KafkaException> applyAndPinIfNeeded(
+            Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes) {
         // Sorting by name puts the cluster's defaults (the empty name) first, because a pin there makes a pin on a
         // single broker unnecessary.
         Map<ConfigResource, Map<String, Optional<String>>> logDefaultEdits =
@@ -51,8 +52,8 @@ final class LogDefaultWrites {
         changes.forEach((resource, operations) -> {
             if (resource.type() == ConfigResource.Type.BROKER
                     && operations.stream()
-                            .anyMatch(operation ->
-                                    RetentionReset.isTrigger(operation.configEntry().name()))) {
+                            .anyMatch(operation -> RetentionReset.isTrigger(
+                                    operation.configEntry().name()))) {
                 logDefaultEdits.put(resource, toEdits(operations));
             } else {
                 otherChanges.put(resource, operations);
@@ -60,7 +61,8 @@ final class LogDefaultWrites {
         });
         Map<ConfigResource, KafkaException> failures = new HashMap<>();
         Map<Integer, BrokerSettings> brokers = new TreeMap<>();
-        Optional<KafkaException> error = logDefaultEdits.isEmpty() ? Optional.empty() : readBrokerSettings(logDefaultEdits.keySet(), brokers);
+        Optional<KafkaException> error =
+                logDefaultEdits.isEmpty() ? Optional.empty() : readBrokerSettings(logDefaultEdits.keySet(), brokers);
         // No log default changes, or no broker can have the bug: no pins are needed.
         if (error.isEmpty() && !anyMayResetRetention(brokers)) {
             return calls.configs().alterWithoutPins(changes, WriteMode.APPLY);
@@ -85,7 +87,8 @@ final class LogDefaultWrites {
      * Writes the pins of all other resources, and then the edits and the pins of this resource in one request. Returns the first error. If
      * a pin of another resource fails, the edits are not sent.
      */
-    Optional<KafkaException> applyWithPins(ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
+    Optional<KafkaException> applyWithPins(
+            ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
         if (!pins.byResource().isEmpty()) {
             LOGGER.info("Pinning {} because of {}", pins, RetentionReset.BUG);
         }
@@ -95,11 +98,14 @@ final class LogDefaultWrites {
             pinsOfOtherResources.put(broker, ConfigCalls.toAlterOperations(pins.editsWithPins(broker, Map.of())));
         }
         pinsOfOtherResources.remove(resource);
-        return writeAndGetFirstError(pinsOfOtherResources).or(() -> writeAndGetFirstError(Map.of(resource, ConfigCalls.toAlterOperations(pins.editsWithPins(resource, edits)))));
+        return writeAndGetFirstError(pinsOfOtherResources)
+                .or(() -> writeAndGetFirstError(
+                        Map.of(resource, ConfigCalls.toAlterOperations(pins.editsWithPins(resource, edits)))));
     }
 
     private Optional<KafkaException> writeAndGetFirstError(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
-        return calls.configs().alterWithoutPins(changes, WriteMode.APPLY).values().stream().findFirst();
+        return calls.configs().alterWithoutPins(changes, WriteMode.APPLY).values().stream()
+                .findFirst();
     }
 
     /**
@@ -107,14 +113,17 @@ final class LogDefaultWrites {
      * change, and otherwise the named ones. Returns an error if the brokers cannot be listed, or if one cannot be read. The latter is
      * ignored if other brokers were read and none of those can have the bug.
      */
-    private Optional<KafkaException> readBrokerSettings(Set<ConfigResource> resources, Map<Integer, BrokerSettings> settingsByBroker) {
+    private Optional<KafkaException> readBrokerSettings(
+            Set<ConfigResource> resources, Map<Integer, BrokerSettings> settingsByBroker) {
         List<Integer> nodeIds;
         try {
             nodeIds = resources.stream().anyMatch(ConfigResource::isDefault)
                     ? calls.cluster().describe().get().nodes().stream()
                             .map(Node::id)
                             .toList()
-                    : resources.stream().map(resource -> Integer.valueOf(resource.name())).toList();
+                    : resources.stream()
+                            .map(resource -> Integer.valueOf(resource.name()))
+                            .toList();
         } catch (KafkaException e) {
             return Optional.of(e);
         }
@@ -126,7 +135,9 @@ final class LogDefaultWrites {
                 errors.put(nodeId, e);
             }
         });
-        return errors.values().stream().findFirst().filter(any -> settingsByBroker.isEmpty() || anyMayResetRetention(settingsByBroker));
+        return errors.values().stream()
+                .findFirst()
+                .filter(any -> settingsByBroker.isEmpty() || anyMayResetRetention(settingsByBroker));
     }
 
     private static boolean anyMayResetRetention(Map<Integer, BrokerSettings> brokers) {

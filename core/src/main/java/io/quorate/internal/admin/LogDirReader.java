@@ -35,8 +35,8 @@ public final class LogDirReader {
         // Every broker's response has its own copies of the topic names. This map keeps one string for each name, so
         // that a big cluster's names do not outweigh the sizes.
         Map<String, String> internedTopicNames = new ConcurrentHashMap<>();
-        Replies<Integer, List<LogDir>> replies =
-                calls.replicas().describeLogDirs(onlineBrokers, descriptions -> toLogDirs(descriptions, internedTopicNames));
+        Replies<Integer, List<LogDir>> replies = calls.replicas()
+                .describeLogDirs(onlineBrokers, descriptions -> toLogDirs(descriptions, internedTopicNames));
         Optional<CordonedLogDirs> cordons = ClientFeature.CORDONED_LOG_DIRS.isAvailable()
                 ? Optional.empty()
                 : Optional.of(CordonedLogDirs.request(calls, onlineBrokers));
@@ -48,7 +48,8 @@ public final class LogDirReader {
         };
     }
 
-    private static List<LogDir> toLogDirs(Map<String, LogDirDescription> descriptions, Map<String, String> internedTopicNames) {
+    private static List<LogDir> toLogDirs(
+            Map<String, LogDirDescription> descriptions, Map<String, String> internedTopicNames) {
         return descriptions.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> toLogDir(entry.getKey(), entry.getValue(), internedTopicNames))

@@ -153,7 +153,10 @@ public final class LoginWait {
                     .map(AdminErrors::reason)
                     .or(() -> failedLoginIn(error.getMessage()));
         } else if (result instanceof Observed<?> read) {
-            return read.gaps().stream().filter(FailedLogins::isFailedLogin).findFirst().map(gap -> gap.cause());
+            return read.gaps().stream()
+                    .filter(FailedLogins::isFailedLogin)
+                    .findFirst()
+                    .map(gap -> gap.cause());
         } else if (result instanceof ClusterState state) {
             return failedLoginIn(List.of(
                     state.brokers(),
@@ -191,7 +194,9 @@ public final class LoginWait {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     Supplier<Optional<Object>> call = () -> invoke(target, method, arguments);
-                    return (notRepeated.contains(method.getName()) ? call.get() : repeatWhileLoginFails(call, result -> result))
+                    return (notRepeated.contains(method.getName())
+                                    ? call.get()
+                                    : repeatWhileLoginFails(call, result -> result))
                             .orElse(null);
                 }));
     }

@@ -37,6 +37,7 @@ final class MetadataStoreDetector {
      * starts another.
      */
     private volatile Object versionAtLastAnswer = List.of();
+
     private Future<?> query = CompletableFuture.completedFuture(Kind.UNKNOWN);
     /** Until when callers wait for the running query. They share this deadline, so a slow query delays only the first of them. */
     private Deadline queryWaitEnd = Deadline.NONE;
@@ -103,7 +104,11 @@ final class MetadataStoreDetector {
                 .describe(ConfigCalls.brokerResource(broker))
                 .map(config -> config.get("process.roles") != null
                         && String.valueOf(config.get("process.roles").value()).contains("broker"));
-        return hasBrokerRole.error().filter(error -> !AdminErrors.isTransient(error)).isEmpty() && hasBrokerRole.get();
+        return hasBrokerRole
+                        .error()
+                        .filter(error -> !AdminErrors.isTransient(error))
+                        .isEmpty()
+                && hasBrokerRole.get();
     }
 
     /** The finalized level of {@code metadata.version}, or 0 if there is none. */

@@ -29,7 +29,9 @@ public final class MissingTopics {
      */
     public String describe(String topic) {
         String text = "does not exist; "
-                + findSimilarTopic(topic).map(name -> "did you mean " + name + "?").orElse("check the name and the cluster");
+                + findSimilarTopic(topic)
+                        .map(name -> "did you mean " + name + "?")
+                        .orElse("check the name and the cluster");
         return Reasons.typed(text, UnknownTopicOrPartitionException::new);
     }
 

@@ -35,8 +35,8 @@ final class OfflineCoordinators {
      */
     static Predicate<String> safeToLookUp(AdminCalls calls) {
         LeaderCalls leaders = calls.leaders(List.of());
-        boolean topicExistsOrIsHidden =
-                leaders.partitionCounts(Set.of(OFFSETS_TOPIC)).gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        boolean topicExistsOrIsHidden = leaders.partitionCounts(Set.of(OFFSETS_TOPIC)).gaps().stream()
+                .allMatch(gap -> gap.kind() == Gap.Kind.DENIED);
         Function<String, Optional<KafkaException>> offlineError = errorsForIds(leaders, OFFSETS_TOPIC);
         return groupId -> topicExistsOrIsHidden && offlineError.apply(groupId).isEmpty();
     }
@@ -48,7 +48,8 @@ final class OfflineCoordinators {
 
     /** If the internal topic cannot be described, nothing is known about its leaders, and no id gets an error. */
     private static Function<String, Optional<KafkaException>> errorsForIds(LeaderCalls leaders, String internalTopic) {
-        int partitionCount = leaders.partitionCounts(Set.of(internalTopic)).orElse(Map.of()).getOrDefault(internalTopic, 0);
+        int partitionCount =
+                leaders.partitionCounts(Set.of(internalTopic)).orElse(Map.of()).getOrDefault(internalTopic, 0);
         return id -> {
             if (partitionCount == 0) {
                 return Optional.empty();

@@ -52,7 +52,8 @@ public record OffsetQuery(String subjectPrefix, Function<TopicPartition, OffsetS
     public ByPartition<Supplier<Observed<Long>>> send(LeaderCalls leaders, Collection<TopicPartition> partitions) {
         ByPartition<Supplier<Observed<Long>>> replies = new ByPartition<>();
         leaders.listOffsets(this, partitions)
-                .forEach((partition, reply) -> replies.put(partition, () -> reply.observed(() -> subjectPrefix + partition)));
+                .forEach((partition, reply) ->
+                        replies.put(partition, () -> reply.observed(() -> subjectPrefix + partition)));
         return replies;
     }
 }

@@ -35,7 +35,8 @@ public record PlanOrigin(String clusterId, Map<String, Uuid> topicIds) {
      * Requests the ids once for several plans, and returns a function that gives the origin for any subset of these topics. A topic that
      * does not exist is left out. Any other error of a topic makes only those origins unavailable whose subset names it.
      */
-    public static Function<Set<String>, Observed<PlanOrigin>> requestForSubsets(AdminCalls calls, Set<String> allTopics) {
+    public static Function<Set<String>, Observed<PlanOrigin>> requestForSubsets(
+            AdminCalls calls, Set<String> allTopics) {
         Reply<ClusterCalls.Description> cluster = calls.cluster().describe();
         Map<String, Reply<Uuid>> ids = new TreeMap<>();
         calls.topics().describe(allTopics, TopicDescription::topicId).forEach(ids::put);

@@ -40,8 +40,8 @@ public final class PollingAdmin {
     public Admin getOrCreate() {
         Admin current = admin;
         if (current == null) {
-            current =
-                    KafkaClients.createAdmin(purpose, ClientSettings.of(configs.get()).forPolling(callTimeout));
+            current = KafkaClients.createAdmin(
+                    purpose, ClientSettings.of(configs.get()).forPolling(callTimeout));
             admin = current;
         }
         return current;
@@ -71,7 +71,8 @@ public final class PollingAdmin {
 
     /** Whether a bootstrap server answers a first request or TLS handshake within the call timeout. It needs no client and no login. */
     public boolean anyBootstrapServerResponds() {
-        return BootstrapCheck.runWithTlsHello(KafkaClients.resolveAndCheck(KafkaClients.withoutApplicationKeys(configs.get())), callTimeout)
+        return BootstrapCheck.runWithTlsHello(
+                        KafkaClients.resolveAndCheck(KafkaClients.withoutApplicationKeys(configs.get())), callTimeout)
                 .isUsable();
     }
 
@@ -79,7 +80,9 @@ public final class PollingAdmin {
      * Whether every bootstrap address refuses connections or has an unknown host. A silent address makes it false, so that a client tries.
      */
     private boolean isRefusedEverywhere() {
-        return BootstrapCheck.run(KafkaClients.resolveAndCheck(KafkaClients.withoutApplicationKeys(configs.get())), BootstrapCheck.BRIEF_LIMIT)
+        return BootstrapCheck.run(
+                        KafkaClients.resolveAndCheck(KafkaClients.withoutApplicationKeys(configs.get())),
+                        BootstrapCheck.BRIEF_LIMIT)
                 .allAnswersAreAmong(BootstrapCheck.Answer.REFUSED, BootstrapCheck.Answer.UNKNOWN_HOST);
     }
 

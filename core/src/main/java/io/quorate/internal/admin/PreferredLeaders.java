@@ -36,6 +36,8 @@ public final class PreferredLeaders {
      */
     public static Map<TopicPartition, KafkaException> electOneRound(
             List<TopicPartition> due, Function<Set<TopicPartition>, Map<TopicPartition, KafkaException>> elect) {
-        return due.isEmpty() ? Map.of() : elect.apply(Set.copyOf(due.subList(0, Math.min(due.size(), MAX_PARTITIONS_PER_ROUND))));
+        return due.isEmpty()
+                ? Map.of()
+                : elect.apply(Set.copyOf(due.subList(0, Math.min(due.size(), MAX_PARTITIONS_PER_ROUND))));
     }
 }

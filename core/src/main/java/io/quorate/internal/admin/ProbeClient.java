@@ -38,7 +38,8 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public Set<Node> brokers() {
-        return Set.copyOf(connection.backgroundCalls().cluster().describe().get().nodes());
+        return Set.copyOf(
+                connection.backgroundCalls().cluster().describe().get().nodes());
     }
 
     @Override
@@ -66,7 +67,9 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
 
     @Override
     public boolean isUp(Node broker) {
-        AdminCalls calls = new AdminCalls(getOrCreateClient(broker), connection.backgroundCalls().callTimeout()).withoutRetries();
+        AdminCalls calls = new AdminCalls(
+                        getOrCreateClient(broker), connection.backgroundCalls().callTimeout())
+                .withoutRetries();
         Optional<KafkaException> error = calls.cluster().ping(broker.id()).error();
         if (error.filter(AdminErrors::isFailedLogin).isPresent()) {
             throw error.get();

@@ -137,7 +137,9 @@ public final class ReplicaCalls {
                                 Throwable error = errors.getOrDefault(partition, Optional.empty())
                                         .orElse(null);
                                 if (error != null && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
-                                    throw error instanceof KafkaException kafkaError ? kafkaError : new KafkaException(error);
+                                    throw error instanceof KafkaException kafkaError
+                                            ? kafkaError
+                                            : new KafkaException(error);
                                 }
                                 return partition;
                             });

@@ -56,6 +56,7 @@ public final class Replies<K, V> {
     private final ReadRetry retry;
     /** The overall deadline of {@link AdminCalls#within}. Nothing is sent after it. */
     private final Deadline overallDeadline;
+
     private final List<Slot> slots = new ArrayList<>();
     private boolean complete;
     /**
@@ -63,6 +64,7 @@ public final class Replies<K, V> {
      * retried.
      */
     private boolean waitHasRunOut;
+
     private boolean diagnosisStarted;
     /** Set once a diagnosis has shown that the client cannot connect. Every key that is still open then fails with it, without a retry. */
     private Optional<KafkaException> definiteFailure = Optional.empty();
@@ -190,7 +192,8 @@ public final class Replies<K, V> {
         Map<KafkaException, KafkaException> explained = new HashMap<>();
         for (Slot slot : slots) {
             if (slot.failure != null) {
-                slot.failure = explained.computeIfAbsent(slot.failure, failure -> libraryConnection.zooKeeperProbe
+                slot.failure = explained.computeIfAbsent(slot.failure, failure -> libraryConnection
+                        .zooKeeperProbe
                         .explain(failure)
                         .filter(named -> call.needsZooKeeper(slot.key))
                         .orElseGet(() -> libraryConnection.context.explain(failure, wait.timeLeft())));
@@ -278,7 +281,8 @@ public final class Replies<K, V> {
             }
             try {
                 Iterator<? extends Future<V>> futures = connection
-                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection.zooKeeperGuard.send(call, keys(batch), overallDeadline.cap(remainingTimeout)))
+                        .<List<? extends Future<V>>>map(libraryConnection -> libraryConnection.zooKeeperGuard.send(
+                                call, keys(batch), overallDeadline.cap(remainingTimeout)))
                         .orElseGet(() -> call.send(keys(batch), overallDeadline.cap(remainingTimeout)))
                         .iterator();
                 batch.forEach(slot -> slot.future = futures.next());
@@ -305,17 +309,25 @@ public final class Replies<K, V> {
         Deadline waitEnd = Deadline.after(maxFutureWait());
         while (definiteFailure.isEmpty()) {
             try {
-                return future.get(overallDeadline.cap(waitEnd.cap(POLL_INTERVAL)).toMillis(), TimeUnit.MILLISECONDS);
+                return future.get(
+                        overallDeadline.cap(waitEnd.cap(POLL_INTERVAL)).toMillis(), TimeUnit.MILLISECONDS);
             } catch (java.util.concurrent.TimeoutException e) {
                 if (waitEnd.hasPassed() || overallDeadline.hasPassed()) {
                     throw e;
                 }
                 definiteFailure = connection.flatMap(AdminConnection::reasonToStopWaiting);
-                if (!diagnosisStarted && callDeadline.timeLeft().compareTo(callDeadline.limit().dividedBy(4)) < 0) {
+                if (!diagnosisStarted
+                        && callDeadline
+                                        .timeLeft()
+                                        .compareTo(callDeadline.limit().dividedBy(4))
+                                < 0) {
                     // Less than a quarter of the timeout is left. Starts the diagnosis in the background now, so that
                     // the call need not wait for it after it has timed out.
                     diagnosisStarted = true;
-                    connection.ifPresent(libraryConnection -> libraryConnection.context.diagnoser().diagnose(ClientContext.DIAGNOSIS_MAX_AGE, Duration.ZERO));
+                    connection.ifPresent(libraryConnection -> libraryConnection
+                            .context
+                            .diagnoser()
+                            .diagnose(ClientContext.DIAGNOSIS_MAX_AGE, Duration.ZERO));
                 }
             }
         }

@@ -51,13 +51,15 @@ public final class ShareOffsets {
                         .needsAcl(id -> RequiredAcl.group(AclOperation.DESCRIBE, id)));
     }
 
-    private static Map<TopicPartition, Optional<Start>> toStarts(Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
+    private static Map<TopicPartition, Optional<Start>> toStarts(
+            Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
         Map<TopicPartition, Optional<Start>> starts = new HashMap<>();
         offsets.forEach((partition, offsetInfo) -> starts.put(
                 partition,
                 offsetInfo == null || offsetInfo.startOffset() < 0
                         ? Optional.empty()
-                        : Optional.of(new Start(offsetInfo.startOffset(), offsetInfo.leaderEpoch(), offsetInfo.lag()))));
+                        : Optional.of(
+                                new Start(offsetInfo.startOffset(), offsetInfo.leaderEpoch(), offsetInfo.lag()))));
         return starts;
     }
 

@@ -43,6 +43,7 @@ final class TimeLookup {
     private final Map<TopicPartition, Long> targetTimes;
     /** The cuts that step 2 has not confirmed. */
     private final Map<TopicPartition, Long> unconfirmedCuts = new HashMap<>();
+
     private final Map<TopicPartition, Observed<Long>> results = new HashMap<>();
 
     /**
@@ -88,7 +89,8 @@ final class TimeLookup {
             results.put(partition, Observed.present(kafkaOffset));
             // Step 2 without reading a record: the cut needs no check if no record precedes it, or if the record with
             // the highest timestamp is just before it and is old.
-            if (cut > start.offset() && !(newestRecord.offset() == cut - 1 && isOld(partition, newestRecord.timestamp()))) {
+            if (cut > start.offset()
+                    && !(newestRecord.offset() == cut - 1 && isOld(partition, newestRecord.timestamp()))) {
                 unconfirmedCuts.put(partition, cut);
             }
         });
@@ -100,7 +102,9 @@ final class TimeLookup {
         // Step 2: an old record just before the cut confirms it, unless the search has missed a newer record. That
         // also saves the search from the start of the log below, which may read remote storage.
         precedingTimestamps.forEach((partition, precedingTimestamp) -> {
-            if (precedingTimestamp.isComplete() && isOld(partition, precedingTimestamp.orElse(-1L)) && searchMissedNoNewerRecord.test(partition)) {
+            if (precedingTimestamp.isComplete()
+                    && isOld(partition, precedingTimestamp.orElse(-1L))
+                    && searchMissedNoNewerRecord.test(partition)) {
                 unconfirmedCuts.remove(partition);
             }
         });
@@ -110,47 +114,65 @@ final class TimeLookup {
         Map<TopicPartition, Search> openSearches = new HashMap<>();
         Map<TopicPartition, Observed<Long>> uncheckedAnswers = new HashMap<>();
         // For each cut that is still in doubt, a search for time 0 finds the first record that has a timestamp.
-        listOffsetsAndRecordFailures(OffsetQuery.atTime(partition -> 0L), unconfirmedCuts.keySet()).forEach((partition, firstTimestamped) -> {
-            long kafkaOffset = requireNonNull(kafkaAnswers.get(partition)).offset();
-            long start = requireNonNull(starts.get(partition)).offset();
-            var precedingTimestamp = precedingTimestamps.get(partition);
-            var producerState = producers.get(partition);
-            boolean firstIsOld = isOld(partition, firstTimestamped.timestamp());
-            // If a read of the preceding record was tried, it decides: there is doubt if the record is not old, or if
-            // the read failed. Otherwise (step 3) there are two signs of records without timestamps: records precede
-            // the cut although the first one with a timestamp is not old, or a producer's last write had none.
-            boolean mayLackTimestamps = (precedingTimestamp != null && precedingTimestamp.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
-                    ? !isOld(partition, precedingTimestamp.orElse(-1L))
-                    : !firstIsOld
-                            || (producerState != null
-                                    && producerState.activeProducers().stream().anyMatch(producer -> producer.lastTimestamp() < 0));
-            if (!mayLackTimestamps && searchMissedNoNewerRecord.test(partition)) {
-                if (precedingTimestamp == null) {
-                    // The caller does not check preceding records, so Kafka's answer stands.
-                    return;
-                }
-                // The caller wanted the check, but could not read the record. The bisection may still confirm the cut.
-                // If it does not, Kafka's answer is returned with the NOT_ASKED gap.
-                uncheckedAnswers.put(partition, Observed.of(kafkaOffset, precedingTimestamp.gaps()));
-            }
-            if (firstTimestamped.offset() < 0 && kafkaOffset < 0) {
-                // Neither search found a record with a timestamp, so the age of the whole log is unknown.
-                results.put(partition, unknownAgeFrom(partition, start, Gap.Kind.UNSUPPORTED));
-            } else {
-                // Step 4. Without an old record to start from, the range is empty and the result is the log's start.
-                long lowTime = firstIsOld ? firstTimestamped.timestamp() : targetTime(partition);
-                openSearches.put(partition, new Search(lowTime, targetTime(partition), firstIsOld ? firstTimestamped.offset() + 1 : start));
-            }
-        });
+        listOffsetsAndRecordFailures(OffsetQuery.atTime(partition -> 0L), unconfirmedCuts.keySet())
+                .forEach((partition, firstTimestamped) -> {
+                    long kafkaOffset =
+                            requireNonNull(kafkaAnswers.get(partition)).offset();
+                    long start = requireNonNull(starts.get(partition)).offset();
+                    var precedingTimestamp = precedingTimestamps.get(partition);
+                    var producerState = producers.get(partition);
+                    boolean firstIsOld = isOld(partition, firstTimestamped.timestamp());
+                    // If a read of the preceding record was tried, it decides: there is doubt if the record is not old,
+                    // or if
+                    // the read failed. Otherwise (step 3) there are two signs of records without timestamps: records
+                    // precede
+                    // the cut although the first one with a timestamp is not old, or a producer's last write had none.
+                    boolean mayLackTimestamps = (precedingTimestamp != null
+                                    && precedingTimestamp.gaps().stream()
+                                            .noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
+                            ? !isOld(partition, precedingTimestamp.orElse(-1L))
+                            : !firstIsOld
+                                    || (producerState != null
+                                            && producerState.activeProducers().stream()
+                                                    .anyMatch(producer -> producer.lastTimestamp() < 0));
+                    if (!mayLackTimestamps && searchMissedNoNewerRecord.test(partition)) {
+                        if (precedingTimestamp == null) {
+                            // The caller does not check preceding records, so Kafka's answer stands.
+                            return;
+                        }
+                        // The caller wanted the check, but could not read the record. The bisection may still confirm
+                        // the cut.
+                        // If it does not, Kafka's answer is returned with the NOT_ASKED gap.
+                        uncheckedAnswers.put(partition, Observed.of(kafkaOffset, precedingTimestamp.gaps()));
+                    }
+                    if (firstTimestamped.offset() < 0 && kafkaOffset < 0) {
+                        // Neither search found a record with a timestamp, so the age of the whole log is unknown.
+                        results.put(partition, unknownAgeFrom(partition, start, Gap.Kind.UNSUPPORTED));
+                    } else {
+                        // Step 4. Without an old record to start from, the range is empty and the result is the log's
+                        // start.
+                        long lowTime = firstIsOld ? firstTimestamped.timestamp() : targetTime(partition);
+                        openSearches.put(
+                                partition,
+                                new Search(
+                                        lowTime,
+                                        targetTime(partition),
+                                        firstIsOld ? firstTimestamped.offset() + 1 : start));
+                    }
+                });
         bisect(openSearches);
         // A partial result now holds the offset from which the age is unknown. If that offset has reached the cut, the
         // cut is confirmed after all. If not, the partial result stays, unless the only doubt was that the preceding
         // record could not be read.
         unconfirmedCuts.forEach((partition, cut) -> {
             if (results.get(partition) instanceof Observed.Partial<Long> partialResult) {
-                var confirmed =
-                        Observed.present(requireNonNull(kafkaAnswers.get(partition)).offset());
-                results.put(partition, partialResult.orElse(-1L) >= cut ? confirmed : uncheckedAnswers.getOrDefault(partition, partialResult));
+                var confirmed = Observed.present(
+                        requireNonNull(kafkaAnswers.get(partition)).offset());
+                results.put(
+                        partition,
+                        partialResult.orElse(-1L) >= cut
+                                ? confirmed
+                                : uncheckedAnswers.getOrDefault(partition, partialResult));
             }
         });
         return results;
@@ -167,19 +189,20 @@ final class TimeLookup {
      */
     private void bisect(Map<TopicPartition, Search> openSearches) {
         while (!openSearches.isEmpty()) {
-            openSearches.forEach(
-                    (partition, search) -> results.put(partition, unknownAgeFrom(partition, search.offsetAfterOld, Gap.Kind.FAILED)));
+            openSearches.forEach((partition, search) ->
+                    results.put(partition, unknownAgeFrom(partition, search.offsetAfterOld, Gap.Kind.FAILED)));
             openSearches.values().removeIf(search -> search.highTime - search.lowTime <= 1);
             var answers = listOffsetsAndRecordFailures(
-                    OffsetQuery.atTime(
-                            partition -> requireNonNull(openSearches.get(partition)).middleTime()),
+                    OffsetQuery.atTime(partition ->
+                            requireNonNull(openSearches.get(partition)).middleTime()),
                     openSearches.keySet());
             openSearches.keySet().retainAll(answers.keySet());
             openSearches.replaceAll((partition, search) -> {
                 ListOffsetsResultInfo answer = requireNonNull(answers.get(partition));
                 // An old record at or after the middle raises the lower bound. Otherwise search the earlier half.
                 return isOld(partition, answer.timestamp())
-                        ? new Search(Math.max(search.middleTime(), answer.timestamp()), search.highTime, answer.offset() + 1)
+                        ? new Search(
+                                Math.max(search.middleTime(), answer.timestamp()), search.highTime, answer.offset() + 1)
                         : new Search(search.lowTime, search.middleTime(), search.offsetAfterOld);
             });
         }
@@ -200,7 +223,8 @@ final class TimeLookup {
     /**
      * Sends the query and waits for the answers. A partition that fails is omitted, and its entry in {@code results} becomes unavailable.
      */
-    private Map<TopicPartition, ListOffsetsResultInfo> listOffsetsAndRecordFailures(OffsetQuery query, Set<TopicPartition> partitions) {
+    private Map<TopicPartition, ListOffsetsResultInfo> listOffsetsAndRecordFailures(
+            OffsetQuery query, Set<TopicPartition> partitions) {
         Map<TopicPartition, ListOffsetsResultInfo> answers = new HashMap<>();
         leaders.listOffsets(query, partitions, answer -> answer).forEach((partition, reply) -> {
             var answer = reply.observed(() -> query.subjectPrefix() + partition);

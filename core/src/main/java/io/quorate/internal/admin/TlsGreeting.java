@@ -54,7 +54,8 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
      * The listener's certificate. The connection is closed in the middle of the handshake and without an alert, which a broker counts as
      * a disconnect. With mutual TLS, it would count the rest of the handshake as a failed authentication.
      */
-    static Optional<X509Certificate> readCertificate(InetSocketAddress address, Duration timeout, String... cipherSuites) {
+    static Optional<X509Certificate> readCertificate(
+            InetSocketAddress address, Duration timeout, String... cipherSuites) {
         return read(address, timeout, true, cipherSuites).chain.stream().findFirst();
     }
 

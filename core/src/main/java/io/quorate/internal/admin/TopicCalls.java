@@ -126,7 +126,8 @@ public final class TopicCalls {
                                                 .retryOnQuotaViolation(false)
                                                 .validateOnly(true))
                                 .all())
-                        .recordsPerKey(name -> requireNonNull(partitions.get(name)).totalCount())
+                        .recordsPerKey(
+                                name -> requireNonNull(partitions.get(name)).totalCount())
                         .needsAcl(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
     }
 
@@ -139,8 +140,9 @@ public final class TopicCalls {
                                 topic,
                                 new DeleteTopicsOptions().timeoutMs(timeoutMs).retryOnQuotaViolation(false))
                         .all())
-                .writesZooKeeper(key -> true, (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topicResource(name)))
-                        .all())
+                .writesZooKeeper(
+                        key -> true, (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topicResource(name)))
+                                .all())
                 .needsAcl(key -> RequiredAcl.topic(AclOperation.DELETE, name)));
     }
 }

@@ -46,7 +46,8 @@ public final class VisibleConfigWrites {
     /** The brokers that are still polled, with the changes that each must report. */
     private final Map<ConfigResource, Collection<AlterConfigOp>> pending;
     /** For each broker that has not confirmed its changes, the reason that its last poll found. It becomes part of the warning. */
-    private final Map<ConfigResource, String> unconfirmedReasons = new TreeMap<>(Comparator.comparing(ConfigResource::name));
+    private final Map<ConfigResource, String> unconfirmedReasons =
+            new TreeMap<>(Comparator.comparing(ConfigResource::name));
 
     private VisibleConfigWrites(Map<ConfigResource, Collection<AlterConfigOp>> written) {
         pending = new HashMap<>(written);
@@ -90,7 +91,8 @@ public final class VisibleConfigWrites {
     }
 
     /** Reads each pending broker once, and returns the brokers that are still pending. */
-    private Set<ConfigResource> pollPendingBrokers(Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read) {
+    private Set<ConfigResource> pollPendingBrokers(
+            Function<Set<ConfigResource>, Replies<ConfigResource, Config>> read) {
         read.apply(Set.copyOf(pending.keySet())).forEach((broker, reply) -> {
             Collection<AlterConfigOp> changes = requireNonNull(pending.get(broker));
             try {
@@ -99,7 +101,8 @@ public final class VisibleConfigWrites {
                     unconfirmedReasons.remove(broker);
                     pending.remove(broker);
                 } else {
-                    unconfirmedReasons.put(broker, "after " + Text.duration(MAX_WAIT) + ", " + String.join("; ", differences));
+                    unconfirmedReasons.put(
+                            broker, "after " + Text.duration(MAX_WAIT) + ", " + String.join("; ", differences));
                 }
             } catch (KafkaException e) {
                 List<String> keys = changes.stream()

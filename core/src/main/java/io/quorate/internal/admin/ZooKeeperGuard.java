@@ -47,7 +47,12 @@ final class ZooKeeperGuard {
     private final ZooKeeperProbe probe;
     /** Runs the batches one at a time, in the order of their arrival, on the guard's thread. That thread ends when the queue is empty. */
     private final Executor batchQueue = new ThreadPoolExecutor(
-            0, 1, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::newDaemonThread);
+            0,
+            1,
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS,
+            new LinkedBlockingQueue<>(),
+            SharedWork::newDaemonThread);
 
     ZooKeeperGuard(Connection connection, ZooKeeperProbe probe, Time time) {
         this.time = time;
@@ -69,7 +74,8 @@ final class ZooKeeperGuard {
         var unused = batch.send(
                 keys.stream().filter(key -> !call.needsZooKeeper(key)).toList(), due.timeLeft());
         // Fails the remaining keys just after the timeout, even if the batch is still queued behind another one.
-        CompletableFuture.delayedExecutor(due.timeLeft().plus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        CompletableFuture.delayedExecutor(
+                        due.timeLeft().plus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(batch::expireOpenKeys);
         batchQueue.execute(batch);
         return keys.stream().map(batch::result).toList();

@@ -47,6 +47,7 @@ final class ZooKeeperProbe {
     private static final Duration PAUSE = Duration.ofMillis(200);
     /** A probe without a response for this long counts as holding a handler. Also the pause between polls while a broker is holding. */
     private static final Duration HELD_AFTER = Duration.ofSeconds(1);
+
     private static final Duration METADATA_INTERVAL = Duration.ofSeconds(5);
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(30);
     /** The brokers' default {@code connections.max.idle.ms}. A connection that seems to last longer may have been dropped silently. */

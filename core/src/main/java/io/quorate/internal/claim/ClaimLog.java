@@ -58,6 +58,7 @@ public final class ClaimLog implements AutoCloseable {
     private static final String CLAIM_SUFFIX = "/0";
     /** Ends the key of a break mark, the record with which an operator revokes somebody else's claim. */
     private static final String BREAK_MARK_SUFFIX = "/1";
+
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
     /** How many positions are kept for each key: more than a holder writes, with all retries, between two confirmed renewals. */
@@ -74,6 +75,7 @@ public final class ClaimLog implements AutoCloseable {
     private Uuid topicId = Uuid.ZERO_UUID;
     /** Where the records of each key were read, oldest first. A holder looks for its own writes here. */
     private final Map<String, Deque<Position>> positionsByKey = new HashMap<>();
+
     private @Nullable Position lastRead;
     private Node leader = Node.noNode();
     /** The bootstrap servers of the next consumer, used once. If empty, that consumer uses the configured ones. */
@@ -84,6 +86,7 @@ public final class ClaimLog implements AutoCloseable {
 
     /** The brokers last known to be online, which are the bootstrap servers of new producers. */
     private volatile List<Node> onlineBrokers = List.of();
+
     private volatile boolean closed;
 
     /** Identifies a record. After a truncation, or in a new topic, the same offset has another timestamp. */
@@ -156,7 +159,9 @@ public final class ClaimLog implements AutoCloseable {
     /** Reads the log to its end, and returns the claims that are neither broken nor expired by this machine's clock, oldest first. */
     public synchronized List<Claim> readLiveClaims() {
         catchUp(0);
-        return liveRecordsAt(Time.system().now()).stream().map(ClaimRecord::claim).toList();
+        return liveRecordsAt(Time.system().now()).stream()
+                .map(ClaimRecord::claim)
+                .toList();
     }
 
     private List<ClaimRecord> liveRecordsAt(Instant at) {
@@ -198,7 +203,10 @@ public final class ClaimLog implements AutoCloseable {
     }
 
     private synchronized Optional<ClaimRecord> readLiveRecord(String id) {
-        return readLiveClaims().stream().filter(claim -> claim.id().equals(id)).findFirst().map(claim -> recordsByKey.get(claimKey(id)));
+        return readLiveClaims().stream()
+                .filter(claim -> claim.id().equals(id))
+                .findFirst()
+                .map(claim -> recordsByKey.get(claimKey(id)));
     }
 
     /**
@@ -240,8 +248,8 @@ public final class ClaimLog implements AutoCloseable {
      */
     Producer<String, String> newProducer(Duration expiry) {
         Duration requestTimeout = Collections.min(List.of(callTimeout, expiry.dividedBy(6)));
-        Map<String, Object> config =
-                ClientSettings.of(CompactedTopic.withBootstrapServers(onlineBrokers, settings)).forSingleRecordProducer(callTimeout, requestTimeout);
+        Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(onlineBrokers, settings))
+                .forSingleRecordProducer(callTimeout, requestTimeout);
         // Readers cope with duplicates, and idempotence needs an ACL of its own before Kafka 2.8.
         config.put("enable.idempotence", false);
         return KafkaClients.createProducer("claims", config, new StringSerializer());
@@ -295,7 +303,8 @@ public final class ClaimLog implements AutoCloseable {
         if (endOffset < minEndOffset) {
             // The broker lacks an acknowledged record, as a former leader does. The caller retries a timeout with a
             // new consumer.
-            throw new TimeoutException("the broker that answers for " + partition + " lacks offset " + (minEndOffset - 1));
+            throw new TimeoutException(
+                    "the broker that answers for " + partition + " lacks offset " + (minEndOffset - 1));
         }
         // The state in memory is valid only if the log still has the last record read, so the pass starts by reading
         // that record again. The variable is null once that check has passed, or if nothing was read yet.

@@ -48,8 +48,8 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
      * The configs that are set on the topic itself, so that they do not follow the brokers' defaults. The safety argument of ADR 18 assumes
      * them: acknowledged records survive, expiry is measured by the leader's clock, and compaction spares recent records.
      */
-    private static final Map<String, String> PINNED_CONFIGS =
-            Map.of(UNCLEAN_ELECTION, "false", "message.timestamp.type", "LogAppendTime", "min.compaction.lag.ms", "600000");
+    private static final Map<String, String> PINNED_CONFIGS = Map.of(
+            UNCLEAN_ELECTION, "false", "message.timestamp.type", "LogAppendTime", "min.compaction.lag.ms", "600000");
 
     /**
      * Returns a copy of the settings with these brokers, if there are any, as bootstrap servers. The configured servers may include a
@@ -131,7 +131,10 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
      */
     public String ensureExists() {
         Optional<Config> existingConfig = readConfig();
-        if (existingConfig.map(config -> config.get(UNCLEAN_ELECTION)).map(ConfigEntry::value).equals(Optional.of("true"))) {
+        if (existingConfig
+                .map(config -> config.get(UNCLEAN_ELECTION))
+                .map(ConfigEntry::value)
+                .equals(Optional.of("true"))) {
             LOGGER.warn(
                     "Topic {} has {}=true, so an outage can lose its records and admit two holders. Set it to false.",
                     name,

@@ -58,6 +58,7 @@ public final class Lease implements AutoCloseable {
     private final CountDownLatch closeRequested = new CountDownLatch(1);
     /** How many renewals came after the end of the term, or found a record of this claim missing. */
     private final AtomicLong countedLapses = new AtomicLong();
+
     private final Thread renewalThread = new Thread(this::renewUntilEnded, "quorate-claim");
     private volatile Producer<String, String> producer;
     private volatile ClaimLog.@Nullable Position lastConfirmedPosition;
@@ -67,6 +68,7 @@ public final class Lease implements AutoCloseable {
     private volatile boolean broken;
     /** Why the claim was lost, other than by being broken or closed. Once set, it is never cleared. */
     private volatile @Nullable String lossReason;
+
     private volatile @Nullable KafkaException renewalFailure;
 
     /**
@@ -198,7 +200,9 @@ public final class Lease implements AutoCloseable {
                             ? "; this process may have been paused"
                             : Reasons.concat(": ", AdminErrors.reason(cause)));
         }
-        return closeRequested.getCount() == 0 || log.isClosed() ? Optional.of("it was closed") : Optional.ofNullable(lossReason);
+        return closeRequested.getCount() == 0 || log.isClosed()
+                ? Optional.of("it was closed")
+                : Optional.ofNullable(lossReason);
     }
 
     /**
@@ -210,7 +214,8 @@ public final class Lease implements AutoCloseable {
 
     /** Appends the claim, and returns where it was written. The offset of the first record becomes the token. */
     private ClaimLog.Position appendClaim() {
-        RecordMetadata written = log.sendAndWait(producer, log.claimKey(id()), new ClaimRecord(claim, expiry, token).toJson());
+        RecordMetadata written =
+                log.sendAndWait(producer, log.claimKey(id()), new ClaimRecord(claim, expiry, token).toJson());
         token = token == ClaimRecord.NO_TOKEN_YET ? written.offset() : token;
         return new ClaimLog.Position(written.offset(), written.timestamp());
     }
@@ -229,8 +234,8 @@ public final class Lease implements AutoCloseable {
                 .filter(isRival)
                 .toList();
         ClaimLog.Position previous = lastConfirmedPosition;
-        boolean hasOwnRecords =
-                readBack.ownPositions().contains(written) && (previous == null || readBack.ownPositions().contains(previous));
+        boolean hasOwnRecords = readBack.ownPositions().contains(written)
+                && (previous == null || readBack.ownPositions().contains(previous));
         synchronized (this) {
             broken = readBack.broken();
             // The check for a loss must precede the start of the new term below, which would hide that the old term

@@ -70,7 +70,10 @@ public record InheritedChange(
      *     such a broker is not judged
      */
     public static List<InheritedChange> findAll(
-            ClusterState state, Set<String> keys, Map<Integer, Defaults> defaultsByBroker, Optional<Defaults> fallbackDefaults) {
+            ClusterState state,
+            Set<String> keys,
+            Map<Integer, Defaults> defaultsByBroker,
+            Optional<Defaults> fallbackDefaults) {
         List<InheritedChange> all = new ArrayList<>();
         if (keys.isEmpty()) {
             return all;
@@ -80,17 +83,19 @@ public record InheritedChange(
             Optional<Map<String, ConfigValue>> overrides =
                     Optional.ofNullable(configs.get(topic.name())).map(set -> overrides(set.values()));
             InheritedConfigs.replicaBrokers(topic, defaultsByBroker.keySet()).stream()
-                    .flatMap(nodeId -> Optional.ofNullable(defaultsByBroker.get(nodeId)).or(() -> fallbackDefaults).stream())
+                    .flatMap(nodeId ->
+                            Optional.ofNullable(defaultsByBroker.get(nodeId)).or(() -> fallbackDefaults).stream())
                     .distinct()
-                    .forEach(defaults ->
-                            keys.forEach(key -> findForKey(topic, overrides, defaults, key).ifPresent(all::add)));
+                    .forEach(defaults -> keys.forEach(
+                            key -> findForKey(topic, overrides, defaults, key).ifPresent(all::add)));
         }
         // The cluster may have topics that the state lacks. Assume that they are on every broker and inherit every
         // key.
         if (InheritedConfigs.gapThatMayHideTopics(state).isPresent()) {
-            defaultsByBroker.values()
-                    .forEach(
-                            defaults -> keys.forEach(key -> findForKey(InheritedConfigs.UNOBSERVED_TOPIC, Optional.empty(), defaults, key)
+            defaultsByBroker
+                    .values()
+                    .forEach(defaults -> keys.forEach(
+                            key -> findForKey(InheritedConfigs.UNOBSERVED_TOPIC, Optional.empty(), defaults, key)
                                     .ifPresent(all::add)));
         }
         return all;
@@ -106,12 +111,16 @@ public record InheritedChange(
         ConfigValue from = defaults.before().get(key);
         ConfigValue to = defaults.after().get(key);
         if (overrides.filter(values -> values.containsKey(key)).isPresent()
-                || (from != null && to != null && !from.isHidden() && BrokerSettings.isSameValue(from.value(), to.value()))) {
+                || (from != null
+                        && to != null
+                        && !from.isHidden()
+                        && BrokerSettings.isSameValue(from.value(), to.value()))) {
             return Optional.empty();
         }
         // The risk of one key can depend on the topic's other configs. If the overrides are unknown, so are all those
         // configs. They are then left out, which makes ConfigRisk assume their riskiest values.
-        UnaryOperator<Map<String, ConfigValue>> toEffectiveValues = inherited -> overrides.map(values -> effectiveValues(inherited, values))
+        UnaryOperator<Map<String, ConfigValue>> toEffectiveValues = inherited -> overrides
+                .map(values -> effectiveValues(inherited, values))
                 .orElseGet(() -> inherited.containsKey(key)
                         ? Map.of(key, Objects.requireNonNull(inherited.get(key)))
                         : Map.of());
@@ -122,7 +131,11 @@ public record InheritedChange(
                 key,
                 Optional.ofNullable(from),
                 Optional.ofNullable(to),
-                assessRisks(topic, key, toEffectiveValues.apply(defaults.before()), toEffectiveValues.apply(defaults.after()))));
+                assessRisks(
+                        topic,
+                        key,
+                        toEffectiveValues.apply(defaults.before()),
+                        toEffectiveValues.apply(defaults.after()))));
     }
 
     /** Returns whether this change stands for the topics that are hidden or could not be read. */
@@ -175,7 +188,8 @@ public record InheritedChange(
      * Returns the effective values of a topic: its overrides, and otherwise the inherited defaults, or {@code false} for a switch that has
      * no broker config.
      */
-    public static Map<String, ConfigValue> effectiveValues(Map<String, ConfigValue> inherited, Map<String, ConfigValue> overrides) {
+    public static Map<String, ConfigValue> effectiveValues(
+            Map<String, ConfigValue> inherited, Map<String, ConfigValue> overrides) {
         Map<String, ConfigValue> all = new HashMap<>(inherited);
         InheritedConfigs.offUnlessSet()
                 .forEach(key -> all.put(key, new ConfigValue("false", ConfigValue.Source.DEFAULT)));

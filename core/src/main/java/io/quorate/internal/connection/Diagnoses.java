@@ -70,7 +70,9 @@ public final class Diagnoses implements Diagnoser {
     public Gap explain(Gap gap) {
         return DiagnosedGap.diagnosisIn(gap).isPresent()
                 ? gap
-                : awaitFailedDiagnosis(gap).map(diagnosis -> summaryAndRemedy(diagnosis).addTo(gap)).orElse(gap);
+                : awaitFailedDiagnosis(gap)
+                        .map(diagnosis -> summaryAndRemedy(diagnosis).addTo(gap))
+                        .orElse(gap);
     }
 
     /** Runs the call. If it cannot observe the cluster and the diagnosis finds a problem, adds the whole diagnosis to its exception. */

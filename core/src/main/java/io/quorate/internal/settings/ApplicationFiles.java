@@ -27,8 +27,8 @@ final class ApplicationFiles {
         }
         String base = name.substring(0, dot);
         List<Document> documents = documents(file, base);
-        for (String profile :
-                withFileNameInErrors(file, () -> Profiles.of(documents, profiles)).inOrder()) {
+        for (String profile : withFileNameInErrors(file, () -> Profiles.of(documents, profiles))
+                .inOrder()) {
             documents.addAll(documents(file, base + "-" + profile));
         }
         return withFileNameInErrors(file, () -> ApplicationSettings.of(documents, profiles));

@@ -26,7 +26,10 @@ public final class ApplicationSettings {
     private final List<String> inactiveProfiles;
 
     private ApplicationSettings(
-            List<Document> documents, Map<String, String> variables, Set<String> profiles, List<String> inactiveProfiles) {
+            List<Document> documents,
+            Map<String, String> variables,
+            Set<String> profiles,
+            List<String> inactiveProfiles) {
         this.documents = List.copyOf(documents);
         this.variables = Map.copyOf(variables);
         this.profiles = Set.copyOf(profiles);

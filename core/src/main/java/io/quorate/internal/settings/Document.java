@@ -21,7 +21,9 @@ final class Document {
             WrittenSetting setting = new WrittenSetting(name, SettingName.of(name), value);
             // If a setting is written in two spellings, the one in lower case without underscores wins.
             settings.merge(
-                    setting.parsed().plain(), setting, (one, two) -> one.hasCanonicalSpelling() || !two.hasCanonicalSpelling() ? one : two);
+                    setting.parsed().plain(),
+                    setting,
+                    (one, two) -> one.hasCanonicalSpelling() || !two.hasCanonicalSpelling() ? one : two);
         });
     }
 

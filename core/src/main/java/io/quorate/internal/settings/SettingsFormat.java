@@ -65,7 +65,8 @@ public enum SettingsFormat {
     static List<Document> documents(Path file) throws IOException {
         try {
             SettingsFormat format = of(file);
-            String text = format == PROPERTIES ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file);
+            String text =
+                    format == PROPERTIES ? TextFile.readProperties(file) : TextFile.readReplacingInvalidBytes(file);
             boolean isJson = format == PROPERTIES && text.stripLeading().startsWith("{");
             return (isJson ? JSON : format).documents(text);
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -119,7 +120,8 @@ public enum SettingsFormat {
             String name, @Nullable Object value, Map<String, String> settings, SettingsLimits limits) {
         if (value instanceof Map<?, ?> fields) {
             String prefix = name.isEmpty() ? "" : name + ".";
-            fields.forEach((key, part) -> flatten(SettingsLimits.requireNameWithinLimit(prefix + key), part, settings, limits));
+            fields.forEach((key, part) ->
+                    flatten(SettingsLimits.requireNameWithinLimit(prefix + key), part, settings, limits));
         } else if (value != null && !name.isEmpty()) {
             limits.count(name);
             settings.put(name, value.toString());

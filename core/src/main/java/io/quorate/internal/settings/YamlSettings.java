@@ -52,7 +52,8 @@ final class YamlSettings {
         if (!(key instanceof YamlNode.Scalar own)) {
             throw new IllegalArgumentException("a key under '" + name + "' is not a string");
         }
-        return SettingsLimits.requireNameWithinLimit(name + (name.isEmpty() || own.text().startsWith("[") ? "" : ".") + own.text());
+        return SettingsLimits.requireNameWithinLimit(
+                name + (name.isEmpty() || own.text().startsWith("[") ? "" : ".") + own.text());
     }
 
     /**

@@ -46,8 +46,8 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
         Map<String, String> given = new TreeMap<>(Objects.requireNonNullElse(wanted.configs(), Map.of()));
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(wanted.name());
         if (configs != null) {
-            given.forEach(
-                    (key, value) -> configDifference(key, String.valueOf(value), configs).ifPresent(differences::add));
+            given.forEach((key, value) ->
+                    configDifference(key, String.valueOf(value), configs).ifPresent(differences::add));
         } else if (!given.isEmpty()) {
             unverified.add("could not read "
                     + state.topicConfigs().gaps().stream()

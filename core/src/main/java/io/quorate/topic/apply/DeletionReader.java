@@ -70,7 +70,8 @@ final class DeletionReader {
         List<TopicPartition> partitions = offsets.keySet().stream()
                 .filter(one -> names.contains(one.topic()))
                 .toList();
-        Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
+        Map<TopicPartition, Long> lastStableOffsets =
+                readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
         Map<TopicPartition, Long> before = new HashMap<>();
         lastStableOffsets.forEach((partition, end) -> {
             long offset = Objects.requireNonNull(offsets.get(partition));
@@ -83,7 +84,8 @@ final class DeletionReader {
         // Read the log end before the last stable offset, so that a write between the two reads does not look like an
         // open transaction.
         Map<TopicPartition, Long> ends = readOffsetsOrAddProblems(OffsetQuery.END, LeaderCalls.allPartitionsOf(topics));
-        Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), ends.keySet());
+        Map<TopicPartition, Long> lastStableOffsets =
+                readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), ends.keySet());
         List<String> notes = lastStableOffsets.entrySet().stream()
                 .filter(cut -> cut.getValue() < Objects.requireNonNull(ends.get(cut.getKey())))
                 .map(cut -> cut.getKey() + " keeps its records from offset " + cut.getValue()
@@ -100,11 +102,12 @@ final class DeletionReader {
         }
         // Read the last stable offset before the lookup by time: the answer that all records are older holds only for
         // the records that existed before the lookup.
-        Map<TopicPartition, Long> lastStableOffsets =
-                readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.allPartitionsOf(topics));
+        Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(
+                OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.allPartitionsOf(topics));
         Map<TopicPartition, Long> before = new HashMap<>();
         Set<String> notes = new TreeSet<>();
-        leaders.findFirstOffsetsNotOlderThan(lastStableOffsets.keySet(), partition -> RecordTime.clampedMillis(time), preceding::timestamps)
+        leaders.findFirstOffsetsNotOlderThan(
+                        lastStableOffsets.keySet(), partition -> RecordTime.clampedMillis(time), preceding::timestamps)
                 .forEach((partition, found) -> {
                     long end = Objects.requireNonNull(lastStableOffsets.get(partition));
                     found.value().ifPresent(first -> before.put(partition, first < 0 ? end : Math.min(first, end)));
@@ -140,7 +143,8 @@ final class DeletionReader {
                 .toList();
         List<Long> times = new ArrayList<>();
         gaps.addAll(leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, filled, ListOffsetsResultInfo::timestamp)
-                .forEachValueCollectingGaps(partition -> "last write to " + partition, (partition, time) -> times.add(time)));
+                .forEachValueCollectingGaps(
+                        partition -> "last write to " + partition, (partition, time) -> times.add(time)));
         Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
@@ -202,7 +206,8 @@ final class DeletionReader {
     }
 
     /** Returns the offsets that could be read, and adds a problem for each of the others. */
-    private Map<TopicPartition, Long> readOffsetsOrAddProblems(OffsetQuery query, Collection<TopicPartition> partitions) {
+    private Map<TopicPartition, Long> readOffsetsOrAddProblems(
+            OffsetQuery query, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> offsets = new TreeMap<>(ByPartition.ORDER);
         leaders.listOffsets(query, partitions)
                 .forEachValueCollectingGaps(partition -> query.subjectPrefix() + partition, offsets::put)

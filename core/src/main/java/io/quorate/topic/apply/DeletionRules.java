@@ -140,8 +140,8 @@ final class DeletionRules {
     /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
     static List<String> reasonsOutdated(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
         if (!plan.clusterId().equals(replanned.clusterId())) {
-            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster " + replanned.clusterId()
-                    + "; check bootstrap.servers, or plan again");
+            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster "
+                    + replanned.clusterId() + "; check bootstrap.servers, or plan again");
         }
         List<String> problems = new ArrayList<>(replanned.problems());
         replanned.topicIds().forEach((topic, id) -> {
@@ -164,7 +164,8 @@ final class DeletionRules {
                 .forEach(group -> problems.add(
                         "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
                                 + " of " + group.partition() + ", more than the plan says; plan again"));
-        Set<String> unreadInPlan = plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
+        Set<String> unreadInPlan =
+                plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         replanned.groups().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unreadInPlan.contains(gap.subject()))
                 .forEach(gap ->

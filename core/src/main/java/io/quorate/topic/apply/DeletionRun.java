@@ -127,7 +127,8 @@ final class DeletionRun {
 
     private Observed<Map<TopicPartition, Long>> readLogStarts(List<Cut> cuts) {
         return calls.leaders(List.of())
-                .listOffsets(OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
+                .listOffsets(
+                        OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
                 .observed(TopicPartition::toString);
     }
 

@@ -81,8 +81,8 @@ final class Premises {
                 // The topic was described by one broker, so also check the defaults of the others.
                 inherited.brokersByDefaultValue(key).forEach((present, brokers) -> {
                     if (!isAmong(key, present, acceptedValues)) {
-                        changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present + " on brokers "
-                                + brokers);
+                        changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present
+                                + " on brokers " + brokers);
                     }
                 });
             }

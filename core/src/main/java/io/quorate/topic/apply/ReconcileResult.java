@@ -2,8 +2,8 @@
 package io.quorate.topic.apply;
 
 import io.quorate.internal.JsonParts;
-import io.quorate.internal.RefusalCause;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.RefusalCause;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -180,7 +180,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                         left -> "\nNot changed: " + left.drift().topic() + " ("
                                 + (driftsAwaitingReplicas.contains(identity(left.drift()))
                                         ? left.drift().describe() + "; "
-                                        : "") + left.reason() + ")")
+                                        : "")
+                                + left.reason() + ")")
                 .stream()
                 .distinct()
                 .collect(Collectors.joining());

@@ -37,9 +37,10 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
             return new ReconcileResult(before, changes, List.of(), before);
         }
         TopicChangeRun run = new TopicChangeRun(reads, changes);
-        ClusterState after = applyAndAwaitUsable(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
-                .brokerConfigs(before.state().brokerConfigs())
-                .build();
+        ClusterState after =
+                applyAndAwaitUsable(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
+                        .brokerConfigs(before.state().brokerConfigs())
+                        .build();
         return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
     }
 
@@ -50,7 +51,8 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
     }
 
     @CanIgnoreReturnValue
-    private ClusterState applyAndAwaitUsable(TopicChangeRun run, Supplier<ClusterState> observer, Predicate<String> withConfigs) {
+    private ClusterState applyAndAwaitUsable(
+            TopicChangeRun run, Supplier<ClusterState> observer, Predicate<String> withConfigs) {
         run.checkAndWriteSteps();
         ClusterState after = run.awaitUsable(observer, withConfigs, time, usableWithin);
         run.compareTopicsOfOthers(after);

@@ -162,7 +162,9 @@ public final class RecordDeletion {
      */
     public RecordDeletionPlan restorePlan(String json) {
         RecordDeletionPlan plan = StoredPlanJson.readApplicablePlan(
-                json, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, stored.booleanField("movesGroups")));
+                json,
+                RecordDeletionPlan.KIND,
+                stored -> RecordDeletionPlan.read(stored, stored.booleanField("movesGroups")));
         plan.requireSameAs(json);
         return plan;
     }

@@ -142,14 +142,16 @@ final class ReplicaSteps {
 
     /** Starts a reassignment, or returns the running one if it covers all wanted factors. Throws if a different one is running. */
     private synchronized TopicReassignment startOrJoin(Map<String, Integer> wanted) {
-        if (latestReassignment != null && latestReassignment.await(Duration.ZERO).isEmpty()) {
+        if (latestReassignment != null
+                && latestReassignment.await(Duration.ZERO).isEmpty()) {
             if (latestFactors.entrySet().containsAll(wanted.entrySet())) {
                 return latestReassignment;
             }
             throw new IllegalStateException(
                     "Replicas of other topics are being reassigned; apply again when that has finished");
         }
-        TopicReassignment begun = starts.apply(engine().orElseThrow(() -> new IllegalStateException(ENGINE_MISSING)), wanted);
+        TopicReassignment begun =
+                starts.apply(engine().orElseThrow(() -> new IllegalStateException(ENGINE_MISSING)), wanted);
         latestReassignment = begun;
         latestFactors = wanted;
         return begun;

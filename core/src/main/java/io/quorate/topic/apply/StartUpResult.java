@@ -229,7 +229,11 @@ public final class StartUpResult implements OperationResult {
         Stream<String> unchecked = state.topicVisibility().gap().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
                 .map(gap -> "Rules and patterns were not verified for all topics: " + gap.cause() + ".");
-        return Stream.of(describeSteps(false), details.streamsWarnings(), unchecked, singleReplicaWarning(state).stream())
+        return Stream.of(
+                        describeSteps(false),
+                        details.streamsWarnings(),
+                        unchecked,
+                        singleReplicaWarning(state).stream())
                 .flatMap(Function.identity())
                 .toList();
     }

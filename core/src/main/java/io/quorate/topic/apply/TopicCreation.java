@@ -37,7 +37,8 @@ final class TopicCreation {
      */
     Map<TopicStep, KafkaException> create(List<Create> steps) {
         Map<TopicStep, KafkaException> failures = new HashMap<>();
-        List<Create> needingChoice = steps.stream().filter(ReplicaChoice::isNeeded).toList();
+        List<Create> needingChoice =
+                steps.stream().filter(ReplicaChoice::isNeeded).toList();
         try {
             if (!needingChoice.isEmpty() && defaults.equals(Defaults.UNKNOWN)) {
                 defaults = new DefaultsReader(calls, state)

@@ -56,7 +56,8 @@ public final class TopicDeletion {
      * @param topic the topic name
      */
     public TopicDeletionPlan plan(String topic) {
-        return new DeletionReader(calls, Set.of(topic), DeletionRules::missingIdObjection).planWholeTopic(topic, time.now());
+        return new DeletionReader(calls, Set.of(topic), DeletionRules::missingIdObjection)
+                .planWholeTopic(topic, time.now());
     }
 
     /**
@@ -69,7 +70,8 @@ public final class TopicDeletion {
      * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
     public TopicDeletionPlan restorePlan(String json) {
-        TopicDeletionPlan plan = StoredPlanJson.readApplicablePlan(json, TopicDeletionPlan.KIND, TopicDeletionPlan::new);
+        TopicDeletionPlan plan =
+                StoredPlanJson.readApplicablePlan(json, TopicDeletionPlan.KIND, TopicDeletionPlan::new);
         plan.requireSameAs(json);
         return plan;
     }

@@ -115,7 +115,8 @@ public final class TopicDeletionPlan implements Plan {
                 .filter(group -> !activeGroups.contains(group))
                 .forEach(group -> problems.add("group " + group + " has started to read it; plan again"));
         if (!isBeingWritten()
-                && DeletionRules.offsetsWrittenSince(records, now.records).values().stream().anyMatch(count -> count > 0)) {
+                && DeletionRules.offsetsWrittenSince(records, now.records).values().stream()
+                        .anyMatch(count -> count > 0)) {
             problems.add("records were written after the plan was made; stop the producers, and plan again");
         }
         return problems;

@@ -199,17 +199,20 @@ final class TopicEdits {
                             OutdatedPlanException::new),
                     null);
         }
-        PartitionGrowth.objection(seen, calls.replicas().observeReassignments(List.of(seen))).ifPresent(reason -> {
-            throw new TopicOperationException(
-                    Reasons.from("Did not add partitions to topic " + topic + ": " + reason + ".", reason), null);
-        });
+        PartitionGrowth.objection(seen, calls.replicas().observeReassignments(List.of(seen)))
+                .ifPresent(reason -> {
+                    throw new TopicOperationException(
+                            Reasons.from("Did not add partitions to topic " + topic + ": " + reason + ".", reason),
+                            null);
+                });
         write(
                 "add partitions to topic " + topic,
                 () -> AdminErrors.throwFirst(
                         calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
                 () -> lookup.find(topic)
                         .filter(now -> now.id().equals(seen.id()))
-                        .map(now -> Recheck.fromAppliedOrUnchanged(now.partitionCount() == to, now.partitionCount() == from))
+                        .map(now -> Recheck.fromAppliedOrUnchanged(
+                                now.partitionCount() == to, now.partitionCount() == from))
                         .orElse(Recheck.UNKNOWN));
         warnings.forEach(warning -> LoggerFactory.getLogger(TopicOperations.class)
                 .warn("Added partitions to topic {}: {}", topic, warning));
@@ -241,7 +244,8 @@ final class TopicEdits {
         for (AlterConfigOp operation : operations) {
             Optional<String> value = Optional.ofNullable(operation.configEntry().value())
                     .filter(any -> operation.opType() == AlterConfigOp.OpType.SET);
-            InternalTopics.objectionToConfigChange(topic, operation.configEntry().name(), value)
+            InternalTopics.objectionToConfigChange(
+                            topic, operation.configEntry().name(), value)
                     .ifPresent(reason -> {
                         throw new TopicOperationException(
                                 "Did not change configs of topic " + topic + ": " + reason + ".", null);

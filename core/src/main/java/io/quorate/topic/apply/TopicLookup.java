@@ -90,7 +90,8 @@ final class TopicLookup {
         calls.leaders(seen)
                 .findFirstOffsetsNotOlderThan(LeaderCalls.allPartitionsOf(seen), any -> millis)
                 .forEach((partition, found) -> {
-                    requireNoGaps(found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);
+                    requireNoGaps(
+                            found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);
                     offsets.put(partition.partition(), found.orElse(-1L));
                 });
         return offsets;

@@ -129,7 +129,8 @@ public final class TopicOperations {
      */
     public String describeTable(String topic) {
         ClusterState state = lookup.withReassignments(lookup.read(topic));
-        return TopicSurvey.table(state, state.topic(topic).orElseThrow(() -> lookup.missingTopicError("describe", topic)));
+        return TopicSurvey.table(
+                state, state.topic(topic).orElseThrow(() -> lookup.missingTopicError("describe", topic)));
     }
 
     /**

@@ -204,7 +204,9 @@ public final class TopicReconciler {
 
     private ValidatedPlan validated(TopicReport report, Mode mode, Set<TopicConsent> consents) {
         return ValidatedPlan.of(
-                calls(), report, replicas.withoutImpossibleSteps(report, report.plan(mode, consents), Occasion.ANY_TIME));
+                calls(),
+                report,
+                replicas.withoutImpossibleSteps(report, report.plan(mode, consents), Occasion.ANY_TIME));
     }
 
     /**

@@ -84,8 +84,8 @@ public final class TopicStartUp implements AutoCloseable {
 
     private void tryInBackground(StartUpListener listener) {
         try {
-            ReconcileResult result =
-                    tryFor(BACKGROUND_TIMEOUT, (attempts, reason) -> notifyListener(() -> listener.failed(attempts, reason)));
+            ReconcileResult result = tryFor(
+                    BACKGROUND_TIMEOUT, (attempts, reason) -> notifyListener(() -> listener.failed(attempts, reason)));
             completion.complete(result);
             notifyListener(() -> listener.ended(result));
         } catch (RuntimeException e) {

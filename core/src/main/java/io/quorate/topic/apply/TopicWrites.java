@@ -33,8 +33,8 @@ final class TopicWrites {
         List<TopicStep.GrowPartitions> growths = stepsOfType(TopicStep.GrowPartitions.class, steps);
         Map<String, NewPartitions> partitions = new LinkedHashMap<>();
         growths.forEach(step -> partitions.put(step.topic(), NewPartitions.increaseTo(step.to())));
-        failures.putAll(
-                AdminCalls.failuresByStep(growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
+        failures.putAll(AdminCalls.failuresByStep(
+                growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
 
         failures.putAll(creation.create(stepsOfType(TopicStep.Create.class, steps)));
         return failures;
@@ -45,7 +45,9 @@ final class TopicWrites {
         Map<ConfigResource, List<AlterConfigOp>> ops = new LinkedHashMap<>();
         steps.forEach(step -> ops.put(ConfigCalls.topicResource(step.topic()), operations(step)));
         return AdminCalls.failuresByStep(
-                steps, step -> ConfigCalls.topicResource(step.topic()), calls.configs().alter(ops, mode));
+                steps,
+                step -> ConfigCalls.topicResource(step.topic()),
+                calls.configs().alter(ops, mode));
     }
 
     /** Whether a topic's own configs are as these operations leave them. */

@@ -41,7 +41,8 @@ final class Usability {
             // yet.
             return Optional.of("the configs of topic " + name + " are not visible yet");
         }
-        return reasonChangeNotVisible(state, topic.get(), result.step()).or(() -> reasonNotWritable(state, topic.get()));
+        return reasonChangeNotVisible(state, topic.get(), result.step())
+                .or(() -> reasonNotWritable(state, topic.get()));
     }
 
     /** Waiting does not help if the principal may not read them, or the service does not report them. */
@@ -83,7 +84,8 @@ final class Usability {
      * Whether a config that the step sets does not show the change yet. Brokers may format a value differently from the request, so any
      * override counts as the change, unless it still has the old value and the step sets another.
      */
-    private static boolean isConfigChangePending(TopicStep.AlterConfigs alteration, String key, @Nullable ConfigValue seen) {
+    private static boolean isConfigChangePending(
+            TopicStep.AlterConfigs alteration, String key, @Nullable ConfigValue seen) {
         if (seen == null || !isSetOnTopic(seen)) {
             return true;
         }

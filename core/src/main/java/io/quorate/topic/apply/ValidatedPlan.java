@@ -156,7 +156,8 @@ final class ValidatedPlan {
             } else {
                 driftsToFix.getOrDefault(step.topic(), List.of()).stream()
                         .filter(drift -> fixes(step, drift))
-                        .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(drift, Rejections.rejectionReason(reason))));
+                        .forEach(drift ->
+                                leftOut.add(new TopicChanges.LeftOut(drift, Rejections.rejectionReason(reason))));
             }
         }
         return new TopicChanges(planned.clusterId(), PlannedSteps.partOfTopicPlan(planned.steps(), steps), leftOut);

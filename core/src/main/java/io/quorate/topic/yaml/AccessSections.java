@@ -118,7 +118,8 @@ final class AccessSections {
 
     private void readGrant(Declared at, Map<String, Declared> entries) {
         reportUnknownKeys(entries, GRANT_KEYS, "an entry of access");
-        Optional<String> user = text(entries, "user", LikelyMistakes::mistakeInAclUser).map(name -> "User:" + name);
+        Optional<String> user =
+                text(entries, "user", LikelyMistakes::mistakeInAclUser).map(name -> "User:" + name);
         Optional<String> principal = text(entries, "principal", LikelyMistakes::mistakeInPrincipal);
         if (user.isPresent() == principal.isPresent()) {
             values.addProblem(at, "an entry of access needs either 'user' or 'principal'");
@@ -176,9 +177,11 @@ final class AccessSections {
         reportUnknownKeys(entries, QUOTA_KEYS, "an entry of quotas");
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
-        new TreeMap<>(ENTITIES)
-                .forEach((word, type) -> text(entries, word, word.equals("user") ? LikelyMistakes::mistakeInQuotaUser : LikelyMistakes::mistakeInClientId)
-                        .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
+        new TreeMap<>(ENTITIES).forEach((word, type) -> text(
+                        entries,
+                        word,
+                        word.equals("user") ? LikelyMistakes::mistakeInQuotaUser : LikelyMistakes::mistakeInClientId)
+                .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
         new TreeMap<>(LIMITS).forEach((word, key) -> {
             Declared value = entries.get(word);
             if (value != null) {
@@ -248,7 +251,8 @@ final class AccessSections {
         });
     }
 
-    private Optional<String> text(Map<String, Declared> entries, String key, Function<String, Optional<String>> findMistake) {
+    private Optional<String> text(
+            Map<String, Declared> entries, String key, Function<String, Optional<String>> findMistake) {
         return Optional.ofNullable(entries.get(key)).flatMap(value -> values.text(value, key, findMistake));
     }
 
@@ -260,8 +264,8 @@ final class AccessSections {
                         value,
                         "'hosts: []' would mean every host; list the addresses, or remove 'hosts' if every host is meant");
             }
-            list(value, "hosts")
-                    .forEach(item -> values.text(item, "host", AclHosts::likelyMistake).ifPresent(hosts::add));
+            list(value, "hosts").forEach(item -> values.text(item, "host", AclHosts::likelyMistake)
+                    .ifPresent(hosts::add));
         }
         return hosts;
     }

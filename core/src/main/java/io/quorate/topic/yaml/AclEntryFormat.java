@@ -124,7 +124,9 @@ final class AclEntryFormat {
             return LikelyMistakes.mistakeInPrefix(type, name);
         }
         // 'pattern: literal' is how a file says that a name really ends with a star.
-        return kind.equals("literal") && name.endsWith("*") ? LikelyMistakes.mistakeInAnyName(name) : LikelyMistakes.mistakeInResourceName(type, name);
+        return kind.equals("literal") && name.endsWith("*")
+                ? LikelyMistakes.mistakeInAnyName(name)
+                : LikelyMistakes.mistakeInResourceName(type, name);
     }
 
     private static ResourcePattern pattern(String word, String name, String kind) {

@@ -83,7 +83,8 @@ final class DeclarationReader {
      */
     Optional<String> text(Declared value, String what, Function<String, Optional<String>> findMistake) {
         Optional<String> text = text(value, what);
-        text.ifPresent(found -> findMistake.apply(found).ifPresent(why -> verbatim.addLikelyMistake(value, what, found, why)));
+        text.ifPresent(
+                found -> findMistake.apply(found).ifPresent(why -> verbatim.addLikelyMistake(value, what, found, why)));
         return text;
     }
 
@@ -135,7 +136,8 @@ final class DeclarationReader {
         try {
             return text.map(DurationText::parse);
         } catch (DateTimeParseException | ArithmeticException e) {
-            addProblem(value, what + " must be a duration such as 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
+            addProblem(
+                    value, what + " must be a duration such as 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
             return Optional.empty();
         }
     }

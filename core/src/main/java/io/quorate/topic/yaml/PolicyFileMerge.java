@@ -35,8 +35,9 @@ final class PolicyFileMerge {
         List<String> problems = new ArrayList<>();
         for (int one = 0; one < parts.size(); one++) {
             for (int other = one + 1; other < parts.size(); other++) {
-                problems.addAll(
-                        parts.get(one).inventory().conflictsWith(parts.get(other).inventory()));
+                problems.addAll(parts.get(one)
+                        .inventory()
+                        .conflictsWith(parts.get(other).inventory()));
             }
         }
         addDisagreements(parts, "clusterId", part -> part.topics().clusterId(), problems);

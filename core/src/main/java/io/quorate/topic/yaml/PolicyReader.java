@@ -78,7 +78,8 @@ final class PolicyReader {
     }
 
     /** Reads everything that a file declares; {@code values} has the problems that were found on the way to its documents. */
-    static PolicyFileMerge.ParsedFile readAll(String source, String text, List<Declared> documents, DeclarationReader values) {
+    static PolicyFileMerge.ParsedFile readAll(
+            String source, String text, List<Declared> documents, DeclarationReader values) {
         PolicyReader reader = new PolicyReader(values, documents, SECTIONS);
         List<String> likelyMistakes = values.verbatim().problems().stream()
                 .map(slip -> slip + ". If it is meant as written, list it under '" + Verbatim.KEY + "'")
@@ -114,7 +115,8 @@ final class PolicyReader {
         }
         try {
             placed.addTo(policies);
-            return new PolicyFileMerge.ParsedFile(source, policies.owned(access.owned()).build(), access.build(), inventory);
+            return new PolicyFileMerge.ParsedFile(
+                    source, policies.owned(access.owned()).build(), access.build(), inventory);
         } catch (IllegalArgumentException e) {
             throw new TopicPolicyFileException(source, List.of(source + ": " + e.getMessage()), e);
         }
@@ -263,7 +265,8 @@ final class PolicyReader {
             case "replicationFactor" -> readReplicationFactor(policy, value);
             case "coPartitionedWith" -> readCoPartitionedWith(policy, value);
             case "minInSyncReplicas" ->
-                values.number(value, key).ifPresent(number -> values.applyOrReport(value, number, policy::minInSyncReplicas));
+                values.number(value, key)
+                        .ifPresent(number -> values.applyOrReport(value, number, policy::minInSyncReplicas));
             case "retention" -> readRetention(policy, value);
             case "retentionBytes" -> readConfig(policy, "retention.bytes", value);
             case "compression" -> readConfig(policy, "compression.type", value);
@@ -317,7 +320,8 @@ final class PolicyReader {
             return;
         }
         values.config(value, key)
-                .ifPresent(text -> values.applyOrReport(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
+                .ifPresent(
+                        text -> values.applyOrReport(value, Units.withoutUnit(key, text), t -> policy.config(key, t)));
     }
 
     private void ifTrue(Declared value, String key, Runnable setter) {

@@ -180,7 +180,8 @@ final class PolicyWriter {
         return words;
     }
 
-    private static void moveConfigToShorthand(Map<String, String> configs, String key, Map<String, Object> words, String word) {
+    private static void moveConfigToShorthand(
+            Map<String, String> configs, String key, Map<String, Object> words, String word) {
         String text = configs.remove(key);
         if (text != null) {
             words.put(word, value(text));

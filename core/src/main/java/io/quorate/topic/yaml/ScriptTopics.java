@@ -171,7 +171,8 @@ final class ScriptTopics {
         boolean namesTopic = TOPIC.matcher(text).find();
         boolean creates = CHANGES.matcher(text).find() && text.contains("--create");
         if (OTHER_TOOL.matcher(text).find()) {
-            addProblem(word, "only kafka-topics --create is read, not the commands of other tools; " + OtherTools.EXPORT);
+            addProblem(
+                    word, "only kafka-topics --create is read, not the commands of other tools; " + OtherTools.EXPORT);
         } else if ((creates && (namesTopic || TopicsCommand.needsShell(text)))
                 || (namesTopic && DELETES.matcher(text).find())) {
             reportNeedsShell(word, "the command is in a variable, a substitution or the input of another command");

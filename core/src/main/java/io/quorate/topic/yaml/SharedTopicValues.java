@@ -26,8 +26,8 @@ final class SharedTopicValues {
         }
         for (String word : List.copyOf(topics.get(0).keySet())) {
             if (word.equals(CONFIGS)) {
-                Map<String, Object> configs =
-                        extractDefaults(topics.stream().map(SharedTopicValues::configs).toList());
+                Map<String, Object> configs = extractDefaults(
+                        topics.stream().map(SharedTopicValues::configs).toList());
                 if (!configs.isEmpty()) {
                     common.put(CONFIGS, configs);
                     topics.stream().filter(topic -> configs(topic).isEmpty()).forEach(topic -> topic.remove(CONFIGS));

@@ -111,7 +111,8 @@ final class ShellConditions {
         for (ShellFunctions.Body body : functions.all()) {
             if (!called.contains(body)) {
                 openBlocks.clear();
-                openBlocks.push(new Block("", Guard.NONE, Guard.NONE, "it is in a function that is never called directly"));
+                openBlocks.push(
+                        new Block("", Guard.NONE, Guard.NONE, "it is in a function that is never called directly"));
                 followCall(body);
             }
         }
@@ -169,8 +170,8 @@ final class ShellConditions {
         texts.stream()
                 .map(text -> text.split("[= ]", 3))
                 .filter(parts -> parts.length > 1)
-                .forEach(parts ->
-                        isRunnerByVariable.merge(parts[0], RUNNERS.matcher(parts[1]).matches(), Boolean::logicalAnd));
+                .forEach(parts -> isRunnerByVariable.merge(
+                        parts[0], RUNNERS.matcher(parts[1]).matches(), Boolean::logicalAnd));
         reader.accept(command, words);
         if (texts.isEmpty()) {
             return;
@@ -283,7 +284,9 @@ final class ShellConditions {
         while (openBlocks.size() > depth) {
             openBlocks.pop();
         }
-        Guard kind = guardsInFunction.contains(Guard.PROBE) ? Guard.PROBE : guardsInFunction.contains(Guard.TEST) ? Guard.TEST : Guard.NONE;
+        Guard kind = guardsInFunction.contains(Guard.PROBE)
+                ? Guard.PROBE
+                : guardsInFunction.contains(Guard.TEST) ? Guard.TEST : Guard.NONE;
         calls.put(key, kind);
         chainGuard = block.chainGuard;
         isInCondition = wasInCondition;
@@ -313,7 +316,8 @@ final class ShellConditions {
                 || VARIABLE.matcher(word)
                         .results()
                         .map(variable -> variable.group(1))
-                        .anyMatch(name -> name.equals("?") ? lastStatusGuard == Guard.PROBE : probeVariables.contains(name));
+                        .anyMatch(name ->
+                                name.equals("?") ? lastStatusGuard == Guard.PROBE : probeVariables.contains(name));
     }
 
     private Guard currentGuard() {

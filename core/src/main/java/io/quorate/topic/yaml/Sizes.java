@@ -20,8 +20,9 @@ final class Sizes {
         if (!matcher.matches()) {
             return Optional.empty();
         }
-        long unit =
-                Optional.ofNullable(matcher.group(2)).flatMap(ByteUnits::bytesPerUnit).orElse(1L);
+        long unit = Optional.ofNullable(matcher.group(2))
+                .flatMap(ByteUnits::bytesPerUnit)
+                .orElse(1L);
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit));
             return Optional.of(String.valueOf(bytes.longValueExact()));

@@ -116,7 +116,8 @@ public final class TopicPolicyFile {
             }
             return parseAll(TextFile.read(file), file.toString());
         } catch (IOException e) {
-            throw new TopicPolicyFileException(file.toString(), List.of(file + ": " + TextFile.describeReadFailure(e)), e);
+            throw new TopicPolicyFileException(
+                    file.toString(), List.of(file + ": " + TextFile.describeReadFailure(e)), e);
         }
     }
 

@@ -34,7 +34,11 @@ final class Verbatim {
 
     /** Returns the values that are likely mistakes, sorted, whether or not the file lists them. */
     List<String> values() {
-        return likelyMistakes.stream().map(LikelyMistake::value).distinct().sorted().toList();
+        return likelyMistakes.stream()
+                .map(LikelyMistake::value)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns a message for each likely mistake that the file does not list under {@code verbatim}. */

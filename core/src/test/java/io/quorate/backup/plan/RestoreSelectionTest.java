@@ -62,7 +62,8 @@ class RestoreSelectionTest {
     @Test
     void refusesANameThatIsNotInTheBackup() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new RestoreSelection(Set.of("ordres"), Set.of()).selectFrom(backup, RestoreSection.TOPICS))
+                .isThrownBy(() ->
+                        new RestoreSelection(Set.of("ordres"), Set.of()).selectFrom(backup, RestoreSection.TOPICS))
                 .withMessageContaining("topic ordres: not in the partial backup");
     }
 }

@@ -72,7 +72,9 @@ class CertificateWatchTest {
             return Optional.of(() -> first ? Observed.present(Map.of(1, certificate)) : failed);
         })) {
             for (int poll = 0; poll < 30; poll++) {
-                assertThat(watch.refreshAndAddFindings(HEALTH, STATE, Instant.EPOCH).findings()).isEqualTo(HEALTH.findings());
+                assertThat(watch.refreshAndAddFindings(HEALTH, STATE, Instant.EPOCH)
+                                .findings())
+                        .isEqualTo(HEALTH.findings());
             }
             assertThat(reads).hasValue(1);
             Live.until(
@@ -86,7 +88,9 @@ class CertificateWatchTest {
         CompletableFuture<Observed<Map<Integer, X509Certificate>>> hanging = new CompletableFuture<>();
         try (CertificateWatch watch = new CertificateWatch(state -> Optional.of(hanging::join))) {
             for (int poll = 0; poll < 100; poll++) {
-                assertThat(watch.refreshAndAddFindings(HEALTH, STATE, Instant.EPOCH).findings()).isEqualTo(HEALTH.findings());
+                assertThat(watch.refreshAndAddFindings(HEALTH, STATE, Instant.EPOCH)
+                                .findings())
+                        .isEqualTo(HEALTH.findings());
             }
         } finally {
             hanging.cancel(false);

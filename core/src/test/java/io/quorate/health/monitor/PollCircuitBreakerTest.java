@@ -28,7 +28,9 @@ class PollCircuitBreakerTest {
         gate.recordFailure(new IllegalStateException());
 
         time.advance(INTERVAL.multipliedBy(12).dividedBy(10));
-        assertThat(gate.acquirePermission()).as("the second pause is twice as long").isEqualTo(Permission.ONLY_IF_IT_RESPONDS);
+        assertThat(gate.acquirePermission())
+                .as("the second pause is twice as long")
+                .isEqualTo(Permission.ONLY_IF_IT_RESPONDS);
         time.advance(INTERVAL.multipliedBy(12).dividedBy(10));
         assertThat(gate.acquirePermission()).isEqualTo(Permission.ONE_CHEAP_QUESTION);
     }

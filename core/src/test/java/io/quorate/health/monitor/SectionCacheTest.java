@@ -91,7 +91,8 @@ class SectionCacheTest {
         assertThat(kept.pruneAndFillIn(later, NOW.plusSeconds(300)).minInSyncReplicas("orders"))
                 .hasValue(2);
         assertThat(kept.readTimesBefore(NOW.plusSeconds(300))).isEqualTo(Map.of(Section.TOPIC_CONFIGS, NOW));
-        assertThat(kept.pruneAndFillIn(later, NOW.plusSeconds(901)).topicConfigs()).isEqualTo(Observed.unavailable(SILENT));
+        assertThat(kept.pruneAndFillIn(later, NOW.plusSeconds(901)).topicConfigs())
+                .isEqualTo(Observed.unavailable(SILENT));
     }
 
     private static ClusterState state(Observed<Map<String, ConfigSet>> configs) {

@@ -132,7 +132,9 @@ class StateDifferTest {
         assertThat(differ.updateAndListChanges(second))
                 .containsExactly(new HealthEvent.TopicRecreated(NOW, "orders", FIRST, SECOND));
         assertThat(differ.updateAndListChanges(second)).isEmpty();
-        assertThat(differ.updateAndListChanges(first)).as("a broker that is behind").isEmpty();
+        assertThat(differ.updateAndListChanges(first))
+                .as("a broker that is behind")
+                .isEmpty();
         assertThat(differ.updateAndListChanges(second)).isEmpty();
     }
 
@@ -184,7 +186,8 @@ class StateDifferTest {
         assertThat(brokers(1, 3)).isEmpty();
         assertThat(brokers(1, 2, 3)).isEmpty();
         assertThat(brokers(1, 2, 3)).containsExactly(new HealthEvent.BrokerReturned(NOW, 2));
-        assertThat(differ.updateAndListChanges(ClusterState.builder("c", NOW).build())).isEmpty();
+        assertThat(differ.updateAndListChanges(ClusterState.builder("c", NOW).build()))
+                .isEmpty();
     }
 
     @Test

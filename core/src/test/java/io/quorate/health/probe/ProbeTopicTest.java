@@ -18,7 +18,8 @@ class ProbeTopicTest {
 
     @Test
     void aSingleBrokerHasASingleReplica() {
-        assertThat(ProbeTopic.missingAssignments(List.of(7), Optional.empty(), 1)).containsExactly(List.of(7));
+        assertThat(ProbeTopic.missingAssignments(List.of(7), Optional.empty(), 1))
+                .containsExactly(List.of(7));
     }
 
     @Test
@@ -28,7 +29,9 @@ class ProbeTopicTest {
                 partition(0, List.of(1, 2), List.of(1, 2)),
                 partition(1, List.of(2, 1), List.of(2, 1)));
 
-        assertThat(ProbeTopic.missingAssignments(List.of(1, 2, 5), Optional.of(seen), 2)).containsExactly(List.of(5, 1));
-        assertThat(ProbeTopic.missingAssignments(List.of(1, 2), Optional.of(seen), 2)).isEmpty();
+        assertThat(ProbeTopic.missingAssignments(List.of(1, 2, 5), Optional.of(seen), 2))
+                .containsExactly(List.of(5, 1));
+        assertThat(ProbeTopic.missingAssignments(List.of(1, 2), Optional.of(seen), 2))
+                .isEmpty();
     }
 }

@@ -375,7 +375,10 @@ class KafkaTrapsIT {
                 .get();
         assertThat(Poller.every(Duration.ofMillis(50), Time.system())
                         .timeout(Duration.ofMinutes(1))
-                        .until("the quota", () -> calls().access().describeQuotas().get(), quotas -> quotas.containsKey(entity))
+                        .until(
+                                "the quota",
+                                () -> calls().access().describeQuotas().get(),
+                                quotas -> quotas.containsKey(entity))
                         .isMet())
                 .isTrue();
         return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers(), "client.id", clientId));

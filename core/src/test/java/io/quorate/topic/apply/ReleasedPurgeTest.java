@@ -13,8 +13,8 @@ class ReleasedPurgeTest {
     void aTicketIsReadWholeAndItsChecksumsShowAnEdit() throws IOException {
         String ticket = ReleasedFile.of("bb4c173/ticket-purge.json").text();
 
-        RecordDeletionPlan plan =
-                StoredPlanJson.readApplicablePlan(ticket, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, false));
+        RecordDeletionPlan plan = StoredPlanJson.readApplicablePlan(
+                ticket, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, false));
 
         plan.requireSameAs(ticket);
         ReleasedFile.assertWhole(ticket, plan.toJson());

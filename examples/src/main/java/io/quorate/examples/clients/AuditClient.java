@@ -121,7 +121,8 @@ public final class AuditClient implements Callable<Integer> {
                 audit.cluster(cluster);
             }
             AuditReport report = audit.build().audit(client);
-            System.out.print((clients.size() > 1 ? client.name() + "\n" : "") + omitRepeatedLines(report.describe(), printedLines));
+            System.out.print((clients.size() > 1 ? client.name() + "\n" : "")
+                    + omitRepeatedLines(report.describe(), printedLines));
             errors |= report.hasErrors();
         }
         return errors ? 1 : 0;
@@ -134,7 +135,8 @@ public final class AuditClient implements Callable<Integer> {
                 .filter(line -> !line.startsWith(" ") || printedLines.add(line))
                 .toList();
         int repeated = lines.size() - newLines.size();
-        return String.join("\n", newLines) + "\n" + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
+        return String.join("\n", newLines) + "\n"
+                + (repeated > 0 ? "  repeated lines omitted: " + repeated + "\n" : "");
     }
 
     private ClusterState observe() {

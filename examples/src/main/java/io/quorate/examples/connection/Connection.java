@@ -113,7 +113,8 @@ public final class Connection {
     public static Optional<ConnectionDiagnosis> diagnose(CommandLine command) {
         return Stream.concat(
                         command.getMixins().values().stream()
-                                .flatMap(mixin -> Stream.ofNullable(mixin instanceof Connection one ? one.attemptedSettings : null))
+                                .flatMap(mixin -> Stream.ofNullable(
+                                        mixin instanceof Connection one ? one.attemptedSettings : null))
                                 .map(ConnectionDiagnosis::of)
                                 .filter(diagnosis -> !diagnosis.isSuccess()),
                         command.getSubcommands().values().stream().flatMap(sub -> diagnose(sub).stream()))
@@ -158,7 +159,8 @@ public final class Connection {
             try {
                 file = commandConfig == null ? Map.of() : DataFile.parse(TextFile.readProperties(commandConfig));
             } catch (IOException e) {
-                throw bad("--command-config " + commandConfig + " could not be read: " + TextFile.describeReadFailure(e));
+                throw bad(
+                        "--command-config " + commandConfig + " could not be read: " + TextFile.describeReadFailure(e));
             } catch (IllegalArgumentException e) {
                 throw bad("--command-config " + commandConfig + " could not be read: " + e.getMessage());
             }

@@ -49,7 +49,8 @@ final class EmbeddedPath {
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             TopicReconciler reconciler = quorate.topics();
             printResult("1. Validate: nothing is changed", reconciler.apply(policies, Mode.VALIDATE));
-            ReconcileResult created = printResult("2. Create what is missing", reconciler.apply(policies, Mode.CREATE_MISSING));
+            ReconcileResult created =
+                    printResult("2. Create what is missing", reconciler.apply(policies, Mode.CREATE_MISSING));
             if (!created.isAsDeclared()) {
                 return 1;
             }

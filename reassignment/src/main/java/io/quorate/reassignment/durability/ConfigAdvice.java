@@ -27,7 +27,8 @@ final class ConfigAdvice {
     private ConfigAdvice() {}
 
     static List<DurabilityAdvice> of(DurabilityPolicy policy, ClusterState state) {
-        List<DurabilityAdvice> advice = new ArrayList<>(adviceForValuesBelow(policy.replicationFactor(), FACTORS, state));
+        List<DurabilityAdvice> advice =
+                new ArrayList<>(adviceForValuesBelow(policy.replicationFactor(), FACTORS, state));
         advice.addAll(adviceForValuesBelow(policy.minInSyncReplicas(), MIN_ISRS, state));
         return advice;
     }
@@ -51,7 +52,8 @@ final class ConfigAdvice {
                         + " on every node, restart those that changed, and run a new durability plan.");
     }
 
-    private static List<DurabilityAdvice.StaticBrokerConfig> adviceForValuesBelow(int wanted, List<Key> keys, ClusterState state) {
+    private static List<DurabilityAdvice.StaticBrokerConfig> adviceForValuesBelow(
+            int wanted, List<Key> keys, ClusterState state) {
         List<DurabilityAdvice.StaticBrokerConfig> advice = new ArrayList<>();
         for (Key key : keys) {
             OptionalInt lowest = state.brokerConfigs().orElse(Map.of()).values().stream()

@@ -86,7 +86,8 @@ public final class DurabilityPlanner {
      * @throws IllegalArgumentException if it is not the JSON of an executable durability plan
      */
     public static DurabilityPlanner following(String json) {
-        StoredDurability stored = StoredPlanJson.readApplicablePlan(json, StoredDurability.KIND, StoredDurability::read);
+        StoredDurability stored =
+                StoredPlanJson.readApplicablePlan(json, StoredDurability.KIND, StoredDurability::read);
         return new DurabilityPlanner(stored.policy(), Optional.of(stored));
     }
 

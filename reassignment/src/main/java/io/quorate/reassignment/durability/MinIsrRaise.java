@@ -72,8 +72,10 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                         Map.of(ElrImpact.CONFIG, String.valueOf(wanted)));
             }
         });
-        List<String> notes = new ArrayList<>(LogDefaultNotes.describePinsAndBugs(RetentionPins.of(state, writes), state));
-        MinIsrReplay.warningIfAffected(state).ifPresent(note -> notes.add("A restart may be unsafe, because " + note + "."));
+        List<String> notes =
+                new ArrayList<>(LogDefaultNotes.describePinsAndBugs(RetentionPins.of(state, writes), state));
+        MinIsrReplay.warningIfAffected(state)
+                .ifPresent(note -> notes.add("A restart may be unsafe, because " + note + "."));
         return notes;
     }
 

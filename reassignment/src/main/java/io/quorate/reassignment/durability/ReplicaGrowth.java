@@ -39,7 +39,8 @@ record ReplicaGrowth(
         List<DurabilityProblem> problems,
         Optional<ReplicaMap> after) {
 
-    static ReplicaGrowth plan(DurabilityPolicy policy, ClusterState observed, Map<TopicPartition, List<Integer>> stored) {
+    static ReplicaGrowth plan(
+            DurabilityPolicy policy, ClusterState observed, Map<TopicPartition, List<Integer>> stored) {
         if (observed.brokers().value().isEmpty() || observed.topics().value().isEmpty()) {
             return new ReplicaGrowth(List.of(), List.of(), List.of(), Optional.empty());
         }
@@ -105,7 +106,9 @@ record ReplicaGrowth(
             Topic topic = state.topic(step.topic()).orElseThrow();
             for (PartitionMove move : step.moves()) {
                 int leader = topic.leader(move.partition().partition());
-                move.adding().forEach(node -> advice.addCopy(leader, node, bytesLeftToCopy(state, move.partition(), node), 0));
+                move.adding()
+                        .forEach(node ->
+                                advice.addCopy(leader, node, bytesLeftToCopy(state, move.partition(), node), 0));
             }
         }
         return advice.describe();
@@ -181,7 +184,8 @@ record ReplicaGrowth(
 
     private static long bytes(ClusterState state, List<PartitionMove> moves) {
         return moves.stream()
-                .flatMapToLong(move -> move.adding().stream().mapToLong(node -> bytesLeftToCopy(state, move.partition(), node)))
+                .flatMapToLong(move ->
+                        move.adding().stream().mapToLong(node -> bytesLeftToCopy(state, move.partition(), node)))
                 .sum();
     }
 }

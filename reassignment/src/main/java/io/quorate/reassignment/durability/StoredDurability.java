@@ -119,7 +119,8 @@ record StoredDurability(
         for (DurabilityStep step : plan.steps()) {
             if (step instanceof DurabilityStep.ReplicaChange change) {
                 facts.putTopicId(change.topic(), change.topicId());
-                change.moves().forEach(move -> facts.putChange("replicas of " + move.partition(), move.from(), move.to()));
+                change.moves()
+                        .forEach(move -> facts.putChange("replicas of " + move.partition(), move.from(), move.to()));
             } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
                 leaders.reorders()
                         .forEach(move -> facts.putChange("order of " + move.partition(), move.from(), move.to()));
@@ -139,7 +140,8 @@ record StoredDurability(
                         replace.replaced(),
                         replace.successor().directoryId());
             } else if (step instanceof ForgetNode gone) {
-                facts.put("node " + gone.nodeId(), "unregister").putChange("voter " + gone.nodeId(), gone.voter(), null);
+                facts.put("node " + gone.nodeId(), "unregister")
+                        .putChange("voter " + gone.nodeId(), gone.voter(), null);
             }
         }
         return facts.toMap();

@@ -116,7 +116,8 @@ public final class DurabilityExecutor {
         RunControl control = executor.newControl();
         var receivers = new ReceiverGuard(
                 executor.leftovers().gateway(), control.time(), plan.policy().dataLossAllowedOn());
-        List<String> losses = control.retryOnce(() -> receivers.refusalsBeforeStart(online, plan.moves(), plan.elections()));
+        List<String> losses =
+                control.retryOnce(() -> receivers.refusalsBeforeStart(online, plan.moves(), plan.elections()));
         if (!losses.isEmpty()) {
             throw new PlanRejectedException(losses);
         }

@@ -241,8 +241,8 @@ final class DurabilityRun {
         List<DurabilityStep> steps = group.stream().map(Position::step).toList();
         if (step instanceof ReplicaChange) {
             replicas.planChanges(steps.stream().map(ReplicaChange.class::cast).toList())
-                    .ifPresent(
-                            moves -> throwIfMovesFailed(step, runReassignment(moves, new StepMeter(group, moves, this::report))));
+                    .ifPresent(moves -> throwIfMovesFailed(
+                            step, runReassignment(moves, new StepMeter(group, moves, this::report))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
             replicas.planReorder(leaders)
                     .ifPresent(moves -> runReassignment(moves, event -> {

@@ -135,7 +135,12 @@ public final class ReassignmentExecutor {
 
     /** The executor of one run, which stops as soon as its claim is lost. */
     ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Map<String, String> durabilityRunFields) {
-        this(shared, shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite), shared.rates, durabilityRunFields, claims);
+        this(
+                shared,
+                shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite),
+                shared.rates,
+                durabilityRunFields,
+                claims);
     }
 
     private ReassignmentExecutor(
@@ -223,7 +228,11 @@ public final class ReassignmentExecutor {
             }
             // Once the claim is held, read the cluster again: the earlier state may show another tool's run.
             ReassignmentRun run = new ReassignmentExecutor(this, own, Map.of())
-                    .prepare(plan, planId, own.isEnabled() && !brokers.isEmpty() ? checkPlanAndObserve(plan) : state, problemsUnlessResumed);
+                    .prepare(
+                            plan,
+                            planId,
+                            own.isEnabled() && !brokers.isEmpty() ? checkPlanAndObserve(plan) : state,
+                            problemsUnlessResumed);
             return new ReassignmentExecution(
                     run.id(),
                     run.context(),
@@ -337,7 +346,11 @@ public final class ReassignmentExecutor {
     private ReassignmentRun prepare(
             ReassignmentPlan plan, String planId, ClusterState state, List<String> problemsUnlessResumed) {
         try {
-            return openRun(plan, startCheck.run(plan, planId, state, newControl(), problemsUnlessResumed), newControl(), event -> {});
+            return openRun(
+                    plan,
+                    startCheck.run(plan, planId, state, newControl(), problemsUnlessResumed),
+                    newControl(),
+                    event -> {});
         } catch (HaltException | KafkaException e) {
             throw OperationHaltedException.translate("starting a reassignment", e);
         }

@@ -198,7 +198,8 @@ final class ReassignmentRun {
             } catch (JournalOwnershipException | ClaimException e) {
                 // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
                 // handlers below.
-                return endAfterFailedLogin(context.control().logins().givenUpReason().orElseThrow(() -> e));
+                return endAfterFailedLogin(
+                        context.control().logins().givenUpReason().orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
                 Optional<String> login = context.control().logins().givenUpReason();
@@ -336,10 +337,12 @@ final class ReassignmentRun {
         boolean stale =
                 table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
         boolean empty = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
-        boolean moved = noMoveFailed() && leadersMeetGoal && !stale && refused.get().isEmpty();
+        boolean moved =
+                noMoveFailed() && leadersMeetGoal && !stale && refused.get().isEmpty();
         boolean goalMet = moved && empty && emptyLogDir() && checkPlacement();
         boolean drained = moved && context.control().requested() == Stop.DRAIN;
-        return carryOutStopRequest().orElse(goalMet ? Outcome.COMPLETED : drained ? Outcome.DRAINED : Outcome.INCOMPLETE);
+        return carryOutStopRequest()
+                .orElse(goalMet ? Outcome.COMPLETED : drained ? Outcome.DRAINED : Outcome.INCOMPLETE);
     }
 
     private boolean emptyLogDir() {

@@ -52,7 +52,11 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
     }
 
     Result run(
-            ReassignmentPlan plan, String planId, ClusterState state, RunControl control, List<String> problemsUnlessResumed) {
+            ReassignmentPlan plan,
+            String planId,
+            ClusterState state,
+            RunControl control,
+            List<String> problemsUnlessResumed) {
         List<String> problems = new ArrayList<>(problemsUnlessResumed);
         problems.addAll(Preflight.problems(plan, state));
         if (plan.request().goal().requiresAllTopicsVisible()) {

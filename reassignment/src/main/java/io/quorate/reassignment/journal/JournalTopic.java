@@ -176,7 +176,8 @@ final class JournalTopic {
     }
 
     /** Applies a record of this cluster to the live entries. A tombstone removes its key at once, without waiting for compaction. */
-    private void applyRecord(String clusterId, ConsumerRecord<String, String> found, Map<JournalKey, JournalRecord> live) {
+    private void applyRecord(
+            String clusterId, ConsumerRecord<String, String> found, Map<JournalKey, JournalRecord> live) {
         JournalKey key = JournalKey.parse(found.key());
         if (!key.clusterId().equals(clusterId)) {
             return;
@@ -212,7 +213,9 @@ final class JournalTopic {
 
     /** Creates an Admin client from the configured bootstrap servers, because the brokers that were online at the last call may be gone. */
     private Admin admin(int failures) {
-        return ClientSettings.of(clientConfig).withBootstrapAfterFailures(failures).createAdmin("journal", callTimeout);
+        return ClientSettings.of(clientConfig)
+                .withBootstrapAfterFailures(failures)
+                .createAdmin("journal", callTimeout);
     }
 
     private Consumer<String, String> consumer() {
@@ -229,7 +232,8 @@ final class JournalTopic {
         // balancer, which outlives the addresses of the brokers.
         boolean several =
                 String.valueOf(clientConfig.get(ClientSettings.BOOTSTRAP)).contains(",");
-        Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(several ? online : List.of(), clientConfig))
+        Map<String, Object> config = ClientSettings.of(
+                        CompactedTopic.withBootstrapServers(several ? online : List.of(), clientConfig))
                 .forSingleRecordProducer(callTimeout, callTimeout.dividedBy(4));
         config.put("compression.type", "gzip");
         return KafkaClients.createTransactionalProducer("journal", config, new StringSerializer(), transactionalId);

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Invalid values are collected, so that all of them are reported together.
  */
 final class AssignmentParser implements AutoCloseable {
-    private static final JsonFactory JSON =
-            JsonTree.parserFactoryBuilder().disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+            .build();
     private static final String SHAPE = "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,"
             + "\"replicas\":[1,2,3],\"log_dirs\":[\"any\",\"any\",\"any\"]}]}";
 

@@ -124,7 +124,9 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
                 }
                 lines += next == '\n' ? 1 : 0;
                 if (proposalCharsMatched < PROPOSAL.length()) {
-                    proposalCharsMatched = next == PROPOSAL.charAt(proposalCharsMatched) ? proposalCharsMatched + 1 : next == PROPOSAL.charAt(0) ? 1 : 0;
+                    proposalCharsMatched = next == PROPOSAL.charAt(proposalCharsMatched)
+                            ? proposalCharsMatched + 1
+                            : next == PROPOSAL.charAt(0) ? 1 : 0;
                 }
             }
             return false;

@@ -30,8 +30,9 @@ import org.apache.kafka.common.TopicPartition;
  * partition, and the stream is flushed but not closed. This class also reads the tool's {@code --topics-to-move-json-file}.
  */
 public final class ReassignmentJson {
-    private static final JsonFactory JSON =
-            JsonTree.parserFactoryBuilder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
+    private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .build();
 
     private ReassignmentJson() {}
 

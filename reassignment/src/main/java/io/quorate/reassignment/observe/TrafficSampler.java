@@ -156,14 +156,15 @@ public final class TrafficSampler {
         List<Gap> gaps = endReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, ends::put);
         sizeGaps.addAll(sizeReplies.forEachValueCollectingGaps(broker -> "log dirs of broker " + broker, sizes::put));
         Map<TopicPartition, LogReading> logs = new HashMap<>();
-        gaps.addAll(startReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, (partition, start) -> {
-            End end = ends.get(partition);
-            if (end != null) {
-                int leader = leaderOf.getOrDefault(partition, Partition.NO_LEADER);
-                long size = sizes.getOrDefault(leader, Map.of()).getOrDefault(partition, LogReading.UNKNOWN);
-                logs.put(partition, new LogReading(end.nanos(), start, end.offset(), leader, size));
-            }
-        }));
+        gaps.addAll(
+                startReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, (partition, start) -> {
+                    End end = ends.get(partition);
+                    if (end != null) {
+                        int leader = leaderOf.getOrDefault(partition, Partition.NO_LEADER);
+                        long size = sizes.getOrDefault(leader, Map.of()).getOrDefault(partition, LogReading.UNKNOWN);
+                        logs.put(partition, new LogReading(end.nanos(), start, end.offset(), leader, size));
+                    }
+                }));
         return Observed.of(logs, gaps);
     }
 

@@ -157,7 +157,8 @@ final class ClusterReading {
         // Warn of a claim on one of the plan's brokers, or of unreadable claims. Either would stop the run.
         if (!state.claims().equals(Observed.present(List.of()))) {
             Set<Integer> brokers = StoredPlan.brokers(plan);
-            ClaimWarning.describeClaimObstacle(state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
+            ClaimWarning.describeClaimObstacle(
+                            state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
                     .filter(any -> !brokers.isEmpty())
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }

@@ -126,7 +126,8 @@ final class MoveFacts {
         for (PartitionMove move : plan.moves()) {
             ReplicaMap.Topic topic =
                     Objects.requireNonNull(topics.get(move.partition().topic()));
-            facts.putTopicId(topic.name(), topic.id()).putChange("replicas of " + move.partition(), move.from(), move.to());
+            facts.putTopicId(topic.name(), topic.id())
+                    .putChange("replicas of " + move.partition(), move.from(), move.to());
             if (move.to().size() < move.from().size()) {
                 facts.put("min.insync.replicas of topic " + topic.name(), topic.minInSyncReplicas());
             }

@@ -243,7 +243,8 @@ public final class StoredPlan {
         return map.build();
     }
 
-    private static void addRewoundPartition(ReplicaMapBuilder map, ReplicaMap now, int partition, @Nullable List<Integer> original) {
+    private static void addRewoundPartition(
+            ReplicaMapBuilder map, ReplicaMap now, int partition, @Nullable List<Integer> original) {
         List<Integer> current = now.replicas(partition);
         List<Integer> replicas = original == null ? current : original;
         map.partition(now.size(partition), array(replicas));

@@ -89,7 +89,8 @@ final class PlanText {
         heading("Why partitions change");
         figures.reasons().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> -entry.getValue()))
-                .forEach(entry -> line("  %9s  %s", Numbers.count(entry.getValue()), MoveReasonText.words(entry.getKey())));
+                .forEach(entry ->
+                        line("  %9s  %s", Numbers.count(entry.getValue()), MoveReasonText.words(entry.getKey())));
     }
 
     private void writeBrokers() {
@@ -107,7 +108,9 @@ final class PlanText {
                     .limit(MOST_ROWS)
                     .toList();
         }
-        writeTable(shown, figures.measures().stream().filter(each -> !each.isRate()).toList());
+        writeTable(
+                shown,
+                figures.measures().stream().filter(each -> !each.isRate()).toList());
         if (figures.trafficKnown()) {
             writeTable(shown, List.of(Measure.BYTES_IN, Measure.BYTES_OUT));
             line("  Traffic is computed from the given rates, and includes replication.");

@@ -56,7 +56,8 @@ final class LeaseChange {
     }
 
     /** Adds a write, and the journal records that are needed to undo it after a crash. */
-    void addJournalledWrite(HeldConfig config, Optional<String> value, HeldConfig.Observation observation, Rates rates) {
+    void addJournalledWrite(
+            HeldConfig config, Optional<String> value, HeldConfig.Observation observation, Rates rates) {
         if (config instanceof HeldRate && rates.isNew() && !announcesRate) {
             announcesRate = true;
             long rate = rates.current().bytesPerSecond();

@@ -156,7 +156,8 @@ public final class ThrottleLease {
             HeldConfig.Observation observation = config.recordRead(Optional.ofNullable(current.get(key)));
             Optional<String> wanted = config.wanted();
             if (observation.isReverted()) {
-                report.addEvent(new ThrottleEvent.Reasserted(resource, key, observation.value(), config.timesReverted()));
+                report.addEvent(
+                        new ThrottleEvent.Reasserted(resource, key, observation.value(), config.timesReverted()));
             }
             if (config.needsWrite(wanted, observation)) {
                 if (config instanceof HeldList list && list.needsWidening()) {

@@ -49,7 +49,8 @@ class ReplicaListProperties {
         ListedEver ours = new ListedEver();
         ours.add(1, 2);
 
-        assertThat(ReplicaList.baseValue(Optional.empty(), Optional.of("1:2,x:y,7,-3:2,99999999999:2,3:2"), ours, false))
+        assertThat(ReplicaList.baseValue(
+                        Optional.empty(), Optional.of("1:2,x:y,7,-3:2,99999999999:2,3:2"), ours, false))
                 .contains("x:y,7,-3:2,99999999999:2,3:2");
     }
 

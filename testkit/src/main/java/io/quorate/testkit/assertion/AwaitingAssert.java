@@ -37,9 +37,11 @@ public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends Abstra
     }
 
     /** Polls until the condition holds, or fails with the last observation. */
-    <T> S await(String expected, AssertionPoller.Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
+    <T> S await(
+            String expected, AssertionPoller.Observation<T> observation, Predicate<T> fits, Function<T, String> text) {
         isNotNull();
-        poller.pollUntil(observation, fits, text).ifPresent(failure -> failWithMessage("%s", "Expected " + expected + failure));
+        poller.pollUntil(observation, fits, text)
+                .ifPresent(failure -> failWithMessage("%s", "Expected " + expected + failure));
         return myself;
     }
 }

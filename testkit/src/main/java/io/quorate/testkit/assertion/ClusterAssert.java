@@ -80,7 +80,8 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 "every partition to have a leader",
                 () -> partitionsThatAreNot(Observations::isLed),
                 List::isEmpty,
-                offline -> Observations.count(offline.size(), "offline partition") + ":\n  " + Observations.joinAbbreviated(offline, "\n  "));
+                offline -> Observations.count(offline.size(), "offline partition") + ":\n  "
+                        + Observations.joinAbbreviated(offline, "\n  "));
     }
 
     /**
@@ -146,8 +147,9 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
             throws ExecutionException, InterruptedException, TimeoutException {
         Collection<String> names = AssertionPoller.get(
                 actual.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        Collection<TopicDescription> topics =
-                AssertionPoller.get(actual.describeTopics(names).allTopicNames()).values();
+        Collection<TopicDescription> topics = AssertionPoller.get(
+                        actual.describeTopics(names).allTopicNames())
+                .values();
         return topics.stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(one -> !good.test(one))

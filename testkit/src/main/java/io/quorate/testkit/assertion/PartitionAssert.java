@@ -84,8 +84,8 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      */
     public PartitionAssert hasInSyncReplicas(int... nodeIds) {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
-        return awaitPartition(
-                "to have ISR " + expected, one -> Observations.sortedIds(one.isr()).equals(expected));
+        return awaitPartition("to have ISR " + expected, one -> Observations.sortedIds(one.isr())
+                .equals(expected));
     }
 
     /**

@@ -80,7 +80,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      * @return this
      */
     public TopicAssert isFullyInSync() {
-        return awaitEachPartition("to have a leader and all replicas in sync for every partition", Observations::isFullyInSync);
+        return awaitEachPartition(
+                "to have a leader and all replicas in sync for every partition", Observations::isFullyInSync);
     }
 
     /**
@@ -148,7 +149,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert containsRecord(@Nullable String key, @Nullable String value) {
         awaitStrings(
-                "to contain a record with key %s and value %s".formatted(Observations.content(key), Observations.content(value)),
+                "to contain a record with key %s and value %s"
+                        .formatted(Observations.content(key), Observations.content(value)),
                 records -> records.stream()
                         .anyMatch(one -> Objects.equals(one.key(), key) && Objects.equals(one.value(), value)));
         return this;
@@ -257,7 +259,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     static String describeMissingTopic(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
-        return Observations.describeMissing("topic", AssertionPoller.get(admin.listTopics().names()));
+        return Observations.describeMissing(
+                "topic", AssertionPoller.get(admin.listTopics().names()));
     }
 
     /** Returns the description of a topic, or null if it does not exist. */

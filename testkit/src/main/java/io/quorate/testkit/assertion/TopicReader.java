@@ -23,7 +23,8 @@ final class TopicReader<K, V> implements AutoCloseable {
     private final Consumer<K, V> consumer;
     private final List<ConsumerRecord<K, V>> records = new ArrayList<>();
 
-    TopicReader(Map<String, Object> clientConfig, AssertionPoller poller, Deserializer<K> keys, Deserializer<V> values) {
+    TopicReader(
+            Map<String, Object> clientConfig, AssertionPoller poller, Deserializer<K> keys, Deserializer<V> values) {
         Map<String, Object> config = new HashMap<>(clientConfig);
         config.remove(ConsumerConfig.GROUP_ID_CONFIG);
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
@@ -47,7 +48,8 @@ final class TopicReader<K, V> implements AutoCloseable {
             consumer.assign(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, AssertionPoller.REQUEST_TIMEOUT);
             while (ends.entrySet().stream()
-                    .anyMatch(end -> consumer.position(end.getKey(), AssertionPoller.REQUEST_TIMEOUT) < end.getValue())) {
+                    .anyMatch(
+                            end -> consumer.position(end.getKey(), AssertionPoller.REQUEST_TIMEOUT) < end.getValue())) {
                 if (poller.time().nanos() - deadline > 0) {
                     throw new TimeoutException();
                 }

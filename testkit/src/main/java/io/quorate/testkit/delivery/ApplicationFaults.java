@@ -245,7 +245,8 @@ final class ApplicationFaults {
             // application is taken to have joined it, which leaves a gap.
             run.supervisor().earlierGroups().forEach((group, size) -> {
                 if (all.remove(group) && sizes.getOrDefault(group, 0) > size) {
-                    addLostCommitGaps(Set.of(group), "it had members before the process started; stop the other instance");
+                    addLostCommitGaps(
+                            Set.of(group), "it had members before the process started; stop the other instance");
                 }
             });
         }
@@ -254,7 +255,8 @@ final class ApplicationFaults {
         run.await(FIRST_COMMIT_WAIT, () -> {
             before.putAll(groups.commits(all));
             before.values().removeIf(Map::isEmpty);
-            uncommitted.removeIf(group -> before.containsKey(group) || !readsUsualTopic(group) || readsOnlyOutput(group));
+            uncommitted.removeIf(
+                    group -> before.containsKey(group) || !readsUsualTopic(group) || readsOnlyOutput(group));
             return uncommitted.isEmpty();
         });
         groupsWithoutCommit.addAll(uncommitted);
@@ -311,7 +313,8 @@ final class ApplicationFaults {
         long began = Time.system().nanos();
         run.await(run.timeout(), () -> {
             active.retainAll(groups.active());
-            groups.commits(active).forEach((group, offsets) -> observedCommits.computeIfAbsent(group, id -> new HashSet<>())
+            groups.commits(active).forEach((group, offsets) -> observedCommits
+                    .computeIfAbsent(group, id -> new HashSet<>())
                     .add(offsets));
             // Stop waiting once every group that has members belongs to someone else. Either it has committed twice
             // more, or it reads only the output and another candidate has become empty.

@@ -209,7 +209,9 @@ final class BrokerFaults {
                     outage.awaitBelowMinIsr(broker, replicated);
                     Rejection rejection = new Rejection(run, cluster, raisedMinIsrByTopic.keySet(), Set.of());
                     undoAfter(killed, run.faultDuration(), run.inputFromNow());
-                    rejection.topicsWithRejections().forEach(topic -> run.noteRejection(topic, DeliveryFault.BELOW_MIN_ISR));
+                    rejection
+                            .topicsWithRejections()
+                            .forEach(topic -> run.noteRejection(topic, DeliveryFault.BELOW_MIN_ISR));
                 });
             } else {
                 undoAfter(killed, run.faultDuration(), run.inputFromNow());

@@ -411,7 +411,8 @@ final class CheckRun implements Waiter {
     /** Holds once every application has had an input call in progress, from now on. */
     Condition inputFromNow() {
         long since = time.nanos();
-        return () -> subjects.stream().allMatch(subject -> subject.ledger().countCallsInProgress(since, time.nanos()) > 0);
+        return () ->
+                subjects.stream().allMatch(subject -> subject.ledger().countCallsInProgress(since, time.nanos()) > 0);
     }
 
     /**

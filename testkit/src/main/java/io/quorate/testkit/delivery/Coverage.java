@@ -57,8 +57,9 @@ final class Coverage {
         if (!cluster.isOwn() || !planned.contains(DeliveryFault.KILL_LEADER) || brokers.size() < 2) {
             return;
         }
-        for (String topic : Footprint.topics(
-                run.writtenSinceStart().stream().filter(one -> !one.isReplicated()).toList())) {
+        for (String topic : Footprint.topics(run.writtenSinceStart().stream()
+                .filter(one -> !one.isReplicated())
+                .toList())) {
             boolean byDefault = !earlierTopics.contains(topic) && defaultsToOneReplica(brokers.get(0));
             for (Subject subject : run.subjectsUsing(topic)) {
                 if (subject.isProcess() && !byDefault) {
@@ -116,7 +117,9 @@ final class Coverage {
         for (DeliveryFault fault : DeliveryFault.values()) {
             String reason = skipped.get(fault.name());
             if (!planned.contains(fault)) {
-                reason = FAULTS_NEEDING_PROCESS.contains(fault) && !subject.isProcess() ? "use application" : "not selected";
+                reason = FAULTS_NEEDING_PROCESS.contains(fault) && !subject.isProcess()
+                        ? "use application"
+                        : "not selected";
             } else if (phases.stream().noneMatch(phase -> phase.name().equals(fault.name()))) {
                 reason = "the run ended before";
             }

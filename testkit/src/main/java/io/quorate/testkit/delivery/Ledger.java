@@ -53,10 +53,12 @@ final class Ledger {
     private final Activity activity;
     /** For each key, the time at which its newest delivered item was sent; -1 before the first delivery. */
     private final long[] newestDelivered;
+
     private Output.Content content = new Output.Content(List.of(), false);
     private final Map<String, Long> excludedNanosByFault = new HashMap<>();
     /** The time at which the newest committed item was sent; -1 before the first commit. */
     private long newestCommitted = -1;
+
     private long delivered;
     private long lastChange;
 
@@ -71,6 +73,7 @@ final class Ledger {
         long committedAt = NEVER;
         /** A later item of its key had already overtaken this missing item when its commit was observed. */
         boolean skippedBeforeCommit;
+
         boolean committedEarly;
         boolean handedOverInOrder;
 
@@ -423,7 +426,9 @@ final class Ledger {
             for (Anomaly.Kind kind : checker.check(sent.key, sent.sequence, stream)) {
                 // Overlapping input calls have no order of their own. A swap counts only if the item was handed over in
                 // order, or if an item ahead of it in the output was sent after its call had finished.
-                if (kind != Anomaly.Kind.REORDERED || sent.handedOverInOrder || newestSentAtByKey[sent.key] >= sent.finishedAt) {
+                if (kind != Anomaly.Kind.REORDERED
+                        || sent.handedOverInOrder
+                        || newestSentAtByKey[sent.key] >= sent.finishedAt) {
                     long at = sent.deliveredAt.get(occurrence);
                     problems.add(problem(kind, sent, kind == Anomaly.Kind.REORDERED ? overtakenAt(sent, at) : at));
                 }
@@ -473,7 +478,9 @@ final class Ledger {
                 .map(phase -> IntStream.range(0, byKey.size())
                         .mapToObj(key -> new DeliveryReport.Stall(
                                 Duration.ofNanos(Math.max(
-                                        0, phase.longest(key).toNanos() - excludedNanosByFault.getOrDefault(phase.name(), 0L))),
+                                        0,
+                                        phase.longest(key).toNanos()
+                                                - excludedNanosByFault.getOrDefault(phase.name(), 0L))),
                                 keyName(key),
                                 phase.name()))
                         .max(Comparator.comparing(DeliveryReport.Stall::duration))

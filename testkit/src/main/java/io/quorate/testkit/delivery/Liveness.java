@@ -29,7 +29,8 @@ final class Liveness {
         this.subjects = some.stream()
                 .filter(subject -> subject.check().canRestart())
                 .collect(Collectors.toCollection(ArrayList::new));
-        this.groupSizesBeforeFault = subjects.isEmpty() ? Map.of() : run.groups().sizes();
+        this.groupSizesBeforeFault =
+                subjects.isEmpty() ? Map.of() : run.groups().sizes();
     }
 
     /**
@@ -71,7 +72,9 @@ final class Liveness {
             if (due.test(subject) && !subject.ledger().stalledKeys(since).isEmpty()) {
                 subjects.remove(subject);
                 run.supervisor().restart(subject);
-                subject.evidence().observedEffects.add("the application stalled after " + faultDescription + " and was restarted");
+                subject.evidence()
+                        .observedEffects
+                        .add("the application stalled after " + faultDescription + " and was restarted");
             }
         }
     }

@@ -48,7 +48,8 @@ final class OutageFaults {
         Set<String> topics = Footprint.topics(run.writtenSinceStart());
         run.inputTopics().forEach(topics::remove);
         // Leave out retry and dead-letter topics that were written only during an earlier outage.
-        run.updateAllEvidence(evidence -> topics.removeIf(topic -> evidence.detours.contains(topic) && !busy.contains(topic)));
+        run.updateAllEvidence(
+                evidence -> topics.removeIf(topic -> evidence.detours.contains(topic) && !busy.contains(topic)));
         if (topics.isEmpty()) {
             run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
             throw new NotApplicable(NotApplicable.Kind.NO_TARGET, "the application writes no topic");
@@ -72,13 +73,15 @@ final class OutageFaults {
             if (failed.contains(topic)) {
                 run.noteRejection(topic, DeliveryFault.FAILED_SENDS);
             } else {
-                run.subjectsUsing(topic).forEach(subject -> (needed ? subject.evidence().gaps : subject.evidence().limits)
-                        .add("a failed send to " + topic + " (raise faultDuration)"));
+                run.subjectsUsing(topic)
+                        .forEach(subject -> (needed ? subject.evidence().gaps : subject.evidence().limits)
+                                .add("a failed send to " + topic + " (raise faultDuration)"));
             }
         }
         run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.FAILED_SEND));
         if (!failed.isEmpty()) {
-            run.updateAllEvidence(evidence -> evidence.observedEffects.add("sends to " + Texts.list(failed) + " failed"));
+            run.updateAllEvidence(
+                    evidence -> evidence.observedEffects.add("sends to " + Texts.list(failed) + " failed"));
         }
         return failed.isEmpty() ? "no send was seen to fail" : "the brokers rejected sends to " + Texts.list(failed);
     }
@@ -94,8 +97,8 @@ final class OutageFaults {
             run.sleep(run.faultDuration());
             run.await(
                     PATIENCE,
-                    () -> failed.addAll(
-                            rejection.topicsWithFailedSends(subject -> run.supervisor().startedSince(subject.check(), began)
+                    () -> failed.addAll(rejection.topicsWithFailedSends(
+                            subject -> run.supervisor().startedSince(subject.check(), began)
                                     || subject.ledger().count(Outcome.UNKNOWN, began) > 0)));
         });
         liveness.restartIfStalled("a failed send");
@@ -222,7 +225,8 @@ final class OutageFaults {
         } else {
             Rejection rejection = Rejection.of(run, cluster, topics);
             rejection.rejectDuring(() -> {
-                run.await(PATIENCE, () -> subjectsWithoutRejection(subjects, rejection).isEmpty());
+                run.await(PATIENCE, () -> subjectsWithoutRejection(subjects, rejection)
+                        .isEmpty());
                 crash.run();
             });
             subjectsWithoutRejection(subjects, rejection).forEach(subject -> subject.evidence()

@@ -177,7 +177,8 @@ final class Redeployment {
         return true;
     }
 
-    private void promoteSecondInstance(Set<String> oldMemberIds, long started, Liveness liveness) throws InterruptedException {
+    private void promoteSecondInstance(Set<String> oldMemberIds, long started, Liveness liveness)
+            throws InterruptedException {
         subject.process().promoteSecond();
         run.supervisor().resumeSupervising(subject, started);
         // An old member that did not leave holds its partitions until its session expires. Kafka can only remove all
@@ -241,6 +242,7 @@ final class Redeployment {
                                 ? "the process ended on SIGTERM"
                                 : "the process still ran " + Texts.seconds(TestApplication.EXIT_TIMEOUT)
                                         + " after SIGTERM, and was killed");
-        subject.ledger().excludeFromStalls(DeliveryFault.REDEPLOY_APPLICATION.name(), Duration.ofNanos(time.nanos() - began));
+        subject.ledger()
+                .excludeFromStalls(DeliveryFault.REDEPLOY_APPLICATION.name(), Duration.ofNanos(time.nanos() - began));
     }
 }

@@ -82,7 +82,9 @@ final class Rejection {
     /** Runs a step while records get an error that producers do not retry. */
     void rejectDuring(CheckRun.Step step) throws InterruptedException {
         Map<String, Map<String, String>> configs = new HashMap<>();
-        initialCountByTopic.keySet().forEach(topic -> configs.put(topic, sizeLimitedTopics.contains(topic) ? BY_SIZE : BY_AGE));
+        initialCountByTopic
+                .keySet()
+                .forEach(topic -> configs.put(topic, sizeLimitedTopics.contains(topic) ? BY_SIZE : BY_AGE));
         withConfigs(cluster.admin(), configs, () -> {
             run.sleep(APPLIED);
             ends = run.footprint().sample();
@@ -113,7 +115,8 @@ final class Rejection {
     List<String> topicsWithFailedSends(Predicate<Subject> reacted) throws InterruptedException {
         // A producer that has given up has written its marker at once, and its transaction is still listed as aborted.
         // Without such a transaction, look for topics that have grown: only markers fit the size limit.
-        boolean aborted = sizeLimitedTopics.isEmpty() || run.footprint().hasTransaction(TransactionState.COMPLETE_ABORT::equals);
+        boolean aborted =
+                sizeLimitedTopics.isEmpty() || run.footprint().hasTransaction(TransactionState.COMPLETE_ABORT::equals);
         Set<String> marked = aborted ? sizeLimitedTopics : topicsAppendedTo();
         return topicsWithRejections().stream()
                 .filter(topic -> !sizeLimitedTopics.contains(topic)

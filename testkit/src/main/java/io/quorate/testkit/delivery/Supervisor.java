@@ -35,6 +35,7 @@ final class Supervisor {
     private final Map<DeliveryCheck, Long> startTimeOfRunning = new HashMap<>();
     /** The sizes of the groups that had members before the first process started. These groups are not taken to be an application's. */
     private final Map<String, Integer> earlierGroups = new HashMap<>();
+
     private final Set<Subject> stopped = new HashSet<>();
     private final List<TestApplication> launched = new ArrayList<>();
     private boolean restartsOnExit;

@@ -248,7 +248,9 @@ public final class TestApplication {
         // A file keeps passwords out of the process list, and takes a class path of any length.
         Path options = directory().resolve("options");
         try {
-            Files.write(options, prepareArgumentFileText(connection, placeholders).getBytes(System.getProperty("native.encoding")));
+            Files.write(
+                    options,
+                    prepareArgumentFileText(connection, placeholders).getBytes(System.getProperty("native.encoding")));
         } catch (IOException e) {
             throw new WorkloadException("The application was not started: cannot write " + options + ": " + e, e);
         }
@@ -321,7 +323,8 @@ public final class TestApplication {
     }
 
     /** The content of the launcher's argument file. Of two options for the same setting, the later one counts. */
-    private String prepareArgumentFileText(Map<String, Object> connection, Map<String, Object> placeholders) throws IOException {
+    private String prepareArgumentFileText(Map<String, Object> connection, Map<String, Object> placeholders)
+            throws IOException {
         Map<String, Object> all = new HashMap<>(ApplicationProperties.of(connection));
         PREFIXES.forEach(prefix -> connection.forEach((key, value) -> all.put(prefix + key, value)));
         all.put("quarkus.kafka-streams.bootstrap-servers", connection.get("bootstrap.servers"));

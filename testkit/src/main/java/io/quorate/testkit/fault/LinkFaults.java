@@ -112,7 +112,8 @@ public final class LinkFaults {
     private Fault impose(String what, LinkCondition condition) {
         int nodeId = target.nodeId(faults.cluster());
         var suffering = faults.cluster().links().impose(links(nodeId), condition);
-        return faults.register(nodeId, "links of node " + nodeId + " with " + describe() + " " + what, suffering::close);
+        return faults.register(
+                nodeId, "links of node " + nodeId + " with " + describe() + " " + what, suffering::close);
     }
 
     private Predicate<Link> links(int nodeId) {

@@ -156,10 +156,16 @@ public final class Recovery {
                 .mapToLong(voter -> voter.lastCaughtUpTimestamp().orElse(0))
                 .max()
                 .orElse(0);
-        describeLagging(quorum.voters().stream().filter(voter -> voter.replicaId() != quorum.leaderId()), disturbed, now)
+        describeLagging(
+                        quorum.voters().stream().filter(voter -> voter.replicaId() != quorum.leaderId()),
+                        disturbed,
+                        now)
                 .forEach(lag -> missing.add("voter " + lag));
         Set<Integer> nodeIds = cluster.nodes().stream().map(TestNode::nodeId).collect(Collectors.toSet());
-        describeLagging(latest(quorum.observers()).filter(observer -> nodeIds.contains(observer.replicaId())), disturbed, now)
+        describeLagging(
+                        latest(quorum.observers()).filter(observer -> nodeIds.contains(observer.replicaId())),
+                        disturbed,
+                        now)
                 .forEach(lag -> missing.add("observer " + lag));
     }
 

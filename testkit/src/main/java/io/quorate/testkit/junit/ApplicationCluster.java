@@ -41,7 +41,8 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         DefaultListableBeanFactory beans = (DefaultListableBeanFactory) registry;
-        TestCluster cluster = clusterOfParentContext(beans).orElseGet(() -> start(beans)).cluster();
+        TestCluster cluster =
+                clusterOfParentContext(beans).orElseGet(() -> start(beans)).cluster();
         Map<String, Object> connection = ApplicationProperties.connection(cluster.clientConfig());
         ApplicationRedirect redirect = new ApplicationRedirect(application.getEnvironment(), connection);
         if (ClassUtils.isPresent(BINDER, beans.getBeanClassLoader())) {
@@ -76,7 +77,8 @@ final class ApplicationCluster implements BeanDefinitionRegistryPostProcessor {
         beans.registerSingleton(NAME + "OfTests", started);
         // With @DirtiesContext, the context can close before JUnit closes the objects that were injected into the test.
         // Close those objects first, so that no fault keeps a broker hanging while the application shuts down.
-        application.addApplicationListener((ApplicationListener<ContextClosedEvent>) event -> started.closeInjectedObjects());
+        application.addApplicationListener(
+                (ApplicationListener<ContextClosedEvent>) event -> started.closeInjectedObjects());
         // Spring destroys beans in reverse order of registration, so the cluster is closed last.
         beans.registerDisposableBean(NAME, started::close);
         return started;

@@ -76,8 +76,10 @@ final class ApplicationRedirect implements BeanPostProcessor {
      */
     void failIfBindersBypassIt() {
         List<String> bypassing = Stream.concat(
-                        conflictingBinderSettings("system property ", StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME),
-                        conflictingBinderSettings("environment variable ", StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
+                        conflictingBinderSettings(
+                                "system property ", StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME),
+                        conflictingBinderSettings(
+                                "environment variable ", StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
                 .sorted()
                 .toList();
         if (!bypassing.isEmpty()) {

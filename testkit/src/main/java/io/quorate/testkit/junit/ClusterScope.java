@@ -23,7 +23,8 @@ final class ClusterScope {
     private final ClusterSettings settings;
     private final boolean needsOwnCluster;
 
-    private ClusterScope(ExtensionContext test, ExtensionContext owner, KafkaTest annotation, @Nullable String version) {
+    private ClusterScope(
+            ExtensionContext test, ExtensionContext owner, KafkaTest annotation, @Nullable String version) {
         this.test = test;
         this.owner = owner;
         this.settings = ClusterSettings.of(annotation, version);
@@ -45,7 +46,9 @@ final class ClusterScope {
             if (annotation.isPresent()) {
                 return new ClusterScope(context, owner, annotation.get(), version);
             }
-            if (defaultOwner.equals(context) && owner.getTestMethod().isEmpty() && ReleaseRuns.hasKafkaVersions(owner)) {
+            if (defaultOwner.equals(context)
+                    && owner.getTestMethod().isEmpty()
+                    && ReleaseRuns.hasKafkaVersions(owner)) {
                 defaultOwner = owner;
             }
             current = owner.getParent();

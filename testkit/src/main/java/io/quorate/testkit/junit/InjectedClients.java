@@ -43,8 +43,8 @@ final class InjectedClients {
 
     private static void configure(InjectionPoint point, Map<String, Object> config) {
         point.annotation(ClientProperties.class)
-                .ifPresent(given -> config.putAll(
-                        KeyValues.parse("@ClientProperties of " + point.parameter().getName(), given.value())));
+                .ifPresent(given -> config.putAll(KeyValues.parse(
+                        "@ClientProperties of " + point.parameter().getName(), given.value())));
     }
 
     private static Serde<?> serde(InjectionPoint point, int index) {

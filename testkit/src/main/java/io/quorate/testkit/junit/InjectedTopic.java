@@ -14,7 +14,8 @@ final class InjectedTopic {
         int replicas = asked.replicas() == 0 ? point.shared().defaultReplicas() : asked.replicas();
         String prefix = asked.value().isEmpty() ? point.parameter().getName() : asked.value();
         Map<String, String> configs = KeyValues.parse("@KafkaTopic of " + prefix, asked.properties());
-        return create(point, new NewTopic(point.uniqueName(prefix), asked.partitions(), (short) replicas).configs(configs));
+        return create(
+                point, new NewTopic(point.uniqueName(prefix), asked.partitions(), (short) replicas).configs(configs));
     }
 
     static String create(InjectionPoint point, NewTopic topic) {

@@ -22,12 +22,14 @@ final class InjectedWorkload {
 
     static Object startWorkload(InjectionPoint point) {
         String topic = (String)
-                (point.annotation(KafkaTopic.class).isPresent() ? InjectedTopic.createFromAnnotation(point) : createDefaultTopic(point));
+                (point.annotation(KafkaTopic.class).isPresent()
+                        ? InjectedTopic.createFromAnnotation(point)
+                        : createDefaultTopic(point));
         Workload workload = newBuilder(point)
                 .topics(topic)
                 .producer(ProducerSpec.idempotent("idempotent").with("linger.ms", LINGER_MS))
-                .producer(
-                        ProducerSpec.transactional(point.uniqueName("transactional")).with("linger.ms", LINGER_MS))
+                .producer(ProducerSpec.transactional(point.uniqueName("transactional"))
+                        .with("linger.ms", LINGER_MS))
                 .start();
         return point.closedAfterwards(workload, workload::close);
     }

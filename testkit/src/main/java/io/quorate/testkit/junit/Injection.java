@@ -40,7 +40,9 @@ interface Injection {
     static Optional<Injection> of(ParameterContext parameter) {
         Class<?> type = parameter.getParameter().getType();
         if (type == String.class) {
-            return parameter.isAnnotated(KafkaTopic.class) ? Optional.of(InjectedTopic::createFromAnnotation) : Optional.empty();
+            return parameter.isAnnotated(KafkaTopic.class)
+                    ? Optional.of(InjectedTopic::createFromAnnotation)
+                    : Optional.empty();
         }
         return Optional.ofNullable(BY_TYPE.get(type));
     }

@@ -91,7 +91,8 @@ class OutageTest {
 
         outage.awaitBelowMinIsr(1, List.of(AUDIT, ORDERS));
 
-        assertThat(Outage.describeBelowMinIsr(List.of(AUDIT, ORDERS))).isEqualTo("orders-0 below min ISR and audit-0 offline");
+        assertThat(Outage.describeBelowMinIsr(List.of(AUDIT, ORDERS)))
+                .isEqualTo("orders-0 below min ISR and audit-0 offline");
         assertThat(Outage.describeBelowMinIsr(List.of(AUDIT))).isEqualTo("audit-0 offline");
     }
 

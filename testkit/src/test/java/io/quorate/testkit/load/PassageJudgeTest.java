@@ -61,7 +61,8 @@ class PassageJudgeTest {
 
     @Test
     void anApplicationThatTreatsValuesAsStringsIsNotAccusedOfLoss() {
-        judge.judgeOutputRecord(OUT_0, 0, new String(record(0, 0), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
+        judge.judgeOutputRecord(
+                OUT_0, 0, new String(record(0, 0), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
 
         PassageReport report = judge.report(List.of());
 

@@ -81,7 +81,8 @@ final class MigrationOpening {
                     describe(mode),
                     List.of("Run " + journal.runId() + " of another plan is unfinished: "
                             + PlanKeys.describe(journal.runValue("plan"))
-                            + ". Finish it, roll it back or abandon it first. This plan: " + PlanKeys.describe(journalKey())
+                            + ". Finish it, roll it back or abandon it first. This plan: "
+                            + PlanKeys.describe(journalKey())
                             + "."));
         }
     }

@@ -24,7 +24,9 @@ record MissingSecrets(RunContext context) {
         reasons.add("The plan needs values for the secrets "
                 + Changes.secrets(context.plan().request()).keysWithMissingValue()
                 + ". Pass them all to UpgradePlanJson.read(in, secrets) or resume(secrets), or plan again.");
-        interrupted.stream().filter(node -> context.status(node).isStopped()).forEach(node -> reasons.add(tryStartAndDescribe(node)));
+        interrupted.stream()
+                .filter(node -> context.status(node).isStopped())
+                .forEach(node -> reasons.add(tryStartAndDescribe(node)));
         return reasons.size() == 1
                 ? new UpgradeRefusedException("start the plan", reasons)
                 : new UpgradeRefusedException("resume the run", "no setting", reasons);

@@ -139,7 +139,8 @@ final class RunOpening {
     private void openRoll() {
         if (!secrets.keysWithMissingValue().isEmpty()) {
             boolean continuesRun = isSamePlan && !journal.isSettled() && mode() == Mode.ROLL;
-            throw new MissingSecrets(context).startStoppedNodesAndBuildRefusal(continuesRun ? journal.interruptedNodes() : Set.of());
+            throw new MissingSecrets(context)
+                    .startStoppedNodesAndBuildRefusal(continuesRun ? journal.interruptedNodes() : Set.of());
         }
         // A call to finalize that has not changed anything yet leaves the run in its rolling part.
         boolean isRolling =
@@ -158,7 +159,8 @@ final class RunOpening {
             throw refusal(
                     START,
                     "Run " + journal.runId() + " has begun its finalization, but the lifecycle does not report the"
-                            + " target release for " + Text.named("node", nodesWithoutTarget()) + ". Check the hosts and"
+                            + " target release for " + Text.named("node", nodesWithoutTarget())
+                            + ". Check the hosts and"
                             + " call finalizeUpgrade, or call abandon(reason) and start a new plan.");
         }
         if (!isRolling) {
@@ -433,7 +435,9 @@ final class RunOpening {
         byte[] json = saved.getBytes(StandardCharsets.UTF_8);
         try {
             UpgradePlan withoutSecrets = UpgradePlanJson.read(new ByteArrayInputStream(json));
-            return secrets.keySet().containsAll(Changes.secrets(withoutSecrets.request()).keysWithMissingValue())
+            return secrets.keySet()
+                            .containsAll(
+                                    Changes.secrets(withoutSecrets.request()).keysWithMissingValue())
                     ? UpgradePlanJson.read(new ByteArrayInputStream(json), secrets)
                     : withoutSecrets;
         } catch (IOException e) {

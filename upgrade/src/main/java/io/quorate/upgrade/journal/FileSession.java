@@ -52,8 +52,10 @@ final class FileSession implements JournalSession {
             hideFromOthers(path);
             Path tokenFile = cluster.resolve("token");
             // The lines still know the token if only its file was lost.
-            long highestTokenInLines = lines.stream().mapToLong(RecordLine::token).max().orElse(0);
-            FileSession session = new FileSession(file, tokenFile, Math.max(readToken(tokenFile), highestTokenInLines) + 1);
+            long highestTokenInLines =
+                    lines.stream().mapToLong(RecordLine::token).max().orElse(0);
+            FileSession session =
+                    new FileSession(file, tokenFile, Math.max(readToken(tokenFile), highestTokenInLines) + 1);
             migrated.forEach(line -> session.records.add(line.record()));
             replaceAtomically(tokenFile, String.valueOf(session.token));
             return session;
@@ -176,7 +178,8 @@ final class FileSession implements JournalSession {
         if (currentToken != token) {
             throw new JournalOwnershipException(
                     "Could not write to the journal next to " + tokenFile + ": this coordinator has fencing token "
-                            + token + ", but another one has taken over with " + currentToken + ". Stop this coordinator.",
+                            + token + ", but another one has taken over with " + currentToken
+                            + ". Stop this coordinator.",
                     null);
         }
         file.append(List.of(new RecordLine(records.size() + 1, token, record).write()));

@@ -48,7 +48,8 @@ final class PlanReader {
             roles = json.get("roles").fields(Integer::valueOf, "a node id", role -> role.enumConstant(NodeRole.class));
             addScopesToRequest(json, request, secrets);
         }
-        return UpgradePlan.builder(json.get("clusterId").text(), json.get("era").enumConstant(Era.class), request.build())
+        return UpgradePlan.builder(
+                        json.get("clusterId").text(), json.get("era").enumConstant(Era.class), request.build())
                 .versions(versions)
                 .roles(roles)
                 .path(path(json.get("path")))

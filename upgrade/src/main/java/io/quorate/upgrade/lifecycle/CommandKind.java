@@ -33,7 +33,8 @@ enum CommandKind {
     }
 
     boolean hasPlaceholder(String name) {
-        return COMMON_PLACEHOLDERS.contains(name) || List.of(placeholders.split(" ")).contains(name);
+        return COMMON_PLACEHOLDERS.contains(name)
+                || List.of(placeholders.split(" ")).contains(name);
     }
 
     String describe() {

@@ -259,10 +259,11 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Optional<String> migrationObstacle() {
-        List<String> missing = List.of(CommandKind.FORMAT, CommandKind.WIPE, CommandKind.KEEP, CommandKind.RESTORE).stream()
-                .filter(step -> !commands.has(step))
-                .map(CommandKind::describe)
-                .toList();
+        List<String> missing =
+                List.of(CommandKind.FORMAT, CommandKind.WIPE, CommandKind.KEEP, CommandKind.RESTORE).stream()
+                        .filter(step -> !commands.has(step))
+                        .map(CommandKind::describe)
+                        .toList();
         if (!missing.isEmpty()) {
             return Optional.of("CommandLifecycle has no command for " + missing + "; set them on its builder.");
         }
@@ -346,7 +347,8 @@ public final class CommandLifecycle implements BrokerLifecycle {
      */
     private <T> Observed<T> fromStatus(int nodeId, String what, Function<NodeAnswer, Optional<T>> part) {
         String subject = what + " of node " + nodeId;
-        Observed<NodeAnswer> answer = commands.read(nodeId, CommandKind.STATUS, printed -> new NodeAnswer(printed.lines()));
+        Observed<NodeAnswer> answer =
+                commands.read(nodeId, CommandKind.STATUS, printed -> new NodeAnswer(printed.lines()));
         Gap gap = answer.gaps().stream()
                 .map(failure -> new Gap(subject, failure.kind(), failure.cause()))
                 .findFirst()
@@ -397,7 +399,9 @@ public final class CommandLifecycle implements BrokerLifecycle {
                     .orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
         }
         return commands.read(
-                nodeId, CommandKind.JAVA, printed -> Integer.valueOf(printed.output().strip()));
+                nodeId,
+                CommandKind.JAVA,
+                printed -> Integer.valueOf(printed.output().strip()));
     }
 
     @Override
@@ -435,6 +439,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                         .orElseGet(() -> new Gap("metrics of node " + nodeId, Gap.Kind.UNSUPPORTED, OLD_SCRIPT)));
             }
         }
-        return commands.read(nodeId, CommandKind.METRICS, input, printed -> MetricLines.read(printed.lines(), attribute));
+        return commands.read(
+                nodeId, CommandKind.METRICS, input, printed -> MetricLines.read(printed.lines(), attribute));
     }
 }

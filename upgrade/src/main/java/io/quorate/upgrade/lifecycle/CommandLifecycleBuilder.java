@@ -229,7 +229,13 @@ public final class CommandLifecycleBuilder {
      * @throws IllegalStateException if required commands are missing; the message lists them all
      */
     public CommandLifecycle build() {
-        List<String> missing = List.of(CommandKind.STATUS, CommandKind.STOP, CommandKind.INSTALL, CommandKind.CONFIGURE, CommandKind.START).stream()
+        List<String> missing = List.of(
+                        CommandKind.STATUS,
+                        CommandKind.STOP,
+                        CommandKind.INSTALL,
+                        CommandKind.CONFIGURE,
+                        CommandKind.START)
+                .stream()
                 .filter(step -> !commands.containsKey(step))
                 .map(CommandKind::describe)
                 .toList();

@@ -63,7 +63,8 @@ final class CommandRunner {
                 discard(output);
             }
         } catch (IOException e) {
-            throw new LifecycleException(nodeId, "Could not run " + command + forNodeSuffix(nodeId) + ": " + e.getMessage(), e);
+            throw new LifecycleException(
+                    nodeId, "Could not run " + command + forNodeSuffix(nodeId) + ": " + e.getMessage(), e);
         }
     }
 
@@ -113,7 +114,8 @@ final class CommandRunner {
             return process.exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LifecycleException(nodeId, "Interrupted while running " + command + forNodeSuffix(nodeId) + ".", e);
+            throw new LifecycleException(
+                    nodeId, "Interrupted while running " + command + forNodeSuffix(nodeId) + ".", e);
         } finally {
             process.destroyForcibly();
         }

@@ -69,8 +69,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 finished.lines().stream().filter(line -> line.matches(wanted)).reduce((first, second) -> second);
         if (text.isEmpty() && place != Place.MIGRATION) {
             throw new ZooKeeperException(
-                    "Could not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '" + outputExcerpt(finished)
-                            + "'. Run the command manually to diagnose it.",
+                    "Could not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '"
+                            + outputExcerpt(finished) + "'. Run the command manually to diagnose it.",
                     null);
         }
         return Optional.of(text.orElse(""));

@@ -58,7 +58,11 @@ final class NodeCommands {
     /** A command that fails may print its input, so the values are removed from the message. */
     void configure(Fence fence, int nodeId, String input, Collection<String> values) {
         try {
-            requireSuccess(run(nodeId, CommandKind.CONFIGURE, withFenceValues(fence, Map.of()), input), fence, nodeId, CommandKind.CONFIGURE);
+            requireSuccess(
+                    run(nodeId, CommandKind.CONFIGURE, withFenceValues(fence, Map.of()), input),
+                    fence,
+                    nodeId,
+                    CommandKind.CONFIGURE);
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
@@ -87,7 +91,8 @@ final class NodeCommands {
         }
         try {
             Finished printed = run(nodeId, step, Map.of(), input);
-            boolean hasAnswered = printed.exitCode() == 0 || (step == CommandKind.METRICS && printed.isNoMatchingMBean());
+            boolean hasAnswered =
+                    printed.exitCode() == 0 || (step == CommandKind.METRICS && printed.isNoMatchingMBean());
             return hasAnswered ? Observed.present(parse.apply(printed)) : gap(subject, printed);
         } catch (LifecycleException | IllegalArgumentException e) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));

@@ -45,7 +45,8 @@ final class TrafficReader {
         Observed<Map<TopicPartition, Long>> ends = listOffsets("traffic", sample, OffsetSpec.latest());
         var starts = listOffsets("traffic", sample, OffsetSpec.earliest());
         var firstWithTimestamp = listOffsets("traffic", sample, OffsetSpec.forTimestamp(0));
-        List<Observed<Map<TopicPartition, Long>>> answers = List.of(earlierWindowStarts, recentWindowStarts, ends, starts, firstWithTimestamp);
+        List<Observed<Map<TopicPartition, Long>>> answers =
+                List.of(earlierWindowStarts, recentWindowStarts, ends, starts, firstWithTimestamp);
         Set<Gap> gaps = new LinkedHashSet<>();
         answers.forEach(answer -> gaps.addAll(answer.gaps()));
         long recentRecords = 0;
@@ -71,7 +72,11 @@ final class TrafficReader {
         }
         double scale = counted == 0 ? 0 : (double) partitions.size() / counted;
         return Observed.of(
-                new Traffic(scale * recentRecords / RECENT_WINDOW.toSeconds(), scale * earlierRecords / EARLIER_WINDOW.toSeconds(), RECENT_WINDOW, EARLIER_WINDOW),
+                new Traffic(
+                        scale * recentRecords / RECENT_WINDOW.toSeconds(),
+                        scale * earlierRecords / EARLIER_WINDOW.toSeconds(),
+                        RECENT_WINDOW,
+                        EARLIER_WINDOW),
                 List.copyOf(gaps));
     }
 
@@ -79,7 +84,8 @@ final class TrafficReader {
     Observed<Set<String>> aheadOfTheClock(Set<TopicPartition> partitions, Instant now) {
         OffsetSpec inAnHour =
                 OffsetSpec.forTimestamp(now.plus(Duration.ofHours(1)).toEpochMilli());
-        Observed<Map<TopicPartition, Long>> found = listOffsets("timestamps of records", List.copyOf(partitions), inAnHour);
+        Observed<Map<TopicPartition, Long>> found =
+                listOffsets("timestamps of records", List.copyOf(partitions), inAnHour);
         return found.isComplete()
                 ? Observed.present(partitions.stream()
                         .filter(partition -> offset(found, partition, -1) >= 0)
@@ -104,7 +110,8 @@ final class TrafficReader {
         return sample;
     }
 
-    private Observed<Map<TopicPartition, Long>> listOffsets(String subject, List<TopicPartition> partitions, OffsetSpec when) {
+    private Observed<Map<TopicPartition, Long>> listOffsets(
+            String subject, List<TopicPartition> partitions, OffsetSpec when) {
         OffsetQuery query = new OffsetQuery(subject, partition -> when, IsolationLevel.READ_UNCOMMITTED);
         return leaders.listOffsets(query, partitions).observed(partition -> subject);
     }

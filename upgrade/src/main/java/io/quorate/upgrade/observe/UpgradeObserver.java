@@ -133,7 +133,8 @@ public final class UpgradeObserver {
         HostReader hosts = new HostReader(lifecycle, target);
         Map<Integer, DetectedVersion> versions = detectVersions(state, software, hosts);
         Map<Integer, InterBrokerProtocol> protocols = new TreeMap<>();
-        software.forEach((node, observed) -> observed.protocol().value().ifPresent(found -> protocols.put(node, found)));
+        software.forEach(
+                (node, observed) -> observed.protocol().value().ifPresent(found -> protocols.put(node, found)));
         TrafficReader traffic =
                 new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
         UpgradeSurvey.Builder survey = UpgradeSurvey.builder(withClaims.apply(state), era)
@@ -286,7 +287,8 @@ public final class UpgradeObserver {
                 .build()
                 .observe();
         Nodes nodes = nodesToProbe(state);
-        return detectVersions(state, nodes.probe().observe(nodes.brokers(), Set.of()), new HostReader(lifecycle, target));
+        return detectVersions(
+                state, nodes.probe().observe(nodes.brokers(), Set.of()), new HostReader(lifecycle, target));
     }
 
     /**
@@ -387,14 +389,17 @@ public final class UpgradeObserver {
      * unknown.
      */
     private static DetectedVersion reconcileVersions(DetectedVersion detected, KafkaVersion installed, boolean isUp) {
-        boolean agree = detected.line().map(line -> line.equals(installed.line())).orElse(true);
+        boolean agree =
+                detected.line().map(line -> line.equals(installed.line())).orElse(true);
         return agree
                 ? DetectedVersion.ofExact(
-                        detected.nodeId(), installed, "its lifecycle reports it" + (isUp ? "; " + detected.evidence() : ""))
+                        detected.nodeId(),
+                        installed,
+                        "its lifecycle reports it" + (isUp ? "; " + detected.evidence() : ""))
                 : DetectedVersion.unknown(
                         detected.nodeId(),
-                        "Kafka reports " + detected.describe() + " (" + detected.evidence() + "), but the lifecycle reports "
-                                + installed);
+                        "Kafka reports " + detected.describe() + " (" + detected.evidence()
+                                + "), but the lifecycle reports " + installed);
     }
 
     /** The broker that is the ZooKeeper controller, which a roll restarts last. If it cannot be read, it restarts in its ordinary turn. */

@@ -39,7 +39,8 @@ public record NextWave(Optional<Wave> wave, GateVerdict verdict) {
         if (proposed.isEmpty()) {
             return new NextWave(Optional.empty(), SAFE);
         }
-        List<NodeStep> ofRole = remainingInRestartOrder(roll, state, proposed.get().role(), done);
+        List<NodeStep> ofRole =
+                remainingInRestartOrder(roll, state, proposed.get().role(), done);
         Wave.Kind kind = proposed.get().kind();
         if (kind == Wave.Kind.REGULAR && proposed.get().role() == NodeRole.BROKER && areAllUp(ofRole, state)) {
             List<NodeStep> together = proposed.get().steps().stream()
@@ -95,7 +96,8 @@ public record NextWave(Optional<Wave> wave, GateVerdict verdict) {
     }
 
     /** The nodes of a role that are not done: those that are down come first, and the active controller last. */
-    private static List<NodeStep> remainingInRestartOrder(Roll roll, ClusterState state, NodeRole role, Set<Integer> done) {
+    private static List<NodeStep> remainingInRestartOrder(
+            Roll roll, ClusterState state, NodeRole role, Set<Integer> done) {
         int active = state.quorum()
                 .value()
                 .map(quorum -> quorum.leadership().leaderId())

@@ -236,8 +236,8 @@ final class RestartedSettings {
         }
         // The bug shortens a longer or unlimited retention to seven days. That is no change if the bug has already
         // reset the retention of the running broker.
-        boolean isLostAlready =
-                runningReleaseResets && RetentionReset.lostTimes(broker.before()).containsKey(RetentionReset.RETENTION_KEY);
+        boolean isLostAlready = runningReleaseResets
+                && RetentionReset.lostTimes(broker.before()).containsKey(RetentionReset.RETENTION_KEY);
         if (nextReleaseResets
                 && !isLostAlready
                 && StartHazards.lostRetention(broker.after()).isPresent()) {

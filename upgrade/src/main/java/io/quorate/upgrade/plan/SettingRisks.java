@@ -130,7 +130,10 @@ final class SettingRisks {
     private static void addAffectedTopic(Map<String, Set<String>> topicsByText, String text, InheritedChange change) {
         topicsByText
                 .computeIfAbsent(text, any -> new TreeSet<>())
-                .add(change.isOfUnobservedTopics() ? HIDDEN_TOPICS : change.topic().name());
+                .add(
+                        change.isOfUnobservedTopics()
+                                ? HIDDEN_TOPICS
+                                : change.topic().name());
     }
 
     /**
@@ -226,7 +229,10 @@ final class SettingRisks {
         Optional<String> from = broker.before().effectiveValue(key).map(ConfigValue::value);
         Optional<String> to = broker.after().effectiveValue(key).map(ConfigValue::value);
         boolean isUnchanged = BrokerSettings.isSameValue(from.orElse(""), to.orElse(""))
-                && broker.after().effectiveValue(key).filter(ConfigValue::isHidden).isEmpty();
+                && broker.after()
+                        .effectiveValue(key)
+                        .filter(ConfigValue::isHidden)
+                        .isEmpty();
         if (!isUnchanged && BrokerKeys.isKnownToAnyRelease(key)) {
             ConfigRisk.ofBroker(key, from, to)
                     .forEach(risk ->
@@ -251,7 +257,8 @@ final class SettingRisks {
             }
         } else if (wasEnabled || !broker.isRead()) {
             // It is turned off, or may be. The tiered topics on this broker lose their remote records.
-            String text = "without " + Tiering.BROKER_ENABLE_KEY + "=true, records that exist only in remote storage are lost";
+            String text = "without " + Tiering.BROKER_ENABLE_KEY
+                    + "=true, records that exist only in remote storage are lost";
             // A value that cannot be judged only warns, because a variable may stand for true.
             var topicsByText = settings.isJudgeable(node, Tiering.BROKER_ENABLE_KEY) ? losses : topicWarnings;
             Stream.concat(
@@ -260,7 +267,10 @@ final class SettingRisks {
                                     .filter(topic -> InheritedConfigs.replicaBrokers(topic, Set.of(node))
                                             .contains(node))
                                     .map(Topic::name),
-                            InheritedConfigs.gapThatMayHideTopics(state).filter(gap -> wasEnabled).map(gap -> HIDDEN_TOPICS).stream())
+                            InheritedConfigs.gapThatMayHideTopics(state)
+                                    .filter(gap -> wasEnabled)
+                                    .map(gap -> HIDDEN_TOPICS)
+                                    .stream())
                     .forEach(topic -> topicsByText
                             .computeIfAbsent(text, any -> new TreeSet<>())
                             .add(topic));

@@ -90,7 +90,9 @@ public final class UpgradePlanner {
                 .preflight(preflight)
                 .pinChanges(PinChange.toStoredForm(new RestartedSettings(withVersions, request).pinChanges()))
                 .rounds(order.rounds())
-                .rollback(withAssumedReleases.rollbackBeforeFinalization(withVersions, rolls), withAssumedReleases.rollbackAfter(withVersions, rolls, finalization))
+                .rollback(
+                        withAssumedReleases.rollbackBeforeFinalization(withVersions, rolls),
+                        withAssumedReleases.rollbackAfter(withVersions, rolls, finalization))
                 .build();
     }
 
@@ -148,7 +150,10 @@ public final class UpgradePlanner {
         boolean raisesProtocol = !protocolInUse.isAtLeast(target.line());
         List<Roll> rolls = new ArrayList<>();
         rolls.add(new Roll(
-                Purpose.BINARIES, request.target(), raisesProtocol ? withProtocolVersion(request.change(), protocolInUse) : request.change(), waves));
+                Purpose.BINARIES,
+                request.target(),
+                raisesProtocol ? withProtocolVersion(request.change(), protocolInUse) : request.change(),
+                waves));
         if (!raisesProtocol) {
             return rolls;
         }
@@ -261,7 +266,10 @@ public final class UpgradePlanner {
      */
     private static Roll undoRoll(UpgradeSurvey survey, List<Roll> rolls) {
         return new Roll(
-                Purpose.BACK, commonRelease(survey), ConfigChange.NONE, rolls.get(0).waves());
+                Purpose.BACK,
+                commonRelease(survey),
+                ConfigChange.NONE,
+                rolls.get(0).waves());
     }
 
     /** The release to go back to, if all nodes are known to run the same. */

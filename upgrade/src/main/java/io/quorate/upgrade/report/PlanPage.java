@@ -133,7 +133,8 @@ final class PlanPage {
         return tr(
                 td(step.feature()),
                 td(step.fromLevel() + " → " + step.toLevel()),
-                td(span(isIrreversible ? "irreversible" : "reversible").withClasses("badge", isIrreversible ? "bad" : "good")),
+                td(span(isIrreversible ? "irreversible" : "reversible")
+                        .withClasses("badge", isIrreversible ? "bad" : "good")),
                 td(step.note()));
     }
 

@@ -285,7 +285,8 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         try (Stream<String> lines = Files.lines(log)) {
             List<String> errors =
                     lines.filter(line -> ERROR.matcher(line).find()).toList();
-            return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
+            return Observed.present(
+                    List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
         } catch (IOException | UncheckedIOException e) {
             return Observed.unavailable(new Gap(log.toString(), Gap.Kind.FAILED, e.toString()));
         }

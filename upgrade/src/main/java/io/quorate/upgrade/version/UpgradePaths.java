@@ -148,7 +148,8 @@ public final class UpgradePaths {
         return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote(from, to)) : List.of());
     }
 
-    private static UpgradePath findKraftDowngrade(PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
+    private static UpgradePath findKraftDowngrade(
+            PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
         boolean hasDirectoryIds = newest.isAtLeast(DIRECTORY_IDS) && KRAFT_READY.isAtLeast(to.line());
         if (hasDirectoryIds && from.maxLogDirs().orElse(2) > 1) {
             return new Forbidden(newest + " wrote directory ids into meta.properties, with which " + to

@@ -99,7 +99,10 @@ public final class CutoverObserver {
         Observed<Map<TopicPartition, Long>> before = logs.ends();
         long firstSampleNanos = time.nanos();
 
-        var acls = calls.access().describeAcls(AclBindingFilter.ANY).map(Set::copyOf).observedLater("ACLs");
+        var acls = calls.access()
+                .describeAcls(AclBindingFilter.ANY)
+                .map(Set::copyOf)
+                .observedLater("ACLs");
         var quotas = calls.access().describeQuotas().map(Map::copyOf).observedLater("quotas");
         ConsumerGroups consumerGroups = ConsumerGroups.builder(calls.admin())
                 .callTimeout(callTimeout)
@@ -130,7 +133,8 @@ public final class CutoverObserver {
      * Reads the members of the selected groups. Leaves out groups of Connect workers, including MirrorMaker's own: they consume nothing, so
      * they need not stop.
      */
-    private Observed<Map<String, Observed<GroupDescription>>> observeMembers(Observed<Map<String, ListedGroup>> listed) {
+    private Observed<Map<String, Observed<GroupDescription>>> observeMembers(
+            Observed<Map<String, ListedGroup>> listed) {
         Set<String> workers = new HashSet<>();
         listed.orElse(Map.of()).forEach((id, group) -> {
             if (group.type() == GroupType.CLASSIC && !CONSUMER_PROTOCOLS.contains(group.protocol())) {

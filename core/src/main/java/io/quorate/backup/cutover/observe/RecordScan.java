@@ -91,7 +91,8 @@ final class RecordScan {
             for (TopicPartition partition : List.copyOf(open.keySet())) {
                 RecordReader.Range range = open.get(partition);
                 if (range != null
-                        && (collectRecords(partition, records.records(partition), range.end()) || hasReached(partition, range.end()))) {
+                        && (collectRecords(partition, records.records(partition), range.end())
+                                || hasReached(partition, range.end()))) {
                     open.remove(partition);
                     consumer.pause(List.of(partition));
                 }

@@ -63,7 +63,8 @@ public final class Admission {
     private Admission() {}
 
     /** Chooses up to {@code maxMoves} candidates, and adds them to the traffic. Every candidate that {@code reserve} accepts is chosen. */
-    static List<Candidate> choose(List<Candidate> candidates, Traffic traffic, int maxMoves, Predicate<Candidate> reserve) {
+    static List<Candidate> choose(
+            List<Candidate> candidates, Traffic traffic, int maxMoves, Predicate<Candidate> reserve) {
         List<Candidate> chosen = new ArrayList<>();
         Comparator<Pair> byLoad = Comparator.comparingDouble((Pair pair) -> traffic.load(pair.leader(), pair.adding()))
                 .thenComparingDouble(pair -> traffic.sending(pair.leader()));

@@ -81,7 +81,9 @@ public final class DiskLedger {
                                 && !dir.cordoned())
                         .findFirst());
         return new Copy(
-                new Place(broker, target.map(LogDir::path)), size, Math.max(0, ProgressMeter.replicaSize(dirs, broker, name)));
+                new Place(broker, target.map(LogDir::path)),
+                size,
+                Math.max(0, ProgressMeter.replicaSize(dirs, broker, name)));
     }
 
     /**
@@ -168,7 +170,8 @@ public final class DiskLedger {
             reserveFor = Math.max(reserveFor, space.minReserve());
             if (!rule.holds(space, bytes, reserveFor)) {
                 return Optional.of("log dir " + dir.path() + " of broker " + broker + " has " + Text.bytes(space.free())
-                        + " free, but needs " + Text.bytes(space.needed(bytes, reserveFor)) + " for " + Text.bytes(bytes)
+                        + " free, but needs " + Text.bytes(space.needed(bytes, reserveFor)) + " for "
+                        + Text.bytes(bytes)
                         + " still to copy and a reserve");
             }
         }

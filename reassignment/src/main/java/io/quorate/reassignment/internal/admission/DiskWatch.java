@@ -234,7 +234,10 @@ public final class DiskWatch {
         ledger.add(copy);
         Replica replica = new Replica(name, copy.place().broker());
         chosenLogDirs.remove(replica);
-        copy.place().logDir().filter(dir -> mayChooseLogDir(name, replica.broker())).ifPresent(dir -> chosenLogDirs.put(replica, dir));
+        copy.place()
+                .logDir()
+                .filter(dir -> mayChooseLogDir(name, replica.broker()))
+                .ifPresent(dir -> chosenLogDirs.put(replica, dir));
     }
 
     /** Returns the log dirs that brokers must accept before an admitted step may start. */
@@ -248,8 +251,8 @@ public final class DiskWatch {
 
     /** Notes how a request for log dirs ended. A broker that keeps failing it chooses by itself again. */
     public void recordLogDirAnswers(Set<Integer> asked, Set<Integer> failed) {
-        asked.forEach(broker ->
-                logDirRequestFailures.put(broker, failed.contains(broker) ? logDirRequestFailures.getOrDefault(broker, 0) + 1 : 0));
+        asked.forEach(broker -> logDirRequestFailures.put(
+                broker, failed.contains(broker) ? logDirRequestFailures.getOrDefault(broker, 0) + 1 : 0));
     }
 
     private Copy requestedCopy(DiskLedger ledger, TopicPartition name, int leader, int broker) {

@@ -43,7 +43,8 @@ public record HealthGate(Opening opening, OptionalLong betterSince, List<String>
      */
     public HealthGate after(Set<TopicPartition> underMinIsr, Set<TopicPartition> atMinIsr, long nanos) {
         Opening seen = !underMinIsr.isEmpty() ? Opening.CLOSED : !atMinIsr.isEmpty() ? Opening.HALF : Opening.OPEN;
-        if (seen.compareTo(opening) > 0 && (betterSince.isEmpty() || nanos - betterSince.getAsLong() < REOPEN_AFTER_NANOS)) {
+        if (seen.compareTo(opening) > 0
+                && (betterSince.isEmpty() || nanos - betterSince.getAsLong() < REOPEN_AFTER_NANOS)) {
             return new HealthGate(opening, OptionalLong.of(betterSince.orElse(nanos)), reasons);
         }
         return new HealthGate(seen, OptionalLong.empty(), reasons(underMinIsr, atMinIsr));

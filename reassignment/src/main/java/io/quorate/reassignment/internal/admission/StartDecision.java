@@ -65,12 +65,17 @@ public record StartDecision(
      * Decides about the {@code standing} moves, which have no reassignment in flight. At most {@code maxMoves} of them start. Large
      * partitions with a single replica wait until no other move is left.
      */
-    public Decision decide(List<ObservedMove> standing, PolledCluster view, Slots slots, LargeCopies large, int maxMoves) {
+    public Decision decide(
+            List<ObservedMove> standing, PolledCluster view, Slots slots, LargeCopies large, int maxMoves) {
 
         boolean onlySingleReplicas = onlySingleReplicasAreLeft();
         Traffic traffic = traffic(view.ongoing(), onlySingleReplicas ? slots.forSingleReplicas() : slots);
         Decision found = new Decision(
-                new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashSet<>(), onlySingleReplicas);
+                new ArrayList<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashSet<>(),
+                onlySingleReplicas);
         DiskLedger ledger = disks.ledgerWithout(standing);
         for (ObservedMove move : standing) {
             if (onlySingleReplicas || !isLargeSingleReplica(move.number())) {
@@ -81,8 +86,10 @@ public record StartDecision(
         large.countRunning();
         Predicate<Candidate> fitsOnDisk = step -> reserveSpace(step, ledger, found);
         List<Candidate> chosen = order.choose(
-                found.start(), steps -> Admission.choose(steps, traffic, maxMoves, step -> large.admit(step, fitsOnDisk)));
-        large.describeBlockedSteps(found.start(), onlySingleReplicas ? slots.forSingleReplicas() : slots, table).ifPresent(found.reasons()::add);
+                found.start(),
+                steps -> Admission.choose(steps, traffic, maxMoves, step -> large.admit(step, fitsOnDisk)));
+        large.describeBlockedSteps(found.start(), onlySingleReplicas ? slots.forSingleReplicas() : slots, table)
+                .ifPresent(found.reasons()::add);
         return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), onlySingleReplicas);
     }
 
@@ -132,8 +139,8 @@ public record StartDecision(
         Route route = reroute(observed, Math.max(0, bytes), view, ledger, found);
         List<Integer> failed = brokers.failedDisks().lostReplicas(name, partition);
         Set<Integer> usable = failed.isEmpty() ? brokers.usable() : Set.copyOf(Route.without(brokers.usable(), failed));
-        List<Integer> target =
-                route.nextStep(partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::countRacks);
+        List<Integer> target = route.nextStep(
+                partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::countRacks);
         List<Integer> adding = Route.without(target, partition.replicas());
         Optional<String> impossible = adding.isEmpty()
                 ? Optional.empty()
@@ -212,7 +219,8 @@ public record StartDecision(
             }
         }
         if (partition.isOffline()) {
-            return Optional.of(name + " has no leader to copy from; start its brokers. " + LostNodeRemedies.ELECT_UNCLEANLY);
+            return Optional.of(
+                    name + " has no leader to copy from; start its brokers. " + LostNodeRemedies.ELECT_UNCLEANLY);
         }
         return isLargeSingleReplica(observed.number()) && !brokers.isSteady(partition.leader(), STEADY)
                 ? Optional.of(

@@ -102,7 +102,8 @@ public final class CsvRows {
         if (fields.size() > 2
                 && fields.stream().noneMatch(field -> DECIMAL.matcher(field).lookingAt())) {
             line = first.number();
-            throw invalidRow("the header " + quoted(String.join(",", fields)) + " does not have the expected column names");
+            throw invalidRow(
+                    "the header " + quoted(String.join(",", fields)) + " does not have the expected column names");
         }
     }
 

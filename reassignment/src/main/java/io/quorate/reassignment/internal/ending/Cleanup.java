@@ -31,7 +31,9 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
         context.reporter().enter(ReassignmentPhase.CLEANING_UP);
         List<String> pending = new ArrayList<>(retry("throttles may still be set", () -> {
             var status = context.throttle().release(online);
-            return new Attempt(ThrottleKeeper.describeUnrestored(status), context.throttle().wasRefused());
+            return new Attempt(
+                    ThrottleKeeper.describeUnrestored(status),
+                    context.throttle().wasRefused());
         }));
         List<String> cordons = retry("brokers may still be cordoned", () -> {
             IntPredicate stays = broker -> !emptied.contains(broker);

@@ -121,7 +121,8 @@ public record GoalCheck(RunContext context, List<String> facts) {
     }
 
     private boolean electUntilNone(Predicate<Partition> wronglyLed, MoveTable table) {
-        Set<TopicPartition> elections = new HashSet<>(readMatchingPartitions(wronglyLed).keySet());
+        Set<TopicPartition> elections =
+                new HashSet<>(readMatchingPartitions(wronglyLed).keySet());
         // The broker that answered may not know the new order of replicas yet.
         IntStream.range(0, table.size())
                 .filter(move -> table.state(move) == MoveState.DONE)

@@ -37,11 +37,13 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     public Map<TopicPartition, String> run(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine) {
         Map<TopicPartition, String> left = new LinkedHashMap<>();
         // The run has usually been asked to stop already, so only a detach ends this wait early.
-        control.until(WHAT, missing -> {}, () -> pollAndCancel(topics, mine, left), () -> control.requested() == Stop.DETACH);
+        control.until(
+                WHAT, missing -> {}, () -> pollAndCancel(topics, mine, left), () -> control.requested() == Stop.DETACH);
         return left;
     }
 
-    private PollResult pollAndCancel(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
+    private PollResult pollAndCancel(
+            Map<String, Uuid> topics, Predicate<OngoingReassignment> mine, Map<TopicPartition, String> left) {
         ClusterState state = gateway.observe(SECTIONS, topics::containsKey);
         List<String> missing = RunControl.describeGapsOrHalt(state.topics(), state.reassignments());
         Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();

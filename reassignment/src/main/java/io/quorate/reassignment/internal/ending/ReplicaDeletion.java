@@ -37,7 +37,8 @@ record ReplicaDeletion(RunContext context, double maxUsage) {
         }
         RunControl control = context.control();
         long began = context.nanos();
-        long delay = control.retryUntilAnswered(ACTIVITY, () -> delayMillis(sources)).orElse(0L);
+        long delay =
+                control.retryUntilAnswered(ACTIVITY, () -> delayMillis(sources)).orElse(0L);
         context.reporter().reportHolding(List.of(ACTIVITY + " (" + DELAY + "=" + delay + ")"));
         control.retry(
                 Integer.MAX_VALUE,
@@ -50,7 +51,8 @@ record ReplicaDeletion(RunContext context, double maxUsage) {
 
     private boolean areRelieved(List<Integer> sources) {
         return context.control()
-                .retryUntilAnswered(ACTIVITY, () -> observe(Section.LOG_DIRS).logDirs().orElse(Map.of()))
+                .retryUntilAnswered(
+                        ACTIVITY, () -> observe(Section.LOG_DIRS).logDirs().orElse(Map.of()))
                 .filter(dirs -> dirs.keySet().containsAll(sources)
                         && sources.stream()
                                 .flatMap(broker -> dirs.getOrDefault(broker, List.of()).stream())

@@ -122,11 +122,14 @@ public final class MoveTracker {
             if (seen.isPresent() && seen.get().id().equals(topic.id())) {
                 topics.forget(name);
                 updateTopic(topic, seen.get(), ongoing, observation);
-            } else if (seen.isPresent() && topics.recordAndCheckStable(name, seen.get().id(), now, USUAL_LAG)) {
+            } else if (seen.isPresent()
+                    && topics.recordAndCheckStable(name, seen.get().id(), now, USUAL_LAG)) {
                 String detail = "topic " + name + " was deleted and recreated with id "
                         + seen.get().id();
                 settleAll(topic, MoveState.SKIPPED_RECREATED, detail, observation);
-            } else if (seen.isEmpty() && state.topics().isComplete() && topics.recordAndCheckStable(name, "gone", now, USUAL_LAG)) {
+            } else if (seen.isEmpty()
+                    && state.topics().isComplete()
+                    && topics.recordAndCheckStable(name, "gone", now, USUAL_LAG)) {
                 settleAll(topic, MoveState.SKIPPED_DELETED, "topic " + name + " was deleted", observation);
             }
         }
@@ -235,7 +238,8 @@ public final class MoveTracker {
         boolean tooMany = hasExtraReplicas(observed);
         List<Integer> target = requestedReplicas.getOrDefault(move, tooMany ? route.to() : seen);
         if (Route.same(target, seen)
-                || confirmStable(move, seen, tooMany && table.state(move) == MoveState.IN_FLIGHT ? BUSY_LAG : USUAL_LAG)) {
+                || confirmStable(
+                        move, seen, tooMany && table.state(move) == MoveState.IN_FLIGHT ? BUSY_LAG : USUAL_LAG)) {
             requestedReplicas.remove(move);
             moves.forget(move);
             return false;

@@ -133,7 +133,8 @@ public final class ProgressMeter {
     /** The flows that a byte of a partition passes through, for each new replica. */
     private Stream<Flow> flows(int move, Route route) {
         return adding(move, route).stream()
-                .flatMap(node -> Stream.of(flowsOf(node).in, flowsOf(route.from().get(0)).out, all));
+                .flatMap(
+                        node -> Stream.of(flowsOf(node).in, flowsOf(route.from().get(0)).out, all));
     }
 
     /** Moves the expected bytes of a redirected move to its new receivers. The bytes that it has already copied still count. */

@@ -107,7 +107,9 @@ final class ClusterView {
             ClusterState state = gateway.observeOnly(sections, before.topics(), before.brokers());
             page = (page + 1) % pages;
             skippedPages++;
-            return before.equals(Copying.in(state)) ? Optional.of(recordPoll(state, sections, nanos)) : Optional.empty();
+            return before.equals(Copying.in(state))
+                    ? Optional.of(recordPoll(state, sections, nanos))
+                    : Optional.empty();
         });
     }
 

@@ -65,7 +65,8 @@ final class LeaderEpochRenewal {
                     due.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
             ClusterState state =
                     context.gateway().observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics::contains);
-            if (RunControl.describeGapsOrHalt(state.topics(), state.reassignments()).isEmpty()) {
+            if (RunControl.describeGapsOrHalt(state.topics(), state.reassignments())
+                    .isEmpty()) {
                 handOverAndBack(chooseTemporaryOrders(state));
             }
         }
@@ -83,8 +84,9 @@ final class LeaderEpochRenewal {
     private Map<TopicPartition, Optional<List<Integer>>> chooseTemporaryOrders(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
         Map<TopicPartition, Optional<List<Integer>>> detours = new HashMap<>();
-        for (TopicPartition name :
-                due.keySet().stream().limit(PreferredLeaders.MAX_PARTITIONS_PER_ROUND).toList()) {
+        for (TopicPartition name : due.keySet().stream()
+                .limit(PreferredLeaders.MAX_PARTITIONS_PER_ROUND)
+                .toList()) {
             Partition partition = Ongoing.partition(state, name)
                     .filter(found -> isAffected(name, found))
                     .orElse(null);

@@ -197,16 +197,19 @@ public final class LogDirPlacement {
             toRequest.retainAll(moves);
         }
         int expected = toRequest.size();
-        toRequest.removeIf(move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
+        toRequest.removeIf(
+                move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
         epochs.noteEmptyCopies(inFlight, state);
         inFlight.retainAll(Set.copyOf(toRequest));
         inFlight.removeAll(idle);
         placed = expected - refused.size() - toRequest.size();
         List<LogDirMove> pending = List.copyOf(toRequest);
-        List<String> missing = Stream.concat(toRequest.stream().map(move -> move + " is pending"), epochs.attempt().stream())
+        List<String> missing = Stream.concat(
+                        toRequest.stream().map(move -> move + " is pending"), epochs.attempt().stream())
                 .toList();
         Set<Integer> online = state.onlineBrokers();
-        Set<Integer> brokers = toRequest.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
+        Set<Integer> brokers =
+                toRequest.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
         Set<Integer> reporting = new HashSet<>(brokers);
         reporting.retainAll(state.logDirs().orElse(Map.of()).keySet());
         Map<LogDirMove, ReplicaInfo> futures =

@@ -24,7 +24,8 @@ final class LogDirStalls {
             ReplicaInfo last = before.get(copy);
             long earlier = last == null ? -1 : last.size();
             long bytes = future.size();
-            long source = ProgressMeter.replicaSize(dirs, copy.broker(), new TopicPartition(copy.topic(), copy.partition()));
+            long source =
+                    ProgressMeter.replicaSize(dirs, copy.broker(), new TopicPartition(copy.topic(), copy.partition()));
             // Neither sign is enough alone. Steady writes can keep the lag above 0 at each poll,
             // and a complete copy lacks the deleted records that are still in the source's first segment.
             if (earlier >= 0 && (future.offsetLag() == 0 || (earlier <= source && source <= bytes))) {

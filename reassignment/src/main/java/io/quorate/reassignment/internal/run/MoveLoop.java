@@ -12,11 +12,11 @@ import io.quorate.reassignment.internal.admission.DiskWatch;
 import io.quorate.reassignment.internal.admission.HealthGate;
 import io.quorate.reassignment.internal.admission.LargeCopies;
 import io.quorate.reassignment.internal.admission.MoveOrder;
+import io.quorate.reassignment.internal.admission.PolledCluster;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.admission.StartDecision;
 import io.quorate.reassignment.internal.admission.StartDecision.Decision;
 import io.quorate.reassignment.internal.admission.StartRate;
-import io.quorate.reassignment.internal.admission.PolledCluster;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Observation;
@@ -186,7 +186,10 @@ public final class MoveLoop {
         state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, seen.inFlight(), now));
         if (cheapPoll.isEmpty()) {
             gate = view.updateGate(
-                    gate, state, (name, found) -> hasUnsettledMove(name) || brokers.dependsOnLostReplicas(name, found), now);
+                    gate,
+                    state,
+                    (name, found) -> hasUnsettledMove(name) || brokers.dependsOnLostReplicas(name, found),
+                    now);
         }
         seen.settled().forEach(this::reportSettled);
         seen.standing().forEach(meter::recordReplicasToCopyBack);
@@ -211,8 +214,8 @@ public final class MoveLoop {
                 .limit(3)
                 .forEach(holdReasons::add);
         uncancelled.stream().limit(3).forEach(holdReasons::add);
-        List<Candidate> admitted =
-                admit(seen.standing(), inFlight, cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(), holdReasons);
+        List<Candidate> admitted = admit(
+                seen.standing(), inFlight, cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(), holdReasons);
         List<Candidate> chosen = claimBrokers(admitted, inFlight);
         checkReceivers(state, chosen, inFlight);
         holdReasons.addAll(context.claims().reasons());
@@ -250,7 +253,9 @@ public final class MoveLoop {
                 : new RunControl.WakeUpCheck(() -> areInFlightAtMost(0), 20 * readNanos);
         List<String> missing = table.isSettled() ? List.of() : describeMissing(inFlight, holdReasons);
         Object mark =
-                conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : progressMark();
+                conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival())
+                        ? RunControl.WAITING
+                        : progressMark();
         return new PollResult(missing, mark, inFlightCount > 0 ? Optional.of(news) : Optional.empty())
                 .blindIfPresent(
                         undescribed
@@ -410,7 +415,10 @@ public final class MoveLoop {
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
-            List<ObservedMove> standing, List<ObservedMove> inFlight, Optional<PolledCluster> full, List<String> holding) {
+            List<ObservedMove> standing,
+            List<ObservedMove> inFlight,
+            Optional<PolledCluster> full,
+            List<String> holding) {
         List<String> closed = context.control().windowReasons();
         holding.addAll(closed);
         if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
@@ -461,7 +469,8 @@ public final class MoveLoop {
             meter.recordRedirect(move, before);
             reporter.report(new ReassignmentEvent.Redirected(table.move(move), before.to()));
         });
-        decided.impossible().forEach((move, reason) -> reportSettled(tracker.settle(move, MoveState.IMPOSSIBLE, reason)));
+        decided.impossible()
+                .forEach((move, reason) -> reportSettled(tracker.settle(move, MoveState.IMPOSSIBLE, reason)));
     }
 
     /** Whether at most this many of the run's moves are still in flight. It costs a single request to the controller. */

@@ -188,8 +188,9 @@ public final class ReassignmentRequests {
      * a broker cannot be told to forget a log dir. Both need ALTER on the cluster.
      */
     private List<PartitionMove> requestChosenLogDirs(List<PartitionMove> steps, List<String> reasons) {
-        var named =
-                steps.stream().flatMap(step -> disks.chosenLogDirsFor(step).stream()).toList();
+        var named = steps.stream()
+                .flatMap(step -> disks.chosenLogDirsFor(step).stream())
+                .toList();
         if (named.isEmpty()) {
             return steps;
         }
@@ -200,7 +201,8 @@ public final class ReassignmentRequests {
                 .orElse(Map.of());
         var absent = named.stream()
                 .filter(move -> dirs.containsKey(move.broker())
-                        && ProgressMeter.replicaSize(dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))
+                        && ProgressMeter.replicaSize(
+                                        dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))
                                 < 0)
                 .collect(Collectors.toSet());
         var errors = new HashMap<>(context.gateway().moveLogDirs(absent));
@@ -237,7 +239,8 @@ public final class ReassignmentRequests {
                 && now - cordonedSince.computeIfAbsent(error.toString(), any -> now) < CORDON_LAG.toNanos();
     }
 
-    public static void journalIntents(JournalSession journal, JournalRecord.Intent.Action action, List<PartitionMove> moves) {
+    public static void journalIntents(
+            JournalSession journal, JournalRecord.Intent.Action action, List<PartitionMove> moves) {
         if (!moves.isEmpty()) {
             List<JournalRecord> intents = new ArrayList<>();
             for (int from = 0; from < moves.size(); from += JournalRecord.MOST_MOVES) {

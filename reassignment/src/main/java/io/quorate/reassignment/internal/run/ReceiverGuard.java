@@ -51,7 +51,8 @@ public final class ReceiverGuard {
     }
 
     /** Why a plan must not start. It may have been made long ago, or without reading the records. */
-    public List<String> refusalsBeforeStart(Set<Integer> online, List<PartitionMove> moves, Set<TopicPartition> elections) {
+    public List<String> refusalsBeforeStart(
+            Set<Integer> online, List<PartitionMove> moves, Set<TopicPartition> elections) {
         Set<TopicPartition> unmoved = new HashSet<>(elections);
         Set<Integer> involved = new HashSet<>();
         for (PartitionMove move : moves) {
@@ -141,7 +142,8 @@ public final class ReceiverGuard {
     }
 
     /** Also remembers what had no answer, so that a denied call is not repeated at every poll. */
-    private static <K, V> Map<K, V> readCached(Map<K, Optional<V>> known, Set<K> keys, Function<Set<K>, Map<K, V>> call) {
+    private static <K, V> Map<K, V> readCached(
+            Map<K, Optional<V>> known, Set<K> keys, Function<Set<K>, Map<K, V>> call) {
         Set<K> missing = new HashSet<>(keys);
         missing.removeIf(known::containsKey);
         Map<K, V> answers = missing.isEmpty() ? Map.of() : call.apply(missing);

@@ -92,7 +92,9 @@ public final class RunControl {
 
         /** Marks this poll as blind if a part was {@code unseen}. Progress in the rest still counts. */
         PollResult blindIfPresent(Optional<String> unseen) {
-            return unseen.isEmpty() || progressMark == WAITING ? this : new PollResult(List.of(unseen.get()), new Blind(progressMark), wakeUp);
+            return unseen.isEmpty() || progressMark == WAITING
+                    ? this
+                    : new PollResult(List.of(unseen.get()), new Blind(progressMark), wakeUp);
         }
     }
 
@@ -258,7 +260,8 @@ public final class RunControl {
     }
 
     /** The same, with its own condition for stopping. */
-    public boolean until(String what, Consumer<List<String>> waiting, Supplier<PollResult> nextPoll, BooleanSupplier stopped) {
+    public boolean until(
+            String what, Consumer<List<String>> waiting, Supplier<PollResult> nextPoll, BooleanSupplier stopped) {
         Wait wait = new Wait(what, waiting, stopped);
         try {
             return detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> wait.nextPause(), time)

@@ -29,8 +29,8 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
     public static Optional<RunRates> of(JournalState run) {
         return run.changedRates()
                 .or(() -> run.storedPlan()
-                        .flatMap(plan ->
-                                StoredPlanJson.read(plan, json -> json.get(FIELD).mapIfPresent(JsonTree::text))))
+                        .flatMap(plan -> StoredPlanJson.read(
+                                plan, json -> json.get(FIELD).mapIfPresent(JsonTree::text))))
                 .map(text -> StoredPlanJson.read(
                         text,
                         json -> new RunRates(

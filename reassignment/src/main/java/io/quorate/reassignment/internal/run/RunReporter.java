@@ -101,7 +101,9 @@ public final class RunReporter {
                 // What was done is still to be rolled back.
                 boolean beginsRollback = next == ReassignmentPhase.GOING_BACK && before.total() > 0;
                 last = copy(
-                        before, beginsRollback ? Map.of(MoveState.PENDING, before.total()) : before.moves(), before.inFlight());
+                        before,
+                        beginsRollback ? Map.of(MoveState.PENDING, before.total()) : before.moves(),
+                        before.inFlight());
             }
             report(new ReassignmentEvent.PhaseChanged(next));
         }

@@ -35,8 +35,8 @@ public final class ThrottleConflict {
                 .flatMap(move -> Stream.concat(move.from().stream(), move.to().stream()))
                 .filter(online::contains)
                 .forEach(broker -> resources.add(ConfigCalls.brokerResource(broker)));
-        others.forEach(
-                found -> resources.add(ConfigCalls.topicResource(found.partition().topic())));
+        others.forEach(found ->
+                resources.add(ConfigCalls.topicResource(found.partition().topic())));
         var configs = throttles.read(resources).found();
         for (OngoingReassignment found : others) {
             // A topic whose configs cannot be read may be throttled.

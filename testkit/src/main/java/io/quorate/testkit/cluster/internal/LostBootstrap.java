@@ -51,8 +51,9 @@ public final class LostBootstrap {
         }
         for (int attempt = 1; !startsWithBootstrap(nodes, start); attempt++) {
             if (attempt == MAX_ATTEMPTS) {
-                throw new TestClusterException(PROBLEM + ", " + MAX_ATTEMPTS + " times in a row. Reduce the load on this"
-                        + " machine, or use Timeouts.KAFKA_DEFAULTS or Kafka 4.1 or later.");
+                throw new TestClusterException(
+                        PROBLEM + ", " + MAX_ATTEMPTS + " times in a row. Reduce the load on this"
+                                + " machine, or use Timeouts.KAFKA_DEFAULTS or Kafka 4.1 or later.");
             }
             LOGGER.warn("{}. Formatting the new cluster again.", PROBLEM);
             kill.run();
@@ -71,7 +72,8 @@ public final class LostBootstrap {
         try {
             start.run();
         } catch (TestClusterException e) {
-            if (Thread.currentThread().isInterrupted() || nodes.stream().noneMatch(LostBootstrap::loggedLostBootstrap)) {
+            if (Thread.currentThread().isInterrupted()
+                    || nodes.stream().noneMatch(LostBootstrap::loggedLostBootstrap)) {
                 throw e;
             }
         }
@@ -96,7 +98,9 @@ public final class LostBootstrap {
             }
             if (Files.exists(log)) {
                 Files.move(
-                        log, log.resolveSibling(log.getFileName() + "." + attempt), StandardCopyOption.REPLACE_EXISTING);
+                        log,
+                        log.resolveSibling(log.getFileName() + "." + attempt),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot reset the files of node " + node.nodeId(), e);

@@ -48,8 +48,8 @@ public abstract class ManagedNode implements TestNode {
     /** Waits for the exit of a node that was killed. */
     public final void awaitGone() {
         if (!awaitEnd(KILL_TIMEOUT)) {
-            throw new TestClusterException(
-                    "Node " + nodeId() + " is still running " + KILL_TIMEOUT.toSeconds() + " s after SIGKILL.\n" + describe());
+            throw new TestClusterException("Node " + nodeId() + " is still running " + KILL_TIMEOUT.toSeconds()
+                    + " s after SIGKILL.\n" + describe());
         }
     }
 

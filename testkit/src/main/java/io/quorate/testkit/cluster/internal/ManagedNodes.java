@@ -62,8 +62,8 @@ public final class ManagedNodes<N extends ManagedNode> {
         if (stuck.isPresent()) {
             String seen = stuck.get().describe();
             killAndAwait(nodeIds);
-            throw new TestClusterException(
-                    "A node did not stop within " + STOP_TIMEOUT.toSeconds() + " s of the request and was killed.\n" + seen);
+            throw new TestClusterException("A node did not stop within " + STOP_TIMEOUT.toSeconds()
+                    + " s of the request and was killed.\n" + seen);
         }
     }
 

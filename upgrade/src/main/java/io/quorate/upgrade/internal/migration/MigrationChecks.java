@@ -166,7 +166,9 @@ final class MigrationChecks {
         Map<String, String> settings =
                 new TreeMap<>(plan.settings().controller(node).set());
         // If the plan's settings are not enough, add those that the controller reports. The plan cannot see its file.
-        if (!new InterBrokerAccess(plan.survey().settings(), settings).certainlyMissing().isEmpty()) {
+        if (!new InterBrokerAccess(plan.survey().settings(), settings)
+                .certainlyMissing()
+                .isEmpty()) {
             reported.forEach(settings::putIfAbsent);
         }
         return new InterBrokerAccess(plan.survey().settings(), settings)

@@ -195,7 +195,8 @@ record PinUpdates(RunContext context) {
             }
             return;
         }
-        if (readBrokerSettings().values().stream().anyMatch(broker -> BrokerRelease.mayRunLineBetween(broker, "2.1", "2.4"))) {
+        if (readBrokerSettings().values().stream()
+                .anyMatch(broker -> BrokerRelease.mayRunLineBetween(broker, "2.1", "2.4"))) {
             blockOrWarnOfUnwrittenChange(
                     pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
             return;

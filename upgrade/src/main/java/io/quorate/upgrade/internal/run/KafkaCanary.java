@@ -122,7 +122,8 @@ public final class KafkaCanary implements Canary {
         Map<String, Object> consumerConfig =
                 settings.forConsumer(TIMEOUT.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, POLL_TIMEOUT);
         consumerConfig.put("auto.offset.reset", "latest");
-        Consumer<String, String> reader = KafkaClients.createConsumer("canary", consumerConfig, new StringDeserializer());
+        Consumer<String, String> reader =
+                KafkaClients.createConsumer("canary", consumerConfig, new StringDeserializer());
         consumer = Optional.of(reader);
         List<TopicPartition> partitions = IntStream.range(0, partitionCount)
                 .mapToObj(index -> new TopicPartition(topic, index))

@@ -39,8 +39,9 @@ record ReplicaLag(AdminCalls calls) {
         }
         Set<Integer> brokersToAsk = new HashSet<>(leadersOfLaggingReplicas.values());
         brokersToAsk.add(brokerId);
-        Observed<Map<Integer, Map<TopicPartition, Long>>> read =
-                calls.replicas().describeLogDirs(brokersToAsk, ReplicaLag::logSizes).observed(id -> "log dirs of broker " + id);
+        Observed<Map<Integer, Map<TopicPartition, Long>>> read = calls.replicas()
+                .describeLogDirs(brokersToAsk, ReplicaLag::logSizes)
+                .observed(id -> "log dirs of broker " + id);
         if (!read.isComplete()) {
             return OptionalLong.empty();
         }

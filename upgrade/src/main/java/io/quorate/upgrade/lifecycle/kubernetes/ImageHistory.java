@@ -38,7 +38,8 @@ final class ImageHistory {
         if (running.equals(Optional.of(version))) {
             return;
         }
-        boolean isDowngrade = running.filter(release -> release.isAtLeast(version)).isPresent();
+        boolean isDowngrade =
+                running.filter(release -> release.isAtLeast(version)).isPresent();
         // Return to the former image if it has the wanted release or, when its release is unknown, for a downgrade.
         Optional<String> former = Optional.ofNullable(annotations.get(FORMER_IMAGE))
                 .filter(image -> release(image).map(version::equals).orElse(isDowngrade));
@@ -53,7 +54,8 @@ final class ImageHistory {
         annotations.put(
                 RELEASES,
                 next + "=" + version
-                        + running.map(release -> "," + currentImage + "=" + release).orElse(""));
+                        + running.map(release -> "," + currentImage + "=" + release)
+                                .orElse(""));
     }
 
     private List<String> list(String annotation) {

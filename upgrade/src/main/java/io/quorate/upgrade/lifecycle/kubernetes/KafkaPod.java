@@ -63,7 +63,8 @@ record KafkaPod(Pod pod, String container) {
             // The API server records the fields of a new pod before webhooks run, so what they add has no manager.
             Stream<EnvVar> added =
                     present.environment().stream().filter(one -> !isManaged("f:env", managedFieldsKey(one.getName())));
-            next.setEnvironment(Stream.concat(added, next.environment().stream()).toList());
+            next.setEnvironment(
+                    Stream.concat(added, next.environment().stream()).toList());
         }
     }
 
@@ -71,7 +72,8 @@ record KafkaPod(Pod pod, String container) {
     private boolean isManaged(String... field) {
         Stream<?> found = pod.getMetadata().getManagedFields().stream()
                 .flatMap(entry -> Stream.ofNullable(entry.getFieldsV1()).map(FieldsV1::getAdditionalProperties));
-        for (String step : Stream.concat(Stream.of("f:spec", "f:containers", managedFieldsKey(container)), Stream.of(field))
+        for (String step : Stream.concat(
+                        Stream.of("f:spec", "f:containers", managedFieldsKey(container)), Stream.of(field))
                 .toList()) {
             found = found.map(fields -> fields instanceof Map<?, ?> map ? map.get(step) : null);
         }
@@ -87,7 +89,8 @@ record KafkaPod(Pod pod, String container) {
     }
 
     boolean isRunning() {
-        return kafkaContainerStatus().map(ContainerStatus::getState)
+        return kafkaContainerStatus()
+                .map(ContainerStatus::getState)
                 .map(ContainerState::getRunning)
                 .isPresent();
     }
@@ -111,7 +114,10 @@ record KafkaPod(Pod pod, String container) {
                 isRunning() ? ProcessState.RUNNING : ProcessState.STOPPED,
                 Optional.of(uid()),
                 version,
-                decisiveContainerStatus().flatMap(KafkaPod::lastExitCode).map(OptionalInt::of).orElseGet(OptionalInt::empty),
+                decisiveContainerStatus()
+                        .flatMap(KafkaPod::lastExitCode)
+                        .map(OptionalInt::of)
+                        .orElseGet(OptionalInt::empty),
                 isRunning() ? Optional.empty() : Optional.of(whyNotRunning()));
     }
 
@@ -130,7 +136,8 @@ record KafkaPod(Pod pod, String container) {
 
     /** Kafka's container, or the init container that keeps it from starting. */
     private Optional<ContainerStatus> decisiveContainerStatus() {
-        return kafkaContainerStatus().filter(status -> isRunning() || lastExitCode(status).isPresent())
+        return kafkaContainerStatus()
+                .filter(status -> isRunning() || lastExitCode(status).isPresent())
                 .or(() -> Stream.ofNullable(pod.getStatus())
                         .flatMap(status -> status.getInitContainerStatuses().stream())
                         .filter(status -> status.getState().getRunning() == null

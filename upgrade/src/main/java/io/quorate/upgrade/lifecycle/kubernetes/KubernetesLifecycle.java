@@ -219,7 +219,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public void stop(Fence fence, int nodeId, StopRequest request) {
         withNodeSet(nodeId, "stop", set -> {
             sets.recordOwner(set, nodeId, fence);
-            Optional<KafkaPod> podToStop = pod(set, nodeId).filter(pod -> pod.uid().equals(request.startId()));
+            Optional<KafkaPod> podToStop =
+                    pod(set, nodeId).filter(pod -> pod.uid().equals(request.startId()));
             if (podToStop.isEmpty()) {
                 return;
             }
@@ -274,12 +275,15 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
-        withNodeSet(nodeId, "install " + version + " on", set -> sets.edit(set, nodeId, fence, installEdit(nodeId, version)));
+        withNodeSet(
+                nodeId,
+                "install " + version + " on",
+                set -> sets.edit(set, nodeId, fence, installEdit(nodeId, version)));
     }
 
     private StatefulSets.Edit installEdit(int nodeId, KafkaVersion version) {
-        return (template, annotations) ->
-                new ImageHistory(annotations).install(template, version, () -> imageForRelease(nodeId, version, template));
+        return (template, annotations) -> new ImageHistory(annotations)
+                .install(template, version, () -> imageForRelease(nodeId, version, template));
     }
 
     private String imageForRelease(int nodeId, KafkaVersion version, KafkaContainerSpec now) {
@@ -358,7 +362,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             Optional<KafkaPod> stuck = pod(set, nodeId)
                     .filter(pod -> !pod.isRunning())
                     .filter(pod -> pod.hasCrashed()
-                            || pod.template().filter(wanted::hasSameImageAndVariables).isEmpty());
+                            || pod.template()
+                                    .filter(wanted::hasSameImageAndVariables)
+                                    .isEmpty());
             // With its own grace period: the kubelet may have restarted the container since it was read.
             stuck.ifPresent(pod -> deletePod(set, nodeId, pod.uid(), pod.grace()));
             Duration atMost = stuck.map(KafkaPod::grace).orElse(Duration.ZERO).plus(settings.startTimeout);
@@ -384,7 +390,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         List<String> errors = log.value().get().stream()
                 .filter(line -> ERROR.matcher(line).find())
                 .toList();
-        return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
+        return Observed.present(
+                List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
     }
 
     /** Returns the tail of the container's log. If the container is waiting to restart, this is the log of its previous instance. */
@@ -425,7 +432,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             given.addAll(new LinkedHashSet<>(settings.named.values()));
             throw new IllegalArgumentException("Unknown node " + nodeId + "; configured: " + given);
         }
-        NodeSet set = listed != null ? listed : Objects.requireNonNull(byFirstId).getValue();
+        NodeSet set =
+                listed != null ? listed : Objects.requireNonNull(byFirstId).getValue();
         if (listed == null) {
             settings.sets.headMap(set.firstNodeId()).values().forEach(lower -> requireNoOverlap(lower, set));
             settings.sets.tailMap(set.firstNodeId() + 1).values().stream()

@@ -61,7 +61,8 @@ final class NextSettings {
         KafkaImage image = new KafkaImage(template.image());
         image.defaults().forEach(this::set);
         running.filter(any -> !image.isVendorsBuild())
-                .ifPresent(pod -> markUnreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
+                .ifPresent(
+                        pod -> markUnreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
         if (template.mountOf(KafkaContainerSpec.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
             applyPropertiesFile(KafkaContainerSpec.MOUNTED_FILE);
         } else if (image.isApache()
@@ -70,8 +71,8 @@ final class NextSettings {
             start.unreadable(keys, "the image may use its default file");
         }
         template.variableSources().forEach(this::applyEnvFrom);
-        keys.forEach(
-                key -> template.lastVariable(KafkaContainerSpec.variableName(key)).ifPresent(variable -> applyVariable(key, variable)));
+        keys.forEach(key -> template.lastVariable(KafkaContainerSpec.variableName(key))
+                .ifPresent(variable -> applyVariable(key, variable)));
         if (!image.isKnown()) {
             // An unknown image may have defaults and ignore variables. So only a variable that differs from the running
             // pod's stays readable: such an edit is judged as if it had been requested.
@@ -95,8 +96,8 @@ final class NextSettings {
                         data -> data.forEach((name, value) -> values.put(prefix + name, value)),
                         () -> markUnreadable(
                                 name -> name.startsWith(prefix), "envFrom names a Secret or an unreadable ConfigMap"));
-        keys.forEach(key ->
-                Optional.ofNullable(values.get(KafkaContainerSpec.variableName(key))).ifPresent(value -> setIfLiteral(key, value)));
+        keys.forEach(key -> Optional.ofNullable(values.get(KafkaContainerSpec.variableName(key)))
+                .ifPresent(value -> setIfLiteral(key, value)));
     }
 
     private void applyVariable(String key, EnvVar variable) {

@@ -222,7 +222,8 @@ final class PodConfigs {
             editFiles(set, nodeId, fence, files -> {
                 Optional<String> kept = new KeptSettings(json, files.get(savedCopiesFileName(set, nodeId))).get(name);
                 kept.ifPresent(text -> files.put(
-                        fileName(set, nodeId), KeptSecrets.restore(text, files.getOrDefault(fileName(set, nodeId), ""))));
+                        fileName(set, nodeId),
+                        KeptSecrets.restore(text, files.getOrDefault(fileName(set, nodeId), ""))));
                 found.set(kept.isPresent());
             });
         }

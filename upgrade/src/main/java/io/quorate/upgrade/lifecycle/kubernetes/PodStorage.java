@@ -42,12 +42,12 @@ record PodStorage(KafkaContainerSpec template, String pod, List<String> claims) 
     private record Place(Object volume, String path) {}
 
     private Optional<Place> place(String directory) {
-        boolean mayBeHidden =
-                new KafkaImage(template.image()).declaresDataVolume() && KafkaContainerSpec.contains(VOLUME_OF_IMAGE, directory);
+        boolean mayBeHidden = new KafkaImage(template.image()).declaresDataVolume()
+                && KafkaContainerSpec.contains(VOLUME_OF_IMAGE, directory);
         return template.mountOf(directory)
                 .filter(mount -> !mayBeHidden || KafkaContainerSpec.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
-                .flatMap(mount ->
-                        volumeIdentity(mount).map(volume -> new Place(volume, KafkaContainerSpec.pathInVolume(mount, directory))));
+                .flatMap(mount -> volumeIdentity(mount)
+                        .map(volume -> new Place(volume, KafkaContainerSpec.pathInVolume(mount, directory))));
     }
 
     /** Empty for a volume that is deleted with its pod. */

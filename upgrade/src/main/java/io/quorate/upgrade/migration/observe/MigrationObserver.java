@@ -105,7 +105,8 @@ public final class MigrationObserver {
                 });
         UpgradeSurvey cluster = observed.toBuilder().brokerSettings(bySource).build();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
-        MigrationSurvey survey = new MigrationSurvey(cluster, signs(brokers), files, findSetupObstacle(), readMigrationZnode());
+        MigrationSurvey survey =
+                new MigrationSurvey(cluster, signs(brokers), files, findSetupObstacle(), readMigrationZnode());
         if (survey.obstacle().isPresent() || survey.signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
             return survey;
         }

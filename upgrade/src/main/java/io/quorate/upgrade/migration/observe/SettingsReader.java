@@ -36,7 +36,8 @@ final class SettingsReader {
     <T> Observed<Map<Integer, T>> read(Set<Integer> brokers, Function<Config, T> convert) {
         // One request each: one that does not answer does not hold up the others.
         Map<Integer, Reply<Config>> replies = new TreeMap<>();
-        brokers.forEach(node -> replies.put(node, calls.configs().describeWithSynonyms(ConfigCalls.brokerResource(node))));
+        brokers.forEach(
+                node -> replies.put(node, calls.configs().describeWithSynonyms(ConfigCalls.brokerResource(node))));
         Map<Integer, T> found = new TreeMap<>();
         List<Gap> gaps = new ArrayList<>();
         replies.forEach((node, reply) -> {

@@ -115,10 +115,12 @@ final class SignReader {
 
     private OptionalInt readMigrationState(Set<Integer> controllers) {
         return controllers.stream()
-                .flatMap(node -> settings
-                        .lifecycle
-                        .flatMap(one -> one.metric(node, MIGRATION_STATE_METRIC, "Value").value())
-                        .stream())
+                .flatMap(node ->
+                        settings
+                                .lifecycle
+                                .flatMap(one -> one.metric(node, MIGRATION_STATE_METRIC, "Value")
+                                        .value())
+                                .stream())
                 .mapToInt(Double::intValue)
                 .findFirst();
     }

@@ -131,7 +131,9 @@ final class MigrationPreflight {
         new TreeMap<>(survey.cluster().versions()).forEach((node, version) -> {
             if (!version.line().equals(Optional.of(BRIDGE))) {
                 other.add("node " + node + " runs " + version.describe());
-            } else if (version.exact().filter(exact -> !exact.equals(RECOMMENDED_RELEASE)).isPresent()) {
+            } else if (version.exact()
+                    .filter(exact -> !exact.equals(RECOMMENDED_RELEASE))
+                    .isPresent()) {
                 older.add("node " + node + " runs " + version.describe());
             }
         });
@@ -140,7 +142,8 @@ final class MigrationPreflight {
                     PreflightCheck.VERSIONS,
                     Severity.IMPOSSIBLE,
                     other,
-                    "Upgrade every node to " + RECOMMENDED_RELEASE + " first: 3.9 is the last release that supports both ZooKeeper and"
+                    "Upgrade every node to " + RECOMMENDED_RELEASE
+                            + " first: 3.9 is the last release that supports both ZooKeeper and"
                             + " KRaft, and this patch has the fewest known migration bugs.");
         } else if (!older.isEmpty()) {
             add(

@@ -92,7 +92,10 @@ public final class MigrationSettings {
         set.put(PROTOCOL, protocol);
         set.put(VOTERS, request.voters());
         set.put(LISTENER_NAMES, request.listener());
-        set.put(PROTOCOL_MAP, withControllerListener(settingsOfBroker(nodeId).value(PROTOCOL_MAP).orElse("")));
+        set.put(
+                PROTOCOL_MAP,
+                withControllerListener(
+                        settingsOfBroker(nodeId).value(PROTOCOL_MAP).orElse("")));
         return ConfigChange.of(set, Set.of());
     }
 

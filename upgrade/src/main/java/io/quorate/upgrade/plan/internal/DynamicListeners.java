@@ -46,11 +46,10 @@ record DynamicListeners(BrokerSettings broker) {
         return keepsAddresses && findsControllers
                 ? List.of()
                 : Stream.of(LISTENERS, ADVERTISED, PROTOCOLS)
-                        .flatMap(
-                                key -> broker
-                                        .valueFrom(Source.DYNAMIC_BROKER, key)
-                                        .map(dynamicValue -> key + "=" + dynamicValue.value())
-                                        .stream())
+                        .flatMap(key -> broker
+                                .valueFrom(Source.DYNAMIC_BROKER, key)
+                                .map(dynamicValue -> key + "=" + dynamicValue.value())
+                                .stream())
                         .toList();
     }
 

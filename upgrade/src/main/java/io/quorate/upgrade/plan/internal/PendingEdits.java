@@ -92,7 +92,8 @@ public final class PendingEdits {
             String after = next.settings().get(key);
             if (after == null) {
                 before.ifPresent(any -> unset.add(key));
-            } else if (before.filter(value -> BrokerSettings.isSameValue(value, after)).isEmpty()) {
+            } else if (before.filter(value -> BrokerSettings.isSameValue(value, after))
+                    .isEmpty()) {
                 set.put(key, after);
             }
         });
@@ -107,7 +108,8 @@ public final class PendingEdits {
         for (String key : COMPARED_KEYS) {
             Optional<String> value = Optional.ofNullable(start.settings().get(key));
             if (!start.unreadable().containsKey(key)
-                    && value.flatMap(text -> BrokerKeys.expectedIfInvalid(key, text)).isEmpty()) {
+                    && value.flatMap(text -> BrokerKeys.expectedIfInvalid(key, text))
+                            .isEmpty()) {
                 values.put(key, value);
             }
         }

@@ -43,6 +43,8 @@ public final class SafetyFacts {
         }
         // The facts hold only the request's values. So if the restart changes more than those, the cause of each loss
         // becomes a term too.
-        return PendingEdits.areFoundIn(preflight) ? approval.addTerms(TopicRiskFindings.lossCauses(preflight)) : approval;
+        return PendingEdits.areFoundIn(preflight)
+                ? approval.addTerms(TopicRiskFindings.lossCauses(preflight))
+                : approval;
     }
 }

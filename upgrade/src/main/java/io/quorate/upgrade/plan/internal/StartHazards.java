@@ -94,7 +94,8 @@ public final class StartHazards {
         // size limit if it is smaller than the file's.
         Map<String, Optional<ConfigValue>> worseDefaults = new HashMap<>();
         if (RetentionReset.retainsShorterThan(withClusterDefaults, fileOnly)) {
-            worseDefaults.put(RetentionReset.RETENTION_KEY, withClusterDefaults.strongestValue(RetentionReset.RETENTION_KEY));
+            worseDefaults.put(
+                    RetentionReset.RETENTION_KEY, withClusterDefaults.strongestValue(RetentionReset.RETENTION_KEY));
         }
         if (sizeLimit(withClusterDefaults) < sizeLimit(fileOnly)) {
             worseDefaults.put(RETENTION_BYTES, withClusterDefaults.strongestValue(RETENTION_BYTES));
@@ -103,7 +104,8 @@ public final class StartHazards {
         // not use at present, the file's value stays as the worst case. If the file adds no policy, it is harmless, so
         // take the cluster's default, if there is one, which may add a policy.
         if (cleanupPolicies(broker).containsAll(cleanupPolicies(fileOnly))) {
-            worseDefaults.put(CLEANUP_POLICY, withClusterDefaults.valueFrom(Source.DYNAMIC_CLUSTER_DEFAULT, CLEANUP_POLICY));
+            worseDefaults.put(
+                    CLEANUP_POLICY, withClusterDefaults.valueFrom(Source.DYNAMIC_CLUSTER_DEFAULT, CLEANUP_POLICY));
         }
         return fileOnly.withEdits(Source.DYNAMIC_CLUSTER_DEFAULT, worseDefaults);
     }

@@ -40,7 +40,11 @@ public final class SettingTable {
     private record Setting(Of of, String key) {}
 
     private record Definition(
-            boolean removed, Optional<BigDecimal> min, Optional<BigDecimal> max, boolean notEmpty, String defaultValue) {
+            boolean removed,
+            Optional<BigDecimal> min,
+            Optional<BigDecimal> max,
+            boolean notEmpty,
+            String defaultValue) {
         Optional<String> unmetBy(String value) {
             if (notEmpty && value.isBlank()) {
                 return Optional.of("at least one entry");

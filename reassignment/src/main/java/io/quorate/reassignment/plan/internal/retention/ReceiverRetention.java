@@ -195,7 +195,8 @@ public final class ReceiverRetention {
         // No loss is certain if the topic's configs were not read (isRead), because it may have its own retention.
         // A smaller batch size rejects new records, but deletes none.
         Set<TopicPartition> partitionsAtRisk = suspects.stream()
-                .filter(one -> one.change().areOverridesKnown() && !one.change().key().equals(BATCH_SIZE_KEY))
+                .filter(one ->
+                        one.change().areOverridesKnown() && !one.change().key().equals(BATCH_SIZE_KEY))
                 .map(one -> one.handover().partition())
                 .collect(Collectors.toSet());
         Map<TopicPartition, Instant> oldest =
@@ -209,7 +210,8 @@ public final class ReceiverRetention {
             boolean isReset = change.key().equals(RETENTION_TIME_KEY) && onlyReceiverMayBeReset(handover);
             // Some patch releases of 3.7 and 3.8 have the fix for the reset, so the loss is not certain there.
             boolean mayBeFixed = isReset
-                    && BrokerRelease.mayRunLineBetween(Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
+                    && BrokerRelease.mayRunLineBetween(
+                            Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
             // The lambda compares the partition with retention.bytes. An unknown size is negative, so it never exceeds.
             boolean losesRecords = oldestRecordTime != null
                     && !mayBeFixed

@@ -103,7 +103,8 @@ public final class ContainerPlan {
             NodeSpec node, Map<Integer, NodeSpec> nodes, Map<Integer, Endpoint> clients) {
         Map<Integer, NodePorts> ports = nodes.values().stream()
                 .collect(Collectors.toMap(
-                        NodeSpec::nodeId, any -> portsInContainer(any, Optional.ofNullable(clients.get(any.nodeId())))));
+                        NodeSpec::nodeId,
+                        any -> portsInContainer(any, Optional.ofNullable(clients.get(any.nodeId())))));
         NodeProperties properties =
                 new NodeProperties(cluster, ports, new Releases(Map.of()), Optional.empty(), Optional.empty());
         SortedMap<String, String> all = properties.of(node, logDirs());

@@ -68,7 +68,8 @@ public final class PausedProcess {
     /** Dismisses the watchdog when the process exits, for example because its cluster is closed. The system may soon reuse the pid. */
     @SuppressWarnings("FutureReturnValueIgnored") // no caller is left to handle a failure
     private void dismissWatchdogOnExit() {
-        ProcessHandle.of(pid).ifPresentOrElse(process -> process.onExit().thenRun(this::dismissWatchdog), this::dismissWatchdog);
+        ProcessHandle.of(pid)
+                .ifPresentOrElse(process -> process.onExit().thenRun(this::dismissWatchdog), this::dismissWatchdog);
     }
 
     public long pid() {

@@ -87,7 +87,8 @@ public final class SharedLife implements Runnable {
     }
 
     private static long freeUntil(String stateText) {
-        return stateText.lines()
+        return stateText
+                .lines()
                 .filter(line -> line.startsWith(FREE_UNTIL))
                 .mapToLong(line -> Long.parseLong(line.substring(FREE_UNTIL.length())))
                 .findFirst()

@@ -67,7 +67,10 @@ final class ClusterLinks {
         }
         Endpoint advertised = lease.get();
         open.add(new Front(
-                advertised.port(), Link.ZOOKEEPER, Traffic.CONTROLLER, new InetSocketAddress(bound.host(), bound.port())));
+                advertised.port(),
+                Link.ZOOKEEPER,
+                Traffic.CONTROLLER,
+                new InetSocketAddress(bound.host(), bound.port())));
         return advertised;
     }
 

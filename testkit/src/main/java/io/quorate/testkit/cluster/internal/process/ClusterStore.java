@@ -118,8 +118,8 @@ final class ClusterStore {
         return controllers.isEmpty()
                 || !nodes.all().stream().filter(node -> node.spec().isBroker()).allMatch(ClusterStore::isReadyToMigrate)
                 || controllers.stream()
-                        .anyMatch(node ->
-                                COPY_COMPLETE_STATES.contains(node.metric(MIGRATION_STATE_MBEAN, "Value").orElse(-1)));
+                        .anyMatch(node -> COPY_COMPLETE_STATES.contains(
+                                node.metric(MIGRATION_STATE_MBEAN, "Value").orElse(-1)));
     }
 
     /** Whether the broker last started in KRaft mode, or with the migration enabled. */
@@ -133,7 +133,8 @@ final class ClusterStore {
     /**
      * If any of the starting nodes will use ZooKeeper, starts ZooKeeper and waits until their previous broker registrations have expired.
      */
-    void prepareZooKeeperFor(Collection<ProcessNode> starting, NodeProperties properties, ProcessSettings settings, Time time) {
+    void prepareZooKeeperFor(
+            Collection<ProcessNode> starting, NodeProperties properties, ProcessSettings settings, Time time) {
         List<ProcessNode> zooKeeperClients = starting.stream()
                 .filter(node -> node.properties(properties).containsKey(NodeProperties.ZOOKEEPER_CONNECT))
                 .toList();
@@ -143,7 +144,8 @@ final class ClusterStore {
                 process.kill(); // another thread closed the cluster, perhaps the shutdown hook
                 throw new IllegalStateException("The cluster has been closed");
             }
-            zooKeeperClients.forEach(node -> process.awaitBrokerUnregistered(node.nodeId(), time, settings.startTimeout()));
+            zooKeeperClients.forEach(
+                    node -> process.awaitBrokerUnregistered(node.nodeId(), time, settings.startTimeout()));
         });
     }
 

@@ -42,8 +42,9 @@ final class Principals {
 
     /** Creates the principal unless it exists, waits until all the brokers accept it, and returns its client security properties. */
     Map<String, Object> add(String name, Admin admin, List<ProcessNode> brokers) {
-        ClusterSecurity clusterSecurity = security.orElseThrow(() -> new IllegalStateException("Cannot create principal " + name
-                + ": the cluster has no authentication. Build it with security(...)."));
+        ClusterSecurity clusterSecurity =
+                security.orElseThrow(() -> new IllegalStateException("Cannot create principal " + name
+                        + ": the cluster has no authentication. Build it with security(...)."));
         String password = clusterSecurity.add(name);
         if (clusterSecurity.keepsUsersInMetadata()) {
             storeScramUser(admin, name, password);

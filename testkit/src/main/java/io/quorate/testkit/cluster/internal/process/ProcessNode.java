@@ -105,7 +105,11 @@ public final class ProcessNode extends ManagedNode {
      */
     public Optional<SharedState.Node> reusableState() {
         NodeProcess current = process;
-        return current == null || !current.isAlive() || isPaused() || distribution != originalDistribution || !propertyOverrides.isEmpty()
+        return current == null
+                        || !current.isAlive()
+                        || isPaused()
+                        || distribution != originalDistribution
+                        || !propertyOverrides.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new SharedState.Node(
                         ProcessId.of(current.handle()),
@@ -282,8 +286,9 @@ public final class ProcessNode extends ManagedNode {
         String state = current == null
                 ? "was not started"
                 : current.isAlive() ? "is running as process " + current.pid() : current.describeExit();
-        return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + readRedactedProperties() + "\n  log: "
-                + logFile() + ", which ends with\n" + home.redact().apply(LogTail.of(logFile()));
+        return "Node " + nodeId() + " (" + distribution + ") " + state + "\n  properties: " + readRedactedProperties()
+                + "\n  log: " + logFile() + ", which ends with\n"
+                + home.redact().apply(LogTail.of(logFile()));
     }
 
     private Map<String, String> readRedactedProperties() {

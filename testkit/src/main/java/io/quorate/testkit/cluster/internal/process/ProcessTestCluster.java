@@ -40,7 +40,8 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
     private final Principals principals;
 
     private ProcessTestCluster(ClusterSpec spec, ProcessSettings settings, Optional<SharedState> sharedState) {
-        super(sharedState.map(former -> ClusterFiles.takeOver(former.directory()))
+        super(sharedState
+                .map(former -> ClusterFiles.takeOver(former.directory()))
                 .orElseGet(() -> ClusterFiles.in(settings.directory())));
         this.spec = spec;
         this.settings = settings;
@@ -59,8 +60,10 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         try {
             this.store = new ClusterStore(spec, nodes, security, files, links);
             spec.nodes()
-                    .forEach(node ->
-                            place(node, spec.distributionOf(node), sharedState.flatMap(former -> former.node(node.nodeId()))));
+                    .forEach(node -> place(
+                            node,
+                            spec.distributionOf(node),
+                            sharedState.flatMap(former -> former.node(node.nodeId()))));
         } catch (RuntimeException e) {
             links.close();
             nodes.close();
@@ -117,7 +120,8 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 new NodeHome(
                         files.ofNode(node.nodeId()),
                         settings.logDirs(),
-                        text -> security.map(clusterSecurity -> clusterSecurity.redact(text)).orElse(text),
+                        text -> security.map(clusterSecurity -> clusterSecurity.redact(text))
+                                .orElse(text),
                         former),
                 distribution,
                 spec.clientListener(),
@@ -174,7 +178,8 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         failIfClosed();
         nodes.failIfTaken(added.nodeId());
         ClusterSpec now = store.spec();
-        now.failIfIncompatible(List.of(now.distributionOf(added)), settings.jvm().java());
+        now.failIfIncompatible(
+                List.of(now.distributionOf(added)), settings.jvm().java());
         now.failIfCannotAdd(added);
         if (added.isController() && now.store() == MetadataStore.ZOOKEEPER) {
             nodes.failIfQuorumRuns(added.nodeId());
@@ -197,12 +202,14 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     @Override
     public synchronized void start(int... nodeIds) {
-        startInRunningCluster(stopped(store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
+        startInRunningCluster(stopped(
+                store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
     }
 
     @Override
     public synchronized void launch(int... nodeIds) {
-        launch(stopped(store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
+        launch(stopped(
+                store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
     }
 
     private List<ProcessNode> stopped(int... nodeIds) {
@@ -314,7 +321,9 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 boolean sharedAndFaultsUndone = !isOwn() && closedFirst.close();
                 closed = true;
                 closedFirst.close();
-                Optional<SharedState> sharedState = sharedAndFaultsUndone ? SharedState.ifReusable(spec, files, reusableNodeStates()) : Optional.empty();
+                Optional<SharedState> sharedState = sharedAndFaultsUndone
+                        ? SharedState.ifReusable(spec, files, reusableNodeStates())
+                        : Optional.empty();
                 sharedState.ifPresentOrElse(this::giveBack, this::killAndCleanUp);
             }
         } finally {

@@ -86,8 +86,8 @@ final class ClusterCleaner {
         Map<String, String> now = readBaseline();
         now.keySet().removeIf(key -> !key.startsWith(FEATURE));
         if (!baseline.entrySet().containsAll(now.entrySet())) {
-            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from " + baseline
-                    + " to " + now + ", and not every feature can be downgraded");
+            throw new TestClusterException("Cannot empty the shared cluster: its feature levels changed from "
+                    + baseline + " to " + now + ", and not every feature can be downgraded");
         }
         resetConfigs(baseline);
         removeQuotas();
@@ -96,9 +96,11 @@ final class ClusterCleaner {
         removeTopics();
         long offset = leaderEndOffset(get(admin.describeMetadataQuorum().quorumInfo()));
         // Reset the configs on each poll: the broker that described them earlier may have lagged behind.
-        if (!Await.until(Time.system(), CATCH_UP_TIMEOUT, () -> areBrokersCaughtUpAndEmpty(offset) && resetConfigs(baseline))) {
+        if (!Await.until(
+                Time.system(), CATCH_UP_TIMEOUT, () -> areBrokersCaughtUpAndEmpty(offset) && resetConfigs(baseline))) {
             throw new TestClusterException("Cannot empty the shared cluster: the topics, groups and configs"
-                    + " of the previous test were not removed from brokers " + brokers + " within " + CATCH_UP_TIMEOUT.toSeconds()
+                    + " of the previous test were not removed from brokers " + brokers + " within "
+                    + CATCH_UP_TIMEOUT.toSeconds()
                     + " s");
         }
     }
@@ -112,7 +114,8 @@ final class ClusterCleaner {
         get(admin.describeConfigs(resources).all()).forEach((resource, config) -> {
             List<AlterConfigOp> ops = config.entries().stream()
                     .filter(entry -> isSetOn(resource, entry))
-                    .filter(entry -> !resource.isDefault() || !Objects.equals(entry.value(), baseline.get(entry.name())))
+                    .filter(entry ->
+                            !resource.isDefault() || !Objects.equals(entry.value(), baseline.get(entry.name())))
                     .map(entry -> reset(entry.name(), resource.isDefault() ? baseline.get(entry.name()) : null))
                     .toList();
             if (!ops.isEmpty()) {

@@ -82,7 +82,8 @@ public final class SharedClusters {
         SharedLease lease = SharedLease.create(cache, fingerprint, idleTimeout);
         try {
             ProcessTestCluster started = ProcessTestCluster.start(spec, settings.withLease(lease));
-            Files.writeString(baselineFile(started), PropertiesFile.text(new ClusterCleaner(started).readBaseline()), UTF_8);
+            Files.writeString(
+                    baselineFile(started), PropertiesFile.text(new ClusterCleaner(started).readBaseline()), UTF_8);
             return started;
         } catch (IOException e) {
             lease.end();

@@ -54,7 +54,8 @@ public final class SharedLease {
     /** Lists the state files of the clusters with this fingerprint, whether in use or not. */
     static List<Path> listStateFiles(QuorateCache cache, String fingerprint) {
         List<Path> known = new ArrayList<>();
-        try (DirectoryStream<Path> states = Files.newDirectoryStream(cache.directory("shared"), fingerprint + "-*.state")) {
+        try (DirectoryStream<Path> states =
+                Files.newDirectoryStream(cache.directory("shared"), fingerprint + "-*.state")) {
             states.forEach(known::add);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot list the shared clusters in " + cache, e);

@@ -29,7 +29,8 @@ public record SharedState(String clusterId, Path directory, Map<Integer, Node> n
      * Returns the state of a cluster that is being closed. Returns empty if the cluster cannot be reused: a node was added, a node has no
      * reusable state, or the files are to be kept.
      */
-    public static Optional<SharedState> ifReusable(ClusterSpec spec, ClusterFiles files, Map<Integer, Optional<Node>> nodes) {
+    public static Optional<SharedState> ifReusable(
+            ClusterSpec spec, ClusterFiles files, Map<Integer, Optional<Node>> nodes) {
         Map<Integer, Node> asBuilt = new TreeMap<>();
         nodes.forEach((nodeId, node) -> node.ifPresent(known -> asBuilt.put(nodeId, known)));
         boolean complete =

@@ -98,9 +98,11 @@ public final class NodeProperties {
         }
         zooKeeper
                 .filter(endpoint -> !node.isController())
-                .ifPresentOrElse(endpoint -> addZooKeeperProperties(node, endpoint, all), () -> addKraftProperties(node, all));
+                .ifPresentOrElse(
+                        endpoint -> addZooKeeperProperties(node, endpoint, all), () -> addKraftProperties(node, all));
         zooKeeper.filter(endpoint -> node.isController()).ifPresent(endpoint -> addMigrationProperties(endpoint, all));
-        security.ifPresent(clusterSecurity -> all.putAll(clusterSecurity.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
+        security.ifPresent(clusterSecurity ->
+                all.putAll(clusterSecurity.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
         if (zooKeeper.isPresent() && !node.isController()) {
             all.computeIfPresent(AUTHORIZER, (key, ofKraft) -> releases.authorizerWithZooKeeper(node.nodeId()));
         }
@@ -198,9 +200,11 @@ public final class NodeProperties {
         List<String> arguments = new ArrayList<>(List.of("kafka.tools.StorageTool", "format"));
         arguments.addAll(List.of("--config", properties.toString(), "--cluster-id", cluster.clusterId()));
         arguments.add("--ignore-formatted");
-        releases.oldestLineIfOlderThan(node.nodeId()).ifPresent(line -> arguments.addAll(List.of("--release-version", line)));
+        releases.oldestLineIfOlderThan(node.nodeId())
+                .ifPresent(line -> arguments.addAll(List.of("--release-version", line)));
         // Controllers that migrate from ZooKeeper copy the SCRAM users from there.
-        security.filter(clusterSecurity -> zooKeeper.isEmpty()).ifPresent(clusterSecurity -> arguments.addAll(clusterSecurity.formatArguments()));
+        security.filter(clusterSecurity -> zooKeeper.isEmpty())
+                .ifPresent(clusterSecurity -> arguments.addAll(clusterSecurity.formatArguments()));
         if (cluster.quorum() == Quorum.DYNAMIC) {
             if (cluster.nodes().contains(node)) {
                 arguments.add("--initial-controllers");
@@ -219,9 +223,12 @@ public final class NodeProperties {
      * bootstrapped, or a property affects formatting.
      */
     public Optional<List<StorageLayout.Voter>> votersForTemplate(NodeSpec node) {
-        boolean canUseTemplate = (cluster.quorum() == Quorum.STATIC || cluster.nodes().contains(node))
+        boolean canUseTemplate = (cluster.quorum() == Quorum.STATIC
+                        || cluster.nodes().contains(node))
                 && releases.oldestLineIfOlderThan(node.nodeId()).isEmpty()
-                && security.filter(clusterSecurity -> !clusterSecurity.formatArguments().isEmpty()).isEmpty()
+                && security.filter(clusterSecurity ->
+                                !clusterSecurity.formatArguments().isEmpty())
+                        .isEmpty()
                 && Stream.concat(cluster.properties().keySet().stream(), node.properties().keySet().stream())
                         .noneMatch(key -> AFFECTS_FORMATTING.matcher(key).find());
         if (!canUseTemplate) {
@@ -246,7 +253,8 @@ public final class NodeProperties {
      */
     public List<String> toolForZooKeeper() {
         return zooKeeper
-                .flatMap(endpoint -> security.map(clusterSecurity -> clusterSecurity.zooKeeperArguments(endpoint.address())))
+                .flatMap(endpoint ->
+                        security.map(clusterSecurity -> clusterSecurity.zooKeeperArguments(endpoint.address())))
                 .orElse(List.of());
     }
 

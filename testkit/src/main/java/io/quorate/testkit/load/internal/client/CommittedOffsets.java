@@ -87,18 +87,21 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
             return;
         }
         Map<TopicPartition, Long> floors = new HashMap<>();
-        asked.forEach(partition -> floors.put(partition, partitionHistory(history, partition).committedFloor()));
+        asked.forEach(partition ->
+                floors.put(partition, partitionHistory(history, partition).committedFloor()));
         Map<TopicPartition, OffsetAndMetadata> answer = client.committed(asked, timeout);
         for (int fetches = 1; fetches < MAX_FETCHES && isAnyBelowFloor(answer, floors); fetches++) {
             context.time().sleep(REFETCH_PAUSE);
             answer = client.committed(asked, timeout);
         }
         for (TopicPartition partition : asked) {
-            partitionHistory(history, partition).recordFetchedCommit(floor(floors, partition), offset(answer, partition));
+            partitionHistory(history, partition)
+                    .recordFetchedCommit(floor(floors, partition), offset(answer, partition));
         }
     }
 
-    private static boolean isAnyBelowFloor(Map<TopicPartition, OffsetAndMetadata> answer, Map<TopicPartition, Long> floors) {
+    private static boolean isAnyBelowFloor(
+            Map<TopicPartition, OffsetAndMetadata> answer, Map<TopicPartition, Long> floors) {
         return floors.keySet().stream().anyMatch(partition -> offset(answer, partition) < floor(floors, partition));
     }
 

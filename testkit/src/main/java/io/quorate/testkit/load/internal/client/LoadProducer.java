@@ -134,7 +134,9 @@ public abstract class LoadProducer implements Runnable {
     }
 
     final boolean maySend() {
-        return context.isSending() && !reachedRecordLimit && !Thread.currentThread().isInterrupted();
+        return context.isSending()
+                && !reachedRecordLimit
+                && !Thread.currentThread().isInterrupted();
     }
 
     public final boolean isBroken() {

@@ -47,7 +47,8 @@ public final class LogEnds {
     }
 
     /** Returns the end offset of every partition of the topics, and commits these as the group's starting offsets. */
-    public Map<TopicPartition, Long> commitStartOffsets(Set<String> topics, Duration timeout) throws InterruptedException {
+    public Map<TopicPartition, Long> commitStartOffsets(Set<String> topics, Duration timeout)
+            throws InterruptedException {
         long deadline = time.nanos() + timeout.toNanos();
         Consumer<byte[], byte[]> client = new KafkaConsumer<>(config);
         try {
@@ -130,7 +131,8 @@ public final class LogEnds {
     /** Checks the group's committed offsets for regressions, and records added partitions. Returns the error if a request fails. */
     public Optional<KafkaException> checkCommitsAndAddedPartitions(LoadContext context) throws InterruptedException {
         try (Consumer<byte[], byte[]> client = new KafkaConsumer<>(config)) {
-            CommittedOffsets.checkForRegressions(context, client, context.history().allPartitions(), CALL_TIMEOUT);
+            CommittedOffsets.checkForRegressions(
+                    context, client, context.history().allPartitions(), CALL_TIMEOUT);
             context.history()
                     .recordAddedPartitions(context.history().partitions().stream()
                             .map(one -> one.partition().topic())

@@ -78,7 +78,8 @@ public final class PassageReader {
         return time.nanos() - deadline >= 0;
     }
 
-    private List<TopicPartition> awaitPartitions(Consumer<byte[], byte[]> client, String topic) throws InterruptedException {
+    private List<TopicPartition> awaitPartitions(Consumer<byte[], byte[]> client, String topic)
+            throws InterruptedException {
         while (true) {
             try {
                 List<TopicPartition> found = client.partitionsFor(topic, CALL_TIMEOUT).stream()

@@ -101,7 +101,8 @@ public final class TransactionalProducer extends LoadProducer {
     }
 
     private void settle(Outcome outcome) {
-        openRecords.forEach(sent -> context().history().partition(sent.partition()).settle(index(), sent.sequence(), outcome));
+        openRecords.forEach(
+                sent -> context().history().partition(sent.partition()).settle(index(), sent.sequence(), outcome));
     }
 
     /** Repeats a call that timed out, as the client allows; each try is bounded by {@code max.block.ms}. */

@@ -65,7 +65,8 @@ public final class CommitLog {
     public void write(DataOutput out) throws IOException {
         out.writeLong(floor);
         out.writeLong(regressions);
-        Wire.writeLongs(out, regressedOffsets.stream().mapToLong(Long::longValue).toArray(), regressedOffsets.size());
+        Wire.writeLongs(
+                out, regressedOffsets.stream().mapToLong(Long::longValue).toArray(), regressedOffsets.size());
     }
 
     void readInto(DataInput in) throws IOException {

@@ -99,7 +99,8 @@ public final class Judge {
         for (int producer = 0; producer < history.producers(); producer++) {
             int producerIndex = producer;
             if (readToEnd) {
-                checker.missing(producerIndex).forEach(sequence -> reportAnomaly(Anomaly.Kind.LOST, sequence, producerIndex, -1));
+                checker.missing(producerIndex)
+                        .forEach(sequence -> reportAnomaly(Anomaly.Kind.LOST, sequence, producerIndex, -1));
             } else {
                 unverified += checker.missing(producerIndex).count();
             }

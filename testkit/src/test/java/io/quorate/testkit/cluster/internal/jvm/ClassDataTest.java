@@ -37,7 +37,8 @@ class ClassDataTest {
         Files.createFile(directory.resolve("kafka_2.13-4.4.0.jar"));
         KafkaDistribution kafka = KafkaDistribution.ofJars(directory);
 
-        assertThat(classData(Duration.ZERO).prepareJvmArguments(kafka, this::fail)).isEmpty();
+        assertThat(classData(Duration.ZERO).prepareJvmArguments(kafka, this::fail))
+                .isEmpty();
         assertThat(classData(Duration.ofMinutes(1)).prepareJvmArguments(kafka, this::fail))
                 .isEmpty();
         assertThat(runs).hasValue(1);

@@ -31,9 +31,12 @@ public final class InterBrokerAccess {
     public InterBrokerAccess(Map<Integer, NodeSettings> brokers, Map<String, String> controller) {
         this.brokers = List.copyOf(new TreeMap<>(brokers).values());
         this.controllerSettings = controller;
-        this.listener = controllerSettings.getOrDefault("inter.broker.listener.name", "").strip();
+        this.listener = controllerSettings
+                .getOrDefault("inter.broker.listener.name", "")
+                .strip();
         this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
-        String protocol = BrokerListeners.protocolOfFirst(controllerSettings.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
+        String protocol = BrokerListeners.protocolOfFirst(
+                        controllerSettings.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
                 .orElse(listener.toUpperCase(Locale.ROOT));
         if (protocol.startsWith("SASL")) {
             addMissingSaslSettings();
@@ -55,20 +58,24 @@ public final class InterBrokerAccess {
 
     private void addMissingSaslSettings() {
         String ofBrokers = ofBrokers(MECHANISM).orElse(DEFAULT_MECHANISM);
-        String mechanism = controllerSettings.getOrDefault(MECHANISM, DEFAULT_MECHANISM).strip();
+        String mechanism =
+                controllerSettings.getOrDefault(MECHANISM, DEFAULT_MECHANISM).strip();
         if (mechanism.contains("${")) {
             mechanism = ofBrokers;
         }
         boolean isAccepted = includes(ofListener(ENABLED).orElse(ofBrokers), mechanism);
         // If the listener accepts the default mechanism and none is given, the controllers may work as they are.
-        List<String> missing = isAccepted && !controllerSettings.containsKey(MECHANISM) ? likelyMissing : certainlyMissing;
+        List<String> missing =
+                isAccepted && !controllerSettings.containsKey(MECHANISM) ? likelyMissing : certainlyMissing;
         if (!mechanism.equals(ofBrokers) && (!isAccepted || !controllerSettings.containsKey(MECHANISM))) {
             missing.add(MECHANISM + ": the brokers log in to listener " + listener + " with " + ofBrokers
                     + ", but the controllers would use " + mechanism);
             mechanism = ofBrokers;
         }
         if (!includes(
-                controllerSettings.getOrDefault(prefix + ENABLED, controllerSettings.getOrDefault(ENABLED, DEFAULT_MECHANISM)), mechanism)) {
+                controllerSettings.getOrDefault(
+                        prefix + ENABLED, controllerSettings.getOrDefault(ENABLED, DEFAULT_MECHANISM)),
+                mechanism)) {
             missing.add(prefix + ENABLED + ": must include " + mechanism + ", or the controllers do not start");
         }
         String login = prefix + mechanism.toLowerCase(Locale.ROOT) + ".";
@@ -101,8 +108,8 @@ public final class InterBrokerAccess {
             addKeysOnlyBrokersSet(prefix, "ssl\\.(keystore\\.(type|password)|key\\.password)");
         }
         if (!isGiven("ssl.truststore.location") && !isGiven("ssl.truststore.certificates")) {
-            likelyMissing.add(prefix + "ssl.truststore.location: the controllers need a trust store for listener " + listener
-                    + ", unless their JVM trusts the brokers' certificates");
+            likelyMissing.add(prefix + "ssl.truststore.location: the controllers need a trust store for listener "
+                    + listener + ", unless their JVM trusts the brokers' certificates");
             addKeysOnlyBrokersSet(prefix, "ssl\\.truststore\\.(type|password)");
         }
         addKeysOnlyBrokersSet(prefix, "ssl\\.(engine\\.factory\\.class|endpoint\\.identification\\.algorithm)");
