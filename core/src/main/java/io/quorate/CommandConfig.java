@@ -2,9 +2,9 @@
 package io.quorate;
 
 import io.quorate.client.ClientConfigFile;
-import io.quorate.internal.DataFile;
-import io.quorate.internal.TextFile;
 import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.file.DataFile;
+import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.quorate;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.internal.Durations;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.quorate.client.ConfiguredClient;
 import io.quorate.deploy.lint.LintReport;
 import io.quorate.deploy.lint.ManifestFile;
 import io.quorate.deploy.lint.ManifestLint;
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import io.quorate.topic.yaml.TopicPolicyFileException;
 import java.io.IOException;

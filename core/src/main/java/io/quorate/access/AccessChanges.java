@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;

@@ -4,7 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.FailedLogins;
+import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,7 +2,7 @@
 package io.quorate.access;
 
 import io.quorate.backup.AccessBackup;
-import io.quorate.internal.DriftText;
+import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.text.Repeats;
 import io.quorate.topic.Mode;
 import java.util.Comparator;

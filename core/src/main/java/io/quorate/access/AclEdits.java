@@ -3,9 +3,9 @@ package io.quorate.access;
 
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.AclHosts;
-import io.quorate.internal.FirstAcls;
-import io.quorate.internal.LikelyMistakes;
+import io.quorate.internal.acl.AclHosts;
+import io.quorate.internal.acl.FirstAcls;
+import io.quorate.internal.acl.LikelyMistakes;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,7 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.FirstAcls;
+import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.text.Reasons;
 import io.quorate.topic.Risk;
 import java.util.Collection;

@@ -4,7 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

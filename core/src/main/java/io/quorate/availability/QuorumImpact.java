@@ -4,7 +4,7 @@ package io.quorate.availability;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.ZooKeeperMode;
+import io.quorate.internal.gap.ZooKeeperMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.availability;
 
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.time.Duration;

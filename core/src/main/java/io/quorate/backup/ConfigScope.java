@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**

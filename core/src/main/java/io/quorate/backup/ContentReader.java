@@ -3,7 +3,7 @@ package io.quorate.backup;
 
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonTree;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.quorate.client;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.TextTable;
+import io.quorate.internal.text.TextTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

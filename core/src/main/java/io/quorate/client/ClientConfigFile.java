@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.SettingsFormat;
 import java.io.IOException;

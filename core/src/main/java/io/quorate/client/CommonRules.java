@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.KeySuggestion;
+import io.quorate.internal.config.KeySuggestion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.DataFile;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.file.DataFile;
+import io.quorate.internal.text.NearestName;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.EventHubs;
+import io.quorate.internal.client.EventHubs;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.SecretKeys;
 import io.quorate.internal.admin.ClientFailures;
+import io.quorate.internal.config.SecretKeys;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.types.Password;

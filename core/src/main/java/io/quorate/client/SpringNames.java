@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.NearestName;
 import io.quorate.internal.settings.SettingName;
+import io.quorate.internal.text.NearestName;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;

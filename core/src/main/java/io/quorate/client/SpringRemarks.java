@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-import io.quorate.internal.KeySuggestion;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.config.KeySuggestion;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.WrittenSetting;
+import io.quorate.internal.text.NearestName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

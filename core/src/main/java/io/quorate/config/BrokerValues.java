@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.config.BrokerSettings;
 import org.apache.kafka.clients.admin.Config;
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.JsonObject;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import java.util.Comparator;

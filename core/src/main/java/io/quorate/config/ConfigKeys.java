@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.KeySuggestion;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.KeySuggestion;
+import io.quorate.internal.text.NearestName;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -2,12 +2,12 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.Approval;
-import io.quorate.internal.GapSubjects;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;

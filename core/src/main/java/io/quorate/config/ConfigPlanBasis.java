@@ -3,10 +3,10 @@ package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.Redaction;
-import io.quorate.internal.RetentionPins;
+import io.quorate.internal.bugs.RetentionPins;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.Redaction;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.Collections;

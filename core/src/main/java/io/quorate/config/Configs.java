@@ -2,11 +2,11 @@
 package io.quorate.config;
 
 import io.quorate.error.ClusterReadException;
-import io.quorate.internal.ClientFeature;
-import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.RequiredReads;
+import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.unit.Durations;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;

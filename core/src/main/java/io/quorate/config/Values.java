@@ -2,8 +2,8 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.config.BrokerSettings;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

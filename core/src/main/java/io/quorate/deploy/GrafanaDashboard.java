@@ -2,7 +2,7 @@
 package io.quorate.deploy;
 
 import io.quorate.deploy.Panel.Place;
-import io.quorate.internal.JsonObject;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.topology.ClusterTopology;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.SecretKeys;
+import io.quorate.internal.config.SecretKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

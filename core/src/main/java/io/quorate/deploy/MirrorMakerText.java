@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.PropertiesEntryFormat;
+import io.quorate.internal.file.PropertiesEntryFormat;
 import java.util.Map;
 
 /** Writes {@code mm2.properties} with the reason of each value that is not obvious. */

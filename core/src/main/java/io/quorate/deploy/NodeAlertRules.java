@@ -2,7 +2,7 @@
 package io.quorate.deploy;
 
 import io.quorate.deploy.AlertRule.Text;
-import io.quorate.internal.DiskRemedies;
+import io.quorate.internal.remedy.DiskRemedies;
 import java.util.List;
 
 /** Alerts for controllers, brokers and log dirs. */

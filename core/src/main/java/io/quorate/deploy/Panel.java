@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.JsonObject;
+import io.quorate.internal.document.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 

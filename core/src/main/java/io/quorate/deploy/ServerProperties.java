@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.PropertiesEntryFormat;
+import io.quorate.internal.file.PropertiesEntryFormat;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.QuorumKind;
 import java.util.Map;

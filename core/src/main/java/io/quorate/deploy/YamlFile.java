@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.OptionalJar;
+import io.quorate.internal.jar.OptionalJar;
 import java.util.List;
 
 /** Renders files of YAML, if the optional jar for it is there. */

@@ -3,13 +3,13 @@ package io.quorate.election;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
-import io.quorate.internal.InternalTopics;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.topic.ByPartition;
+import io.quorate.internal.topic.InternalTopics;
 import io.quorate.result.OperationResult;
 import java.util.ArrayList;
 import java.util.Collections;

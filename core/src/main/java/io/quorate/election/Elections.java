@@ -3,13 +3,13 @@ package io.quorate.election;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.Durations;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.Partitions;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.topic.Partitions;
+import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import io.quorate.topic.TopicConsent;

@@ -2,9 +2,9 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

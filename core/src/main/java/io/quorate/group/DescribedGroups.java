@@ -3,10 +3,10 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.Replies;
+import io.quorate.internal.client.ClientFeature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

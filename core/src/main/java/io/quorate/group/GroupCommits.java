@@ -2,10 +2,10 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.internal.client.ClientFeature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import java.util.Comparator;
 import java.util.List;

@@ -2,10 +2,10 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.topic.ByPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

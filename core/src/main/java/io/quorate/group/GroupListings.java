@@ -3,12 +3,12 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.client.ClientFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

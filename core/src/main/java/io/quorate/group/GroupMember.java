@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;

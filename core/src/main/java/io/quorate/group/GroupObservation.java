@@ -3,7 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
-import io.quorate.internal.UnknownGroups;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.gap.UnknownGroups;
+import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.Replies;
+import io.quorate.internal.client.ClientFeature;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

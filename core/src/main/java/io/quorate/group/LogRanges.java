@@ -3,9 +3,9 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

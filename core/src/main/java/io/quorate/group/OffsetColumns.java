@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.CsvReader.Line;
+import io.quorate.internal.file.CsvReader.Line;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ByPartition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

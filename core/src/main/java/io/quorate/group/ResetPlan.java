@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.Approval;
-import io.quorate.internal.PlanFacts;
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;

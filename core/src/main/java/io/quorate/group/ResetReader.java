@@ -3,14 +3,14 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
-import io.quorate.internal.ClientFeature;
-import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.records.PrecedingRecords;
+import io.quorate.internal.topic.ByPartition;
+import io.quorate.internal.topic.RecordTime;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;

@@ -2,11 +2,11 @@
 package io.quorate.group;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.StoredPlanJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

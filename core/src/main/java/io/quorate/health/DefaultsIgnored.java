@@ -2,7 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.IgnoredDefaults;
+import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;

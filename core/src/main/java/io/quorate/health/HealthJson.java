@@ -2,8 +2,8 @@
 package io.quorate.health;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import java.util.List;
 

@@ -2,7 +2,7 @@
 package io.quorate.health;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.Durations;
+import io.quorate.internal.unit.Durations;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.TopologyNode;
 import java.time.Duration;

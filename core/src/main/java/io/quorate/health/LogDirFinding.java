@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.DiskRemedies;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Optional;

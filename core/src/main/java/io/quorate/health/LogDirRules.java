@@ -3,8 +3,8 @@ package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.DiskRemedies;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.remedy.DiskRemedies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

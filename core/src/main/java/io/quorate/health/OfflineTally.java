@@ -4,7 +4,7 @@ package io.quorate.health;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.health.StartFirst.Recovery;
-import io.quorate.internal.Partitions;
+import io.quorate.internal.topic.Partitions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.InternalTopics;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.InternalTopics;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.Tiering;
+import io.quorate.internal.config.Tiering;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

@@ -3,8 +3,8 @@ package io.quorate.health;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.ReplacedVoter;
-import io.quorate.internal.FailedLogins;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.gap.FailedLogins;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;

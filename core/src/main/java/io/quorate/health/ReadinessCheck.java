@@ -6,7 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.health.TopicReadiness.Status;
-import io.quorate.internal.GapSubjects;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@
 package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.RetentionReset;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

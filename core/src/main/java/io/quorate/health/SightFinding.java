@@ -2,9 +2,9 @@
 package io.quorate.health;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.DiagnosedGap;
-import io.quorate.internal.FailedLogins;
-import io.quorate.internal.ZooKeeperMode;
+import io.quorate.internal.gap.DiagnosedGap;
+import io.quorate.internal.gap.FailedLogins;
+import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package io.quorate.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.gap.DiagnosedGap;
 
 /** Thrown if a cluster cannot be observed because no broker responded. */
 public final class ClusterObservationException extends KafkaOperationException {

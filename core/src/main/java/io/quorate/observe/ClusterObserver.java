@@ -3,8 +3,8 @@ package io.quorate.observe;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-import io.quorate.internal.Durations;
-import io.quorate.internal.JsonParts;
 import io.quorate.internal.admin.ClientContext;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.unit.Durations;
 import io.quorate.result.OperationResult;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -2,10 +2,10 @@
 package io.quorate.policy;
 
 import io.quorate.access.AccessChanges;
-import io.quorate.internal.Approval;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;

@@ -2,7 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Consumers;
+import io.quorate.internal.client.Consumers;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;

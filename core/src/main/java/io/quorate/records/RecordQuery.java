@@ -3,7 +3,7 @@ package io.quorate.records;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.internal.RecordTime;
+import io.quorate.internal.topic.RecordTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

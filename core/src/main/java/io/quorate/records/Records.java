@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.RecordSource;
+import io.quorate.internal.unit.Durations;
 import io.quorate.result.OperationFailedException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.quorate.records;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.InternalTopics;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.topic.InternalTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

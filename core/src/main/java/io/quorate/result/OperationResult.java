@@ -3,7 +3,7 @@ package io.quorate.result;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.config.BrokerKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.quorate.topic;
 
 import io.quorate.cluster.Topic;
 import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.Approval;
-import io.quorate.internal.DriftText;
-import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.PlannedSteps.GrowthWarning;
-import io.quorate.internal.Rejections;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.DriftText;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
+import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.HashSet;

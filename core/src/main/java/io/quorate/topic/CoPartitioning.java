@@ -3,7 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.GapSubjects;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;

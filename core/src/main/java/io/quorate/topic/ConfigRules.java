@@ -8,7 +8,7 @@ import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
 
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@
 package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.DataFile;
+import io.quorate.internal.file.DataFile;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
-import io.quorate.internal.DriftText;
-import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.PlannedSteps.GrowthWarning;
+import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.planning.DriftText;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.Rejections;
+import io.quorate.internal.planning.Rejections;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Entry;
 import io.quorate.topic.PlanReport.Status;

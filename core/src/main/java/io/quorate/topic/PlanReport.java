@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.JsonObject;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Repeats;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.PlannedSteps.GrowthWarning;
+import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;

@@ -3,7 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.FailedLogins;
+import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;

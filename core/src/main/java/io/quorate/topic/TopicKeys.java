@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.KeySuggestion;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.config.KeySuggestion;
+import io.quorate.internal.text.NearestName;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Comparator;

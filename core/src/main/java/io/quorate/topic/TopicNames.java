@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.InternalTopics;
+import io.quorate.internal.topic.InternalTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

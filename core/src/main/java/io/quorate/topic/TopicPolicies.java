@@ -3,8 +3,8 @@ package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.InternalTopics;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.InternalTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

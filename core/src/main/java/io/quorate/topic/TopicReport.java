@@ -2,8 +2,8 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.DriftText;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.planning.DriftText;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;

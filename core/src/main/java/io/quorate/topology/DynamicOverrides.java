@@ -3,9 +3,9 @@ package io.quorate.topology;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.RetentionReset;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.InheritedConfigs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

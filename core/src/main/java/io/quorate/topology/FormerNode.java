@@ -3,7 +3,7 @@ package io.quorate.topology;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.config.BrokerKeys;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

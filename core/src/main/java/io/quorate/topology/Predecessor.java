@@ -4,7 +4,7 @@ package io.quorate.topology;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.InheritedConfigs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

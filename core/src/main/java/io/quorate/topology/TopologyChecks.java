@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.OpenControllerListeners;
 import java.util.ArrayList;
 import java.util.Comparator;

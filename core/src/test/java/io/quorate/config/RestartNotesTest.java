@@ -7,7 +7,7 @@ import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.MinIsrReplay;
+import io.quorate.internal.bugs.MinIsrReplay;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.BrokerRelease;
-import io.quorate.internal.RetentionReset;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.BrokerRelease;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.internal.ThreadCounts;
+import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import java.util.ArrayList;

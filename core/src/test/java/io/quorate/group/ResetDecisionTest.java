@@ -8,8 +8,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.result.Finding;
 import java.time.Duration;
 import java.time.Instant;

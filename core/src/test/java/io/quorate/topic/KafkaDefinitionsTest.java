@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import java.net.MalformedURLException;
 import java.net.URL;

@@ -4,7 +4,7 @@ package io.quorate.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.health.monitor.HealthMonitor;
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.poll.Poller;
 import io.quorate.testkit.distribution.Artifacts;

@@ -6,7 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Partition;
-import io.quorate.internal.Partitions;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.plan.TargetReplicas;

@@ -2,11 +2,11 @@
 package io.quorate.spring;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.DiagnosedGap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;

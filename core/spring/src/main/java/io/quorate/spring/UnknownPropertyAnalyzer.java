@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
-import io.quorate.internal.NearestName;
+import io.quorate.internal.text.NearestName;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.access.apply;
 
 import io.quorate.access.Caller;
 import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;

@@ -2,13 +2,13 @@
 package io.quorate.access.apply;
 
 import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.NearestName;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;

@@ -2,8 +2,8 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.StreamsApplications;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.StreamsApplications;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

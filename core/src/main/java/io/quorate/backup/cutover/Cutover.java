@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

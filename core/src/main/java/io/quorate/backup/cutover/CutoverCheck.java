@@ -3,7 +3,7 @@ package io.quorate.backup.cutover;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.cutover.CutoverSettings.Scope;
-import io.quorate.internal.Durations;
+import io.quorate.internal.unit.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

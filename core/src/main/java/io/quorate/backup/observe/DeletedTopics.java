@@ -6,7 +6,7 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.GapSubjects;
+import io.quorate.internal.gap.GapSubjects;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

@@ -3,12 +3,12 @@ package io.quorate.backup.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.Consumers;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.RecordSource;
+import io.quorate.internal.client.Consumers;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.quorate.backup.plan.PartitionTime;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.RecordTime;
+import io.quorate.internal.topic.RecordTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

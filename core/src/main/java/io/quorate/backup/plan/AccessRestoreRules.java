@@ -4,7 +4,7 @@ package io.quorate.backup.plan;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
-import io.quorate.internal.FirstAcls;
+import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import java.util.Collection;

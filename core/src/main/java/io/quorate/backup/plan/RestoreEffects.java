@@ -12,7 +12,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;

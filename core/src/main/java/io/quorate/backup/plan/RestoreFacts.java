@@ -3,9 +3,9 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Approval;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.PlannedSteps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

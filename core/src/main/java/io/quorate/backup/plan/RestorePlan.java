@@ -3,10 +3,10 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.plan.RestoreStep.Outcome;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;

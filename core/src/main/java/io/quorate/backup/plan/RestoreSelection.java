@@ -5,7 +5,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.GapSubjects;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
 import java.util.HashMap;
 import java.util.Map;

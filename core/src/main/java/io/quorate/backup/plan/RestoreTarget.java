@@ -6,7 +6,7 @@ import io.quorate.backup.LogRange;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.InheritedConfigs;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 

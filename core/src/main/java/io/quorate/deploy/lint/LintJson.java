@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.JsonObject;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 
 /** Writes a report as JSON. */

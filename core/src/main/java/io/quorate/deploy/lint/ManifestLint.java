@@ -2,8 +2,8 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
-import io.quorate.internal.OptionalJar;
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
+import io.quorate.internal.jar.OptionalJar;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

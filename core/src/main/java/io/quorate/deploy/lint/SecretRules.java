@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.internal.SecretKeys;
+import io.quorate.internal.config.SecretKeys;
 import io.quorate.internal.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;

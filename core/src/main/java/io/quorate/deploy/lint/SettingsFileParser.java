@@ -2,8 +2,8 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
-import io.quorate.internal.DataFile;
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.DataFile;
+import io.quorate.internal.file.TextFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group.transaction;
 
-import io.quorate.internal.Approval;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;

@@ -2,7 +2,7 @@
 package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;

@@ -2,7 +2,7 @@
 package io.quorate.health.group;
 
 import io.quorate.group.LagSum;
-import io.quorate.internal.JsonObject;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import java.util.Optional;
 import java.util.OptionalInt;

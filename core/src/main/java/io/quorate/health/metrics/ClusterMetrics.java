@@ -8,7 +8,7 @@ import io.quorate.health.monitor.HealthEvent;
 import io.quorate.health.monitor.HealthListener;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthSnapshot;
-import io.quorate.internal.Durations;
+import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.ExpiringCertificates;
-import io.quorate.internal.BackgroundRead;
+import io.quorate.internal.poll.BackgroundRead;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ package io.quorate.health.monitor;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.FailedLogins;
+import io.quorate.internal.gap.FailedLogins;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

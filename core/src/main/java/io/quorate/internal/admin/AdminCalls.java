@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Topic;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;

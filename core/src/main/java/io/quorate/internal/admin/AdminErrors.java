@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.time.Duration;

@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.gap.DiagnosedGap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import io.quorate.internal.SecretKeys;
+import io.quorate.internal.config.SecretKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

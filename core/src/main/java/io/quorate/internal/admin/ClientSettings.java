@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.EventHubs;
+import io.quorate.internal.client.EventHubs;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

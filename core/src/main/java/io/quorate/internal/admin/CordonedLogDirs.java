@@ -3,7 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.gap.DiagnosedGap;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

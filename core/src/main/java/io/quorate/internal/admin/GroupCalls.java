@@ -3,7 +3,7 @@ package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;

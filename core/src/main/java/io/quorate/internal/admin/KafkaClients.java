@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;

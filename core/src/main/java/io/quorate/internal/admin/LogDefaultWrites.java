@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.RetentionPins;
-import io.quorate.internal.RetentionReset;
+import io.quorate.internal.bugs.RetentionPins;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.config.BrokerSettings;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.quorate.internal.admin;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.FailedLogins;
+import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;

@@ -3,7 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.NearestName;
+import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
 import java.util.Optional;
 import java.util.Set;

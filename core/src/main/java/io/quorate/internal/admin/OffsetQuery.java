@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import java.util.Collection;
 import java.util.function.Function;
 import java.util.function.Supplier;

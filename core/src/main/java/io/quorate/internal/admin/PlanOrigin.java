@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.PlanFacts;
+import io.quorate.internal.planning.PlanFacts;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

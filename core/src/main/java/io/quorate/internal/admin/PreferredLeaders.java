@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Partitions;
+import io.quorate.internal.topic.Partitions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

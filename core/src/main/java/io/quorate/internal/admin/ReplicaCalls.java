@@ -4,7 +4,7 @@ package io.quorate.internal.admin;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

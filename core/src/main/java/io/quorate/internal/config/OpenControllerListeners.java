@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.config;
 
-import io.quorate.internal.AclHosts;
+import io.quorate.internal.acl.AclHosts;
 import io.quorate.internal.text.Text;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which config values apply on brokers and topics, for changes of dynamic and of static configs. */
+/** Broker and topic settings: which keys exist, which value applies, and which values are secret. */
 @NullMarked
 package io.quorate.internal.config;
 

@@ -2,10 +2,10 @@
 package io.quorate.internal.connection;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.DiagnosedGap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.Diagnoser;
+import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.observe.ConnectionProblem;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

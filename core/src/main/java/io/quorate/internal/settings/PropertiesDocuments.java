@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.settings;
 
-import io.quorate.internal.DataFile;
+import io.quorate.internal.file.DataFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.quorate.internal.settings;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.OptionalJar;
-import io.quorate.internal.TextFile;
+import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.file.TextFile;
+import io.quorate.internal.jar.OptionalJar;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

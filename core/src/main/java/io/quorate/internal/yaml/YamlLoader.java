@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.parser.Parser;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
-/** Reads YAML within limits. Check {@link io.quorate.internal.OptionalJar#SNAKEYAML_ENGINE} before you call it. */
+/** Reads YAML within limits. Check {@link io.quorate.internal.jar.OptionalJar#SNAKEYAML_ENGINE} before you call it. */
 public final class YamlLoader {
     private static final LoadSettings SETTINGS = LoadSettings.builder()
             .setCodePointLimit(Integer.MAX_VALUE)

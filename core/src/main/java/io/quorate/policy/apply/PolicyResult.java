@@ -2,7 +2,7 @@
 package io.quorate.policy.apply;
 
 import io.quorate.access.apply.AccessResult;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;

@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.ReplicationFactorEvidence;
+import io.quorate.internal.topic.ReplicationFactorEvidence;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.RefusalCause;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;

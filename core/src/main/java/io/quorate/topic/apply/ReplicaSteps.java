@@ -3,7 +3,7 @@ package io.quorate.topic.apply;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Reasons;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;

@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;

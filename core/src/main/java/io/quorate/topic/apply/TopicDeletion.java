@@ -3,12 +3,12 @@ package io.quorate.topic.apply;
 
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.Durations;
-import io.quorate.internal.RefusalCause;
-import io.quorate.internal.StoredPlanJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.planning.RefusalCause;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.unit.Durations;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.TopicConsent;

@@ -3,10 +3,10 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.Approval;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;

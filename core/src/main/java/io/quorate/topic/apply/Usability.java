@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.GapSubjects;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.TopicStep;
 import java.util.Map;

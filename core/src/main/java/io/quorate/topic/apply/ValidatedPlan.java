@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.PlannedSteps;
-import io.quorate.internal.Rejections;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.Rejections;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;

@@ -2,8 +2,8 @@
 package io.quorate.topic.yaml;
 
 import io.quorate.access.AclText;
-import io.quorate.internal.AclHosts;
-import io.quorate.internal.LikelyMistakes;
+import io.quorate.internal.acl.AclHosts;
+import io.quorate.internal.acl.LikelyMistakes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

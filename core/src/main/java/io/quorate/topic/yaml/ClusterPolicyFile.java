@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.OptionalJar;
+import io.quorate.internal.jar.OptionalJar;
 import io.quorate.policy.ClusterPolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;

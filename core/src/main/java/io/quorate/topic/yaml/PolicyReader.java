@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.LikelyMistakes;
+import io.quorate.internal.acl.LikelyMistakes;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicRules;

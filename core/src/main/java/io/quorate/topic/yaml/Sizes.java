@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.ByteUnits;
+import io.quorate.internal.unit.ByteUnits;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.InternalTopics;
+import io.quorate.internal.topic.InternalTopics;
 import io.quorate.internal.yaml.Kubectl;
 import io.quorate.internal.yaml.YamlNode;
 import java.util.ArrayList;

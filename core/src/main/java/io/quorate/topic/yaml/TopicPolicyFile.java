@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
-import io.quorate.internal.OptionalJar;
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
+import io.quorate.internal.jar.OptionalJar;
 import io.quorate.topic.TopicPolicies;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -12,7 +12,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
-import io.quorate.internal.UnknownGroups;
+import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.deploy.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.Objects;

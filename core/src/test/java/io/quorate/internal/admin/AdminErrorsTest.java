@@ -4,7 +4,7 @@ package io.quorate.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.gap.DiagnosedGap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;

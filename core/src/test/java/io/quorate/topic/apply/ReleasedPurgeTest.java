@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.planning.StoredPlanJson;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

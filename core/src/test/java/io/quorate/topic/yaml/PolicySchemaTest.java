@@ -12,7 +12,7 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.yaml.YamlNode;
 import java.io.IOException;

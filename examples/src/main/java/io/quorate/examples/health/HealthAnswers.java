@@ -14,7 +14,7 @@ import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.LagTime;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.monitor.HealthSnapshot;
-import io.quorate.internal.JsonObject;
+import io.quorate.internal.document.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

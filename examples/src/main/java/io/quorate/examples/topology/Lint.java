@@ -4,7 +4,7 @@ package io.quorate.examples.topology;
 import io.quorate.deploy.lint.LintReport;
 import io.quorate.deploy.lint.ManifestFile;
 import io.quorate.deploy.lint.ManifestLint;
-import io.quorate.internal.TextFile;
+import io.quorate.internal.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -25,7 +25,8 @@ import org.apache.kafka.clients.admin.Admin;
 final class KnownNames {
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES = List.of("core", "core/spring", "reassignment", "upgrade", "testkit");
-    private static final Path OF_BROKERS = ROOT.resolve("core/src/main/resources/io/quorate/internal/broker-keys.txt");
+    private static final Path OF_BROKERS =
+            ROOT.resolve("core/src/main/resources/io/quorate/internal/config/broker-keys.txt");
     private static final Pattern DASH = Pattern.compile("-([a-z])");
 
     private final List<ClassFile> ours = new ArrayList<>();

@@ -3,10 +3,10 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.QuorumReplica;
-import io.quorate.internal.Approval;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlanFacts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PartitionMove;

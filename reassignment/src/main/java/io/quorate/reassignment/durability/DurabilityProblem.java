@@ -2,8 +2,8 @@
 package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.DiskRemedies;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.DiskRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;

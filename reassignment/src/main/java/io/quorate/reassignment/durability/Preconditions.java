@@ -6,7 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.Partitions;
+import io.quorate.internal.topic.Partitions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.plan.PartitionMove;
 import java.util.ArrayList;
 import java.util.HashMap;

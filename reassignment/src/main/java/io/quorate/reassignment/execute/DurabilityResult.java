@@ -3,8 +3,8 @@ package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.DurabilityChecklist;

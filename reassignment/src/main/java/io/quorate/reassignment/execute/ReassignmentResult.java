@@ -4,7 +4,7 @@ package io.quorate.reassignment.execute;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalSession;

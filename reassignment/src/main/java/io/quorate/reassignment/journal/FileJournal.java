@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
-import io.quorate.internal.FileLease;
-import io.quorate.internal.JournalFile;
+import io.quorate.internal.file.FileLease;
+import io.quorate.internal.file.JournalFile;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
-import io.quorate.internal.JournalFile;
+import io.quorate.internal.file.JournalFile;
 import java.util.List;
 import java.util.function.Consumer;
 

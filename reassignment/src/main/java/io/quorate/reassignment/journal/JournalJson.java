@@ -3,8 +3,8 @@ package io.quorate.reassignment.journal;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.reassignment.plan.PartitionMove;
 import java.io.IOException;

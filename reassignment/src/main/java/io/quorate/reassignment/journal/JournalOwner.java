@@ -2,9 +2,9 @@
 package io.quorate.reassignment.journal;
 
 import io.quorate.cluster.Claim;
-import io.quorate.internal.FileLease;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.internal.claim.Lease;
+import io.quorate.internal.file.FileLease;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;

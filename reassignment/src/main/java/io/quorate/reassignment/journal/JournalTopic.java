@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
-import io.quorate.internal.Consumers;
-import io.quorate.internal.FailedLogins;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
@@ -12,7 +10,9 @@ import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.internal.claim.CompactedTopic;
+import io.quorate.internal.client.Consumers;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
 import io.quorate.time.Time;

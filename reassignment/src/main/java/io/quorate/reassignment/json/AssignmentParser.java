@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.json;
 
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import io.quorate.reassignment.internal.csv.CsvRows;
 import io.quorate.reassignment.plan.TrafficRates;
 import java.io.IOException;

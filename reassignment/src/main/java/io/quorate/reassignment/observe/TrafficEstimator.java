@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.internal.InternalTopics;
+import io.quorate.internal.topic.InternalTopics;
 import io.quorate.reassignment.observe.Limitations.Kind;
 import io.quorate.reassignment.observe.LogHistory.OffsetSize;
 import io.quorate.reassignment.plan.TrafficRates;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.Approval;
-import io.quorate.internal.PlanFacts;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.Collection;
 import java.util.Collections;

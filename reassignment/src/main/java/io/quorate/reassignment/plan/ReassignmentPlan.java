@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.Approval;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.PlanFacts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.result.Finding;

@@ -2,11 +2,11 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.StoredPlanJson;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;

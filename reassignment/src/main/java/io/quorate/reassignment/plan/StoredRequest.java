@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.PlanFacts;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
 import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
 import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;

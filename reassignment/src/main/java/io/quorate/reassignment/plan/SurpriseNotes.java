@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;

@@ -2,8 +2,8 @@
 package io.quorate.reassignment.throttle;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalSession;

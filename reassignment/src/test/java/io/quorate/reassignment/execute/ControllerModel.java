@@ -13,7 +13,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;

@@ -6,7 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.plan.LogDirMove;

@@ -15,7 +15,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;

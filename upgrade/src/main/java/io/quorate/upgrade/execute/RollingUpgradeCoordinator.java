@@ -4,7 +4,7 @@ package io.quorate.upgrade.execute;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.claim.Claims;
-import io.quorate.internal.Durations;
+import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.run.AdminGateway;

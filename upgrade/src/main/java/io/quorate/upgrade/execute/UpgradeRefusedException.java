@@ -2,7 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.RefusalCause;
+import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.journal;
 
-import io.quorate.internal.JournalFile;
+import io.quorate.internal.file.JournalFile;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.quorate.upgrade.journal;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.json;
 
-import io.quorate.internal.JsonTree;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.config.BrokerKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.Collections;

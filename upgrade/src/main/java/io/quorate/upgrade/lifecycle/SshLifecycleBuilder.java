@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-import io.quorate.internal.Durations;
+import io.quorate.internal.unit.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ConfigSet;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.RetentionReset;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;

@@ -4,7 +4,7 @@ package io.quorate.upgrade.plan;
 import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.HashSet;

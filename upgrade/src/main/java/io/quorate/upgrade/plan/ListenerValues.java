@@ -3,8 +3,8 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.version.Era;

@@ -7,7 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import java.util.List;
 import java.util.stream.Collectors;

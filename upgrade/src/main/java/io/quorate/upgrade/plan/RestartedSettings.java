@@ -2,11 +2,11 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.RetentionReset;
-import io.quorate.internal.ThreadCounts;
-import io.quorate.internal.config.InheritedChange;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.ThreadCounts;
+import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.internal.Approval;
-import io.quorate.internal.PlanFacts;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,9 +2,9 @@
 package io.quorate.upgrade.plan;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.PlanFacts;
+import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;

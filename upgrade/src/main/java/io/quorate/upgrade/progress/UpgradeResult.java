@@ -2,8 +2,8 @@
 package io.quorate.upgrade.progress;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonParts;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;

@@ -10,7 +10,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.PartitionLag;
-import io.quorate.internal.ClientFeature;
+import io.quorate.internal.client.ClientFeature;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;

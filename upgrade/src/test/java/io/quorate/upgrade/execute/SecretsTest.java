@@ -4,8 +4,8 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.internal.PlanFacts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;

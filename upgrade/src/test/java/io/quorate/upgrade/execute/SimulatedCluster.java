@@ -16,7 +16,7 @@ import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.time.Time;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradeRequest;

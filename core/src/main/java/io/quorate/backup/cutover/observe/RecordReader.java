@@ -6,7 +6,7 @@ import io.quorate.backup.cutover.RecordStamp;
 import io.quorate.backup.cutover.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.ByPartition;
+import io.quorate.internal.topic.ByPartition;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;

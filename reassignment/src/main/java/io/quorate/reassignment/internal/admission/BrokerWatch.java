@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.admission;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Partition;
-import io.quorate.internal.Partitions;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.reassignment.internal.moves.Route;
 import java.time.Duration;
 import java.util.Collection;

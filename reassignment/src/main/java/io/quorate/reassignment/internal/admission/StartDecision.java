@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.Admission.Urgency;

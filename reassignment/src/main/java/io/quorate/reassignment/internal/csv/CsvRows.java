@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.csv;
 
-import io.quorate.internal.CsvReader;
-import io.quorate.internal.CsvReader.Line;
+import io.quorate.internal.file.CsvReader;
+import io.quorate.internal.file.CsvReader.Line;
 import io.quorate.internal.text.Text;
 import java.io.CharConversionException;
 import java.io.IOException;

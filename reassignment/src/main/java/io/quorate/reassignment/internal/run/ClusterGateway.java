@@ -5,7 +5,7 @@ import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;

@@ -2,9 +2,9 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.Partitions;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PreferredLeaders;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.run.RunControl.Stop;

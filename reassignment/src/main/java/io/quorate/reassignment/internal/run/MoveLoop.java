@@ -3,7 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.LostNodeRemedies;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;

@@ -3,8 +3,8 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.Tiering;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.Tiering;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.plan.PartitionMove;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
-import io.quorate.internal.JsonObject;
-import io.quorate.internal.JsonTree;
-import io.quorate.internal.StoredPlanJson;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.throttle.DataRate;

@@ -3,8 +3,8 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.LostNodeRemedies;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.PlanRecords;

@@ -9,7 +9,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.ListenerCertificate;

@@ -2,11 +2,11 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.BrokerRelease;
-import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.config.BrokerRelease;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RequiredReads;

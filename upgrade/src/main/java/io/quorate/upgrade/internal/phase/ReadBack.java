@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
-import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;

@@ -2,7 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.MinIsrReplay;
+import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;

@@ -4,7 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;

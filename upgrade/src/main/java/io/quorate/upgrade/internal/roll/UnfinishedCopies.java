@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.FailedLogins;
+import io.quorate.internal.gap.FailedLogins;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.version.ReleaseLine;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
-import io.quorate.internal.Consumers;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.client.Consumers;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.text.Reasons;
 import java.time.Duration;

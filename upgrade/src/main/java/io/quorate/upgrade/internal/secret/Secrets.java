@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.secret;
 
-import io.quorate.internal.Redaction;
-import io.quorate.internal.SecretKeys;
+import io.quorate.internal.config.Redaction;
+import io.quorate.internal.config.SecretKeys;
 import io.quorate.internal.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -2,8 +2,8 @@
 package io.quorate.upgrade.lifecycle.kubernetes;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.quorate.internal.DataFile;
-import io.quorate.internal.SecretKeys;
+import io.quorate.internal.config.SecretKeys;
+import io.quorate.internal.file.DataFile;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.EnvVarSource;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.quorate.internal.DataFile;
+import io.quorate.internal.file.DataFile;
 import io.quorate.upgrade.lifecycle.NextStart;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle.kubernetes;
 
-import io.quorate.internal.PropertiesEntryFormat;
+import io.quorate.internal.file.PropertiesEntryFormat;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
 import java.util.List;

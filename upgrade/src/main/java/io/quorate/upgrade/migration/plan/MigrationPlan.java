@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
-import io.quorate.internal.PlanFacts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.PlanFacts;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;

@@ -4,7 +4,7 @@ package io.quorate.upgrade.migration.plan;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.migration.state.BrokerMode;

@@ -3,7 +3,7 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;

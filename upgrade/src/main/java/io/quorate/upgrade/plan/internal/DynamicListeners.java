@@ -8,7 +8,7 @@ import static io.quorate.upgrade.plan.internal.BrokerListeners.PROTOCOLS;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

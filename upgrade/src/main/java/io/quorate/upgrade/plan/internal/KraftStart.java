@@ -2,8 +2,8 @@
 package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.ThreadCounts;
+import io.quorate.internal.bugs.ThreadCounts;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.Preflight;
 import io.quorate.upgrade.plan.PreflightCheck;

@@ -2,11 +2,11 @@
 package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.BrokerKeys;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.InheritedConfigs;
-import io.quorate.internal.ThreadCounts;
-import io.quorate.internal.Tiering;
+import io.quorate.internal.bugs.ThreadCounts;
+import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.Tiering;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.PreflightCheck;

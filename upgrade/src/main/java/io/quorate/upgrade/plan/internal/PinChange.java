@@ -3,8 +3,8 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.RetentionReset;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.config.BrokerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

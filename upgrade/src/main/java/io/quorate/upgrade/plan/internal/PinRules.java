@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.RetentionReset;
-import io.quorate.internal.ThreadCounts;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.ThreadCounts;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.util.Collection;

@@ -19,7 +19,7 @@ import io.fabric8.mockwebserver.MockWebServer;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.deploy.KubernetesManifests;
 import io.quorate.deploy.RenderedFile;
-import io.quorate.internal.DataFile;
+import io.quorate.internal.file.DataFile;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.ConfigProblem;

@@ -10,7 +10,7 @@ import io.fabric8.mockwebserver.Context;
 import io.fabric8.mockwebserver.MockWebServer;
 import io.quorate.Quorate;
 import io.quorate.deploy.lint.ManifestLint;
-import io.quorate.internal.DataFile;
+import io.quorate.internal.file.DataFile;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.upgrade.Upgrades;

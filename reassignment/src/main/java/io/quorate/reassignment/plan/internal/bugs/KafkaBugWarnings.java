@@ -3,8 +3,8 @@ package io.quorate.reassignment.plan.internal.bugs;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.internal.BrokerRelease;
-import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.config.BrokerRelease;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.retention;
 
-import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.Tiering;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.Tiering;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;

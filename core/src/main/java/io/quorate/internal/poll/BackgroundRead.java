@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.poll;
+
+import io.quorate.error.OperationInterruptedException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Runs a blocking read on a daemon thread of its own, so that its round trips overlap with the caller's work. The constructor starts the
+ * thread, and {@link #close} interrupts it. The health monitor, the export of a backup and scans of records use it.
+ */
+public final class BackgroundRead<T> implements AutoCloseable {
+    private final String subject;
+    private final FutureTask<T> task;
+
+    /** Starts the read. {@code subject} names what is read, for the exception that an interrupted caller gets. */
+    public BackgroundRead(String subject, Supplier<T> read) {
+        this.subject = subject;
+        this.task = new FutureTask<>(read::get);
+        Thread thread = new Thread(task, "quorate-read");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    public boolean isDone() {
+        return task.isDone();
+    }
+
+    /** Waits up to the timeout, and returns whether the read has ended, with or without an error. */
+    public boolean endsWithin(Duration timeout) {
+        try {
+            task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return task.isDone();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationInterruptedException(subject);
+        }
+    }
+
+    /** Waits for the result, and throws what the read threw. */
+    public T get() {
+        try {
+            return task.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationInterruptedException(subject);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        task.cancel(true);
+    }
+}

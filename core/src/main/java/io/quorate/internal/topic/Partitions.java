@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.topic;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.text.Reasons;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Looks up a partition that a user has named in a cluster state, and finds the replicas that can lead it. Elections, reassignments and
+ * health checks use it.
+ */
+public final class Partitions {
+    private Partitions() {}
+
+    /** Returns the partition; empty if the state lacks its topic, or if the topic has no partition with that number. */
+    public static Optional<Partition> find(ClusterState state, TopicPartition name) {
+        return state.topic(name.topic())
+                .filter(topic -> name.partition() >= 0 && name.partition() < topic.partitionCount())
+                .map(topic -> topic.partition(name.partition()));
+    }
+
+    /**
+     * Explains why {@link #find} did not find a partition: its topic has no such partition, the topic could not be read, or the topic does
+     * not exist.
+     */
+    public static Gap explainAbsence(ClusterState state, TopicPartition name) {
+        Optional<Topic> topic = state.topic(name.topic());
+        if (topic.isPresent()) {
+            return new Gap(
+                    name.toString(),
+                    Gap.Kind.VANISHED,
+                    Reasons.typed(
+                            "the partition does not exist; the topic's partition count is "
+                                    + topic.get().partitionCount(),
+                            UnknownTopicOrPartitionException::new));
+        }
+        return GapSubjects.gapsHidingTopic(state, name.topic())
+                .findFirst()
+                .map(gap -> new Gap(name.toString(), gap.kind(), gap.cause()))
+                .orElseGet(() -> new Gap(
+                        name.toString(),
+                        Gap.Kind.VANISHED,
+                        Reasons.typed("the topic does not exist", UnknownTopicOrPartitionException::new)));
+    }
+
+    /**
+     * Returns the replicas that have every committed record: the ISR and the eligible leader replicas (ELR). After a reassignment, Kafka's
+     * ELR can list brokers that are no longer replicas, and those are left out.
+     */
+    public static List<Integer> replicasWithAllRecords(Partition partition) {
+        return Stream.concat(partition.isr().stream(), partition.elr().stream().filter(partition.replicas()::contains))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns the replicas that Kafka makes leader without an unclean election once their broker runs. It uses the last known ELR, which
+     * may lack records, only if both the ISR and the ELR are empty. Even an ELR that lists only former replicas prevents that.
+     */
+    public static List<Integer> electableReplicas(Partition partition) {
+        return partition.isr().isEmpty() && partition.elr().isEmpty()
+                ? partition.lastKnownElr().stream()
+                        .filter(partition.replicas()::contains)
+                        .toList()
+                : replicasWithAllRecords(partition);
+    }
+}
