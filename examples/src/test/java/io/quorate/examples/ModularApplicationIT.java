@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,9 +16,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -161,6 +168,33 @@ class ModularApplicationIT {
                 .containsExactlyInAnyOrderElementsOf(descriptor.packages().stream()
                         .filter(name -> !name.contains(".internal"))
                         .toList());
+    }
+
+    /** The modules are compiled on the class path, so the compiler does not notice a missing export. */
+    @ParameterizedTest
+    @CsvSource({"reassignment", "upgrade"})
+    void coreExportsEachInternalPackageToTheModulesThatUseIt(String module) throws IOException {
+        Pattern internalPackage = Pattern.compile("io/quorate/internal(/[a-z]+)*(?=/[A-Z])");
+        Set<String> used = new TreeSet<>();
+        try (JarFile classes = new JarFile(jar(module).toFile())) {
+            for (JarEntry entry : Collections.list(classes.entries())) {
+                String content = new String(classes.getInputStream(entry).readAllBytes(), ISO_8859_1);
+                internalPackage
+                        .matcher(content)
+                        .results()
+                        .forEach(name -> used.add(name.group().replace('/', '.')));
+            }
+        }
+
+        assertThat(used).isNotEmpty();
+        assertThat(ModuleFinder.of(jar("core"))
+                        .find("io.quorate.core")
+                        .orElseThrow()
+                        .descriptor()
+                        .exports())
+                .filteredOn(export -> export.targets().contains("io.quorate." + module))
+                .map(ModuleDescriptor.Exports::source)
+                .containsAll(used);
     }
 
     /** What Maven has just built, not the classes: they alone have the descriptor. */
