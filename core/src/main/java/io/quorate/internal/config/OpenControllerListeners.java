@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.config;
 
-import io.quorate.internal.acl.AclHosts;
+import io.quorate.internal.text.Ipv6Addresses;
 import io.quorate.internal.text.Text;
 import java.util.Collection;
 import java.util.HashMap;
@@ -73,7 +73,8 @@ public final class OpenControllerListeners {
     }
 
     private static boolean isKnownAndNotLoopback(String host) {
-        return !host.contains("$") && !LOOPBACK.matcher(AclHosts.expanded(host)).matches();
+        return !host.contains("$")
+                && !LOOPBACK.matcher(Ipv6Addresses.expanded(host)).matches();
     }
 
     /** The listener settings of one node. Listener names are in upper case, because Kafka ignores their case. */
