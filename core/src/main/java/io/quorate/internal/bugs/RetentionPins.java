@@ -32,8 +32,8 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>A change of the cluster's defaults pins the longest time of any broker as a cluster default, which also protects brokers that are down
  * or join later. Brokers with a shorter time first get their own pin. For example, if the files of brokers 1 and 2 have 30 days and that of
- * broker 3 has 14, broker 3 gets a pin of 14 days, and then the cluster one of 30. Each write is safe on its own, so a process may die
- * between them.
+ * broker 3 has 14, broker 3 gets a pin of 14 days, and then the cluster one of 30. In the opposite order, broker 3 would have the cluster's
+ * longer time between the two writes.
  *
  * <p>A resource name is a broker's node id, or {@link #CLUSTER}.
  */
@@ -62,6 +62,7 @@ public final class RetentionPins {
     public static RetentionPins of(
             Map<Integer, BrokerSettings> brokers, Map<String, Map<String, Optional<String>>> changes) {
         RetentionPins all = new RetentionPins(brokers);
+        // Sorting puts CLUSTER, the empty name, first.
         new TreeMap<>(changes).forEach(all::simulateEditsAndAddPins);
         return all;
     }
@@ -107,7 +108,7 @@ public final class RetentionPins {
 
     /**
      * Returns whether some broker may have the bug and would lose its time for this key, and no broker reports a cluster default for the
-     * key. If one does report a default, the others only lag behind, and a pin would overwrite that default.
+     * key. If one broker does report such a default, the others have just not received it yet, and a pin would overwrite it.
      */
     private static boolean needsPin(Collection<BrokerSettings> brokers, String key) {
         return brokers.stream()
@@ -175,8 +176,9 @@ public final class RetentionPins {
     }
 
     /**
-     * Compares the pins of a plan with those computed again just before it is applied, and returns a reason to refuse the plan if they
-     * differ and a broker can no longer be read. The fresh pins do not know that broker's time, and could change it.
+     * Compares the pins of a plan with those computed again just before it is applied, and returns a reason to refuse the plan if the pins
+     * differ and a broker that was read for the plan can no longer be read. The fresh pins were computed without that broker's time, and
+     * could change it.
      */
     public Optional<String> staleReason(RetentionPins fresh) {
         Set<Integer> noLongerRead = new TreeSet<>(brokersBefore.keySet());

@@ -13,13 +13,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Recognizes KAFKA-17584. When any dynamic log config of a broker is set or removed, the broker rebuilds its log defaults from the keys in
- * milliseconds alone, so a time in hours or minutes becomes seven days. With KRaft this recurs at each start, because the broker applies
- * its dynamic configs as a change.
+ * Recognizes KAFKA-17584. When any dynamic log config of a broker (a config that topics inherit) is set or removed, the broker rebuilds its
+ * log defaults from the keys in milliseconds alone, so a time in hours or minutes becomes seven days. With KRaft this recurs at each start,
+ * because the broker applies its dynamic configs as a change.
  *
  * <p>DescribeConfigs still reports the configured time, so the reset can only be inferred from a broker's settings. Health checks,
- * reassignment plans and upgrade plans do that here, because such a broker deletes records that its topics should keep for longer.
- * {@link RetentionPins} avoids the bug in Quorate's own writes.
+ * reassignment plans and upgrades infer it with this class, because a broker whose retention was above seven days then deletes records that
+ * its topics should keep. {@link RetentionPins} avoids the bug in Quorate's own writes.
  */
 public final class RetentionReset {
     /** The bug and its releases, for messages. */

@@ -52,6 +52,7 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
             List<ConfigValue> valuesOfKey = new ArrayList<>(values.getOrDefault(key, List.of()));
             valuesOfKey.removeIf(value -> value.source() == source);
             edit.ifPresent(valuesOfKey::add);
+            // The constants of Source are declared from the strongest to the weakest.
             valuesOfKey.sort(Comparator.comparing(ConfigValue::source));
             edited.put(key, valuesOfKey);
         });

@@ -9,8 +9,9 @@ import org.apache.kafka.common.config.types.Password;
  * Decides which settings are secret. It judges by the words in a key and the form of a value, not by a list of keys, because a misspelt key
  * or a plugin's key may hold a secret too.
  *
- * <p>Topologies, generated properties and the lint use {@link #isKnownSecret(String, String)} to object to a secret in a file that others can
- * read. Upgrades use {@link #mayBeSecret}, for which weaker signs suffice, to keep a value out of what they show and store.
+ * <p>Topologies, generated properties and the lint use {@link #isKnownSecret(String, String)} to object to a secret in a file that others
+ * can read, and the Kubernetes lifecycle uses it to keep secrets out of StatefulSets, ConfigMaps and saved settings. Upgrades use
+ * {@link #mayBeSecret}, for which weaker signs suffice, to keep a value out of what they show and store.
  */
 public final class SecretKeys {
     /**
@@ -21,6 +22,7 @@ public final class SecretKeys {
             Pattern.compile("(?i)(?:passw\\w*|secret|user_[\\w.-]+|(?:account|access|api)_?key)"
                     + "\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))|://[^/\\s:@]*:([^/\\s@]+)@");
 
+    /** Matches the words for a secret in a lower-case key, and some misspellings. A {@code token.endpoint} is only an address. */
     private static final Pattern SECRET_WORD =
             Pattern.compile("passw|pasw|pwd|secret|jaas|jass|token(?!\\.endpoint)|credential"
                     + "|passphrase|keystore\\.key|user\\.info|api\\.?key|connection[._]?string|\\.key$");
@@ -58,9 +60,10 @@ public final class SecretKeys {
     }
 
     /**
-     * Returns whether a setting is known to hold a secret, so that writing it where others can read it is refused. That is so if its key
-     * names a secret and is not one whose value brokers report, if its value is Kafka's placeholder {@code [hidden]}, or if its value
-     * embeds a secret. An empty value, or one that is only a reference such as {@code ${file:...}}, is no secret.
+     * Returns whether a setting is known to hold a secret, so that writing it where others can read it is refused. One of three signs
+     * suffices. The key names a secret, does not merely describe one, and is not a key whose value brokers report. Or the value is Kafka's
+     * placeholder for a password, {@code [hidden]}. Or the value embeds a secret. An empty value, or one that is only a reference such as
+     * {@code ${file:...}}, is no secret.
      */
     public static boolean isKnownSecret(String key, String value) {
         boolean isSecretByKey =

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Broker and topic settings: which keys exist, which value applies, and which values are secret. */
+/**
+ * Broker and topic settings: which keys exist, which value applies, and which values are secret. Also what the settings reveal: a broker's
+ * release, the use of tiered storage, and controller listeners without a login.
+ */
 @NullMarked
 package io.quorate.internal.config;
 

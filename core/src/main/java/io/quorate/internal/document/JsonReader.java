@@ -57,6 +57,7 @@ public final class JsonReader {
     private final JsonParser parser;
     private final PathNode root = new PathNode();
     private final Map<String, String> stringCache = new HashMap<>();
+    /** The first exception with which a translator has refused a value of this document. */
     private @Nullable IllegalArgumentException firstFailure;
     private int valueCount;
     private long characterCount;
@@ -120,6 +121,7 @@ public final class JsonReader {
         }
     }
 
+    /** Reads the value at the parser's current token. {@code depth} is the number of objects and arrays around that value. */
     private @Nullable Object readValue(@Nullable PathNode node, String path, int depth) throws IOException {
         if (parser.currentToken().isStructStart() && depth == MAX_DEPTH) {
             throw limitExceeded("values are nested more than " + MAX_DEPTH + " levels deep");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** JSON documents as trees: those that Quorate reads, with the position of each value, and those that {@code toJson()} methods build. */
+/** JSON documents as trees: those that Quorate reads, with the path of each value, and those that {@code toJson()} methods build. */
 @NullMarked
 package io.quorate.internal.document;
 

@@ -98,9 +98,9 @@ public final class CsvReader implements Closeable {
     }
 
     /**
-     * Chooses the separator, and returns the first records without consuming them, so that the caller can look for a header. The separator
-     * that gives the most records at least {@code minColumns} fields wins; in a tie, a comma precedes a semicolon, and that a tab. The
-     * result omits comments, blank records and a record with an unclosed quote.
+     * Chooses the separator, and returns the first records without consuming them, so that the caller can look for a header. The winner is
+     * the separator with which the most of those records have at least {@code minColumns} fields. In a tie, the order of preference is
+     * comma, semicolon, tab. The result omits comments, blank records and a record with an unclosed quote.
      */
     public List<Line> detectSeparatorAndPeek(int minColumns) throws IOException {
         CharBuffer beginning = CharBuffer.allocate(MAX_RECORD_CHARACTERS);

@@ -20,7 +20,8 @@ public final class FailedLogins {
     private FailedLogins() {}
 
     /**
-     * Returns whether a failed login caused the gap. {@link Reasons} holds this mark for the cause's string; the wording does not count.
+     * Returns whether a failed login caused the gap. The answer comes from what {@link Reasons} has attached to the gap's cause, not from
+     * the wording of that cause.
      */
     public static boolean isFailedLogin(Gap gap) {
         return gap.kind() == Gap.Kind.DENIED && Reasons.isOfFailedLogin(gap.cause());

@@ -28,10 +28,10 @@ import java.util.function.BiPredicate;
  *
  * <ul>
  * <li><em>Pending facts</em> are the additional facts that the plan would have with every consent given and the consumers stopped. The
- *     later plan may have any of them.
+ *     later plan may have any of them. {@link #addChangeFromMixedDefaults} stores its entries among them too.
  * <li><em>Terms</em> are the risks and options of the run. The later plan may have fewer terms, but no new one. Their words are a
  *     stored format.
- * <li>{@link Checksums} reveal edits of the other fields.
+ * <li>{@link Checksums} reveal edits of the other fields, except those that are only shown.
  * </ul>
  *
  * <p>An instance describes one plan: the plan to be written, or the later plan to be compared. ADR 18 has the reasons. Not thread-safe.
@@ -63,7 +63,7 @@ public final class Approval {
         return this;
     }
 
-    /** Adds the terms and the pending facts of another part of the same plan. */
+    /** Adds the terms, pending facts and pending terms of another part of the same plan, but not its rules of tolerance. */
     public Approval addPart(Approval part) {
         return addTerms(part.terms).addPending(part.pendingFacts, part.pendingTerms);
     }
@@ -94,7 +94,7 @@ public final class Approval {
 
     /**
      * Accepts a change of a fact whose value is a list, such as the active groups {@code [a, b]}, if the approved list contains every
-     * current victim.
+     * current victim, that is, every group or topic that the run would now harm.
      */
     public Approval toleratingFewerVictims(String subject, Collection<String> victims) {
         return tolerating((differingSubject, approved) -> differingSubject.equals(subject)
@@ -104,7 +104,10 @@ public final class Approval {
                 && approved.isPresent());
     }
 
-    /** Adds the pending facts, the terms and the checksums to the JSON that {@link PlanFacts#beginJson} began, and returns the ticket. */
+    /**
+     * Adds the pending facts, the terms and the checksums to the JSON that {@link PlanFacts#beginJson} began, and returns the ticket. The
+     * ticket lists the pending terms among its terms, so it also covers the plan that has them.
+     */
     public String writeTicket(JsonObject json) {
         Map<?, ?> facts = (Map<?, ?>) json.fields().getOrDefault("facts", Map.of());
         Map<String, String> onlyPending = new TreeMap<>(pendingFacts);
@@ -143,12 +146,13 @@ public final class Approval {
     public List<String> differences(SortedMap<String, String> facts, Map<String, String> unhiddenFacts, String ticket) {
         return StoredPlanJson.read(ticket, stored -> {
             SortedMap<String, String> approved = stored.facts();
-            // A value that the ticket shows in plain text counts as equal to its hidden form.
+            // An earlier release may have stored in plain text a value that the current plan hides. Such a value counts
+            // as equal if it matches the current value before hiding.
             approved.replaceAll((subject, value) ->
                     value.equals(unhiddenFacts.get(subject)) ? facts.getOrDefault(subject, value) : value);
             Map<String, String> approvedPending = stored.stringMap(PENDING_FIELD);
-            // A pending fact of the ticket counts as approved if the current plan has its subject. A pending "any ->
-            // X" approves a change to X from whatever the current value is.
+            // A pending fact of the ticket joins the approved facts if the current plan has its subject and the
+            // approved facts do not. Its value must still match, but "any -> X" matches every change to X.
             approvedPending.forEach((subject, value) -> {
                 String currentValue = facts.get(subject);
                 if (currentValue != null) {

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Computes a checksum for each top-level field of a ticket (the JSON of a plan), and finds the fields that no longer match theirs.
- * {@link Approval} calls it when it writes a ticket and when it checks one. The fingerprint covers only the facts, so an edit of another
- * field that is read back would otherwise go unnoticed.
+ * Computes a checksum for each top-level field of a ticket (the JSON of a plan), except the {@link #UNCHECKED_FIELDS}, and finds the fields
+ * that no longer match theirs. {@link Approval} calls it when it writes a ticket and when it checks one. The fingerprint covers only the
+ * facts, so an edit of another field that is read back would otherwise go unnoticed.
  *
  * <p>The checksums ignore white space, escapes and the order of keys, so a ticket may be reformatted. They are a stored format. They are
  * not a signature: anybody can compute them again.
@@ -44,7 +44,10 @@ final class Checksums {
         return StoredPlanJson.read(JsonWriter.line(checked), json -> computeByField(json, checked.keySet()));
     }
 
-    /** Returns a clause for each field that differs from its checksum. A field that a service has added has no checksum, and is ignored. */
+    /**
+     * Returns a clause for each field that differs from its checksum. A field without a stored checksum, such as one that an application
+     * has added to the ticket, is ignored.
+     */
     static List<String> describeEditedFields(StoredPlanJson json) {
         Map<String, String> storedChecksums = json.get(FIELD_NAME)
                 .mapIfPresent(all -> all.fields(JsonTree::text))

@@ -40,8 +40,8 @@ public final class StoredPlanJson {
             .build();
 
     /**
-     * Bounds the entries of a field by the length of the document. No real plan has more than one fact or change per 40 characters, and
-     * denser entries would take many times the memory of their text.
+     * Bounds the entries of a field by the length of the document, once there are more than {@link JsonReader#MAX_VALUES}. No real plan has
+     * more than one fact or change per 40 characters, and denser entries would take many times the memory of their text.
      */
     private static final int MIN_CHARACTERS_PER_ENTRY = 40;
 
@@ -78,7 +78,8 @@ public final class StoredPlanJson {
      * Lets the function rebuild a stored plan, after checking that the plan may be applied. Does not verify the checksums.
      *
      * @param kind the expected value of the fact "plan", which names the kind of plan
-     * @throws IllegalArgumentException if the plan is malformed, is of another kind or format, or had problems when it was made
+     * @throws IllegalArgumentException if the plan is malformed, is of another kind or format, or had problems when it was made, unless it
+     *     only {@linkplain #awaitsStop awaits the stop} of its group
      */
     public static <T> T readApplicablePlan(String json, String kind, Function<StoredPlanJson, T> reader) {
         // Thrown outside of read(), which would report a well-formed plan with problems as unreadable.
@@ -226,7 +227,8 @@ public final class StoredPlanJson {
      */
     private JsonTree parseField(String fieldName, Map<String, Function<JsonTree, ?>> entryTranslators) {
         Map<String, Function<JsonTree, ?>> allTranslators = new HashMap<>(entryTranslators);
-        // Skip every top-level field ("*") except the requested one, whose own entry takes precedence.
+        // Skip every top-level field ("*") except the requested one. Registering the identity as its translator exempts
+        // the requested field from "*".
         allTranslators.put("*", JsonReader.SKIP);
         allTranslators.put(fieldName, field -> field);
         try (JsonParser parser = newParser()) {

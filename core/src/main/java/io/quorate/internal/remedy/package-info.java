@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The remedies for lost disks and nodes, as sentences that the findings of several features share. */
+/** The remedies for full or failed disks and for lost nodes, as texts that findings, alert rules, plans and runs share. */
 @NullMarked
 package io.quorate.internal.remedy;
 

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
  * topic can have several changes of the same key.
  *
  * <p>Config plans use it for a change of dynamic broker configs, upgrades for the settings that a broker will start with, and reassignment
- * plans to compare a partition's leader with the broker that receives a replica. It shows them where a broker's setting would delete the
- * records of a topic that nobody has edited.
+ * plans to compare a partition's leader with the broker that receives a replica. Without it, they would miss that a broker's setting can
+ * delete the records of a topic whose own configs do not change.
  *
  * @param topic the topic, or {@link InheritedConfigs#UNOBSERVED_TOPIC} for all those that are hidden or could not be read
  * @param areOverridesKnown whether the topic's own configs are known. If not, the topic is assumed to inherit the key.
@@ -63,7 +63,8 @@ public record InheritedChange(
     }
 
     /**
-     * Finds and judges the changes of these keys for every topic, once for each distinct {@link Defaults} among the topic's brokers.
+     * Finds and judges the changes of these keys for every topic, once for each distinct {@link Defaults} among the topic's brokers. If the
+     * state may lack topics, the result also has changes of {@link InheritedConfigs#UNOBSERVED_TOPIC}, once for each broker.
      *
      * @param keys the keys of topic configs
      * @param fallbackDefaults the defaults to assume for a broker that has replicas but is missing from {@code defaultsByBroker}; if empty,
@@ -102,7 +103,8 @@ public record InheritedChange(
     }
 
     /**
-     * Judges one key of one topic. The result is empty if the topic overrides the key, or if the inherited value is known to stay the same.
+     * Judges one key of one topic. The result is empty if the topic overrides the key, or if the inherited value is known to stay the same:
+     * both values are known and equal, and are not hidden.
      *
      * @param overrides the topic's overrides; empty if its configs could not be read
      */
@@ -145,9 +147,9 @@ public record InheritedChange(
     }
 
     /**
-     * Returns whether this change deletes records from a given log. Call it only for a risky change, and a log that is not empty. A new
-     * retention time or size is compared with the log. For any other key, or a new limit that is unknown, a loss is assumed if the previous
-     * value is known.
+     * Returns whether this change deletes records from a given log. Call it only for a change that has a risk, and a log that is not empty.
+     * A new retention time is compared with the age of the oldest record, and a new size with the size of the log. For any other key, or a
+     * new limit that is unknown, a loss is assumed if the previous value is known.
      *
      * @param oldestRecordTime the time of the log's first record
      * @param localSizeExceeds whether the local part of the log is larger than a number of bytes. No request reports the size of the remote

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges what a change of broker defaults does to the topics that inherit them. It uses the risks of {@code io.quorate.topic}, which uses the
- * parent package, so it cannot be part of that.
+ * Judges what a change of broker defaults does to the topics that inherit them. This package uses the risks of {@code io.quorate.topic},
+ * which uses {@code internal.config}. It is separate from {@code internal.config} to avoid a cycle.
  */
 @NullMarked
 package io.quorate.internal.config.change;
