@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  *
  * <p>The constructor does all the work: it compares the value in effect on each listener with that of the new files, and fills three sets.
  * While a change is planned, {@link ChangeRules} reads the problems, {@link TopologyChange} the warnings, and {@link RemainingNode} the
- * changed keys. A difference is intended, and so neither a problem nor a warning, if the topology declares the key that decides it.
+ * changed keys. A difference is intended, and so neither a problem nor a warning, if the topology declares the key that decides it
+ * as a property. The sets stay empty unless the node's settings were read from the running cluster.
  */
 final class AccessChangeCheck {
     static final String CLIENT_AUTH = "ssl.client.auth";
@@ -34,7 +35,10 @@ final class AccessChangeCheck {
     final Set<String> problems = new LinkedHashSet<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
-    /** The key that decides each difference, whether or not the difference is intended. The restart of the node must edit these keys. */
+    /**
+     * The key that decides each difference, whether or not the difference is intended. {@link RemainingNode} restarts the node for these
+     * keys, except for those that have a dynamic or hidden value.
+     */
     final Set<String> changedKeys = new TreeSet<>();
 
     private final ClusterTopology after;
@@ -63,11 +67,14 @@ final class AccessChangeCheck {
                 compareAuthentication(listener);
                 comparePrincipals(listener);
             } else if (listener.use() == Listener.Use.CONTROLLER && !before.hasKnownControllerProperties()) {
-                // Dedicated controllers report no settings, and the restart gives them the same edits as the brokers.
-                // So this broker's settings stand in for theirs.
+                // This broker lacks the controller listener, and no controller's settings are known, because
+                // dedicated controllers report none. The restart gives them the same edits as the brokers, so this
+                // broker's settings stand in for theirs.
                 comparePrincipals(listener);
             }
         }
+        // The old file sets this authorizer key, but the broker hides its value, so dropping the key can only be a
+        // warning.
         if (hasAuthorizer
                 && former.keysWithUnknownValue().contains(ALLOW_EVERYONE)
                 && !newFile.containsKey(ALLOW_EVERYONE)) {
@@ -93,8 +100,10 @@ final class AccessChangeCheck {
                     !topologyRequiresCertificates && (requiresCertificatesToday || hasAuthorizer));
         }
         if (listener.usesSasl()) {
-            // Declaring a mechanism that is not enabled yet asks for a change, which is only a warning. Declaring one
-            // of several enabled mechanisms would drop the others unasked, which is refused.
+            // The topology names one mechanism, with scram() on its security builder. If that is not enabled yet, the
+            // user asks for a change, which is only a warning. If it is one of several enabled mechanisms, the new
+            // files would drop the others unasked, which is refused. If it is the only one, there is no difference to
+            // record.
             boolean dropsOtherMechanisms = effectiveValue(runningSettings, listener, MECHANISMS)
                     .contains(effectiveValue(newFile, listener, MECHANISMS));
             recordDifference(
@@ -138,6 +147,8 @@ final class AccessChangeCheck {
             return;
         }
         String prefixedKey = SecurityProperties.listenerPrefix(listener) + plainKey;
+        // A key with the listener's prefix overrides the plain key, so it decides if the running node or the new file
+        // has it.
         String decidingKey =
                 runningSettings.containsKey(prefixedKey) || newFile.containsKey(prefixedKey) ? prefixedKey : plainKey;
         changedKeys.add(decidingKey);

@@ -14,13 +14,14 @@ import java.util.Set;
 /**
  * Decides how a topology change treats the declared settings of a broker that also have a dynamic value. Kafka prefers a dynamic config, of
  * the broker or of the whole cluster, to the properties file, so writing such a setting and restarting would have no effect.
- * {@link RemainingNode} asks this class which of these keys the restart writes, and which warnings the user gets. Only an observed
- * predecessor has dynamic configs.
+ * {@link RemainingNode} asks this class which of these keys the restart writes, and which warnings the user gets. <i>Declared</i> here
+ * means any value in the new file, also a generated one. Dynamic configs are known only if the old state was read from the running cluster.
  *
  * <ul>
  *   <li>If the dynamic value differs from the declared one, the restart leaves the key alone, and a warning gives the call that applies the
  *       declared value.
- *   <li>If the two values agree, a topic default is written where the old file differs. The file's value of any other key is unknown.
+ *   <li>If the two values agree, a topic default is written where the old file differs. Any other key causes no restart, because its value
+ *       in the old file is unknown.
  *   <li>As an exception, the retention and segment roll times are written where the old file differs, whatever their dynamic value.
  *   <li>As another exception, the min ISR is never written while it has a cluster-wide dynamic value.
  * </ul>
@@ -36,8 +37,8 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
     private static final String MIN_ISR = "min.insync.replicas";
 
     /**
-     * The retention time and the segment roll time. A restart plan accepts new values for them under any dynamic value, and can change
-     * their pins.
+     * The retention time and the segment roll time. The restart plan (of {@code UpgradeRequest.restartFor}) accepts new values for
+     * these keys even while a dynamic value overrides them, and can change their pins.
      */
     private static final Set<String> PINNABLE_KEYS = Set.of(RetentionReset.RETENTION_KEY, "log.roll.ms");
 
@@ -53,7 +54,8 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
      * dynamic, is none of the {@link #PINNABLE_KEYS}, and one of these reasons applies:
      *
      * <ul>
-     *   <li>The dynamic value is the cluster-wide min ISR, which needs no restart, and which a durability step may change first.
+     *   <li>The dynamic value is the cluster-wide min ISR, which needs no restart, and which the change's durability step
+     *       ({@code MAKE_DURABLE}, which runs before the restart) may raise.
      *   <li>The two values differ. A restart plan refuses a value that a dynamic one overrides, which would block the rest of the change.
      * </ul>
      */
@@ -70,8 +72,8 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
 
     /**
      * Returns whether the dynamic value of a key is a pin that the restart may change to the declared time. The dynamic value must equal
-     * the time in the old file (seven days if that has none), the new file must state the time with another value or synonym, and no line
-     * that stays in the file may override it. The restart plan makes the final decision.
+     * the time in the old file (seven days if that has none), the new file must state the time with another value or synonym, and the
+     * dynamic key must not stay in the file undeclared, where it would override that new time. The restart plan makes the final decision.
      */
     boolean isPinThatRestartMayChange(String dynamicKey) {
         ConfigValue dynamic = former.dynamicConfigs().get(dynamicKey);
@@ -142,8 +144,8 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
     }
 
     /**
-     * Returns whether a key that has a dynamic value is in the old file but not in the new one. The restart never removes such a key, so it
-     * goes on overriding a weaker synonym that is declared.
+     * Returns whether a key that has a dynamic value is in the old file but not in the new one. {@link RemainingNode} treats the file's value
+     * of a dynamic key as unknown and never removes it, so the key goes on overriding a weaker synonym that is declared.
      */
     private boolean staysInFileUndeclared(String dynamicKey) {
         return former.staticLogDefaults().containsKey(dynamicKey) && !newFile.containsKey(dynamicKey);

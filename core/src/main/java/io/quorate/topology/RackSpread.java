@@ -74,6 +74,7 @@ final class RackSpread {
     /** Returns the most replicas that one partition can have in any {@code lostRackCount} racks. */
     int maxReplicasInLostRacks(int lostRackCount, Map<String, Integer> brokersPerRack) {
         if (!allBrokersHaveRacks) {
+            // No spread is assumed, so every broker of the largest racks may hold a replica.
             return Math.min(
                     replicas,
                     brokersPerRack.values().stream()

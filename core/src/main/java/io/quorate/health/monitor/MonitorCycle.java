@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * It then judges the cluster's health, and turns the changes since earlier polls into events. A poll that cannot read the cluster still
  * produces a snapshot, which reports the cluster as unreachable. Otherwise an outage would leave the last healthy snapshot in place until
  * it is too old.
+ *
+ * <p>A {@link Section} is a part of the cluster's state that is read separately, such as the topics or the log dirs. A {@link Gap} says what
+ * could not be read, and why. <i>Own topics</i> are those to which an application has limited its monitor; see {@link ClusterSource}.
  */
 final class MonitorCycle {
     private static final int MAX_CAUSES_IN_EVENT = 3;
@@ -114,7 +117,8 @@ final class MonitorCycle {
                 return reportUnreachable(at, elapsedSince(startNanos));
             }
             if (permission != PollCircuitBreaker.Permission.EVERYTHING) {
-                // The cluster has not been responding, so try the cheapest request before a full read.
+                // The last polls have failed, so try the cheapest request before a full read. If the ping succeeds,
+                // the breaker closes, even if the full read then fails.
                 source.pingCluster();
                 breaker.recordSuccess();
             }
@@ -146,7 +150,8 @@ final class MonitorCycle {
      */
     private boolean refreshGroupsAndCheckIfSlow(long startNanos) {
         Duration halfInterval = settings.interval().dividedBy(2);
-        // The readiness of an application's topics must not wait long for groups.
+        // The first poll may wait until a read of the groups counts as stuck. A monitor of own topics waits for only
+        // one call timeout, because the application's readiness depends on the first snapshot.
         Duration firstPollWait = source.ownTopics().isPresent() ? settings.callTimeout() : settings.stuckAfter();
         boolean usesFirstPollWait = previousHealth == null && firstPollWait.compareTo(halfInterval) > 0;
         long waitStartNanos = time.nanos();
@@ -186,7 +191,9 @@ final class MonitorCycle {
         boolean sparesZooKeeper = source.sparesZooKeeper();
         cache.setTimerEnabled(!sparesZooKeeper);
         if (sparesZooKeeper) {
-            // ConfigsOnChange alone decides which configs are read again; none of the further reads below is made.
+            // The user asked to spare ZooKeeper, which holds the topic configs. The cache's timer is off,
+            // ConfigsOnChange alone decides which configs are read again, and none of the further reads below is
+            // made.
             configsOnChange.refreshDueConfigs(observed, cache.pruneAndFillIn(observed, now));
             return cache.pruneAndFillIn(observed, now);
         }
@@ -198,8 +205,9 @@ final class MonitorCycle {
             ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), topicsNeedingConfigs::contains);
             cache.addTopicConfigs(observed, topicsNeedingConfigs, reread.topicConfigs());
         }
-        // Read the configs and log dirs at once if a broker has joined or returned since broker configs were last
-        // requested, which may have been in this poll.
+        // Read broker configs and log dirs at once if a broker has joined or returned since broker configs were last
+        // requested. If broker configs were due in this poll, cache.store above has recorded all online brokers, so
+        // none counts as new.
         Set<Section> brokerSections = EnumSet.of(Section.BROKER_CONFIGS, Section.LOG_DIRS);
         if (!due.containsAll(brokerSections) && cache.hasNewBrokers(observed)) {
             cache.store(source.observe(brokerSections, topic -> false), brokerSections);

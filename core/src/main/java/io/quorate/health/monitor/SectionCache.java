@@ -27,10 +27,10 @@ import org.apache.kafka.common.Uuid;
  * Caches the sections of a {@link ClusterState} that are costly to read and seldom change: features, topic configs, broker configs and log
  * dirs. Without it, each poll would read them all.
  *
- * <p>At each poll, {@link MonitorCycle} asks which sections are {@link #dueSections}, reads them, stores them with {@link #store}, and gets a full
+ * <p>At each poll, {@link MonitorCycle} reads the {@link #dueSections}, stores them with {@link #store}, and gets a full
  * state from {@link #pruneAndFillIn}. This class sends no request itself. It also tells which topics and brokers are new, so that their configs
  * can be read at once. A section that can no longer be read is served from the cache for three of its intervals, and is then reported as
- * missing. Only the monitor's thread uses this class.
+ * missing, unless the timer is off (see {@link #setTimerEnabled}). Only the monitor's thread uses this class.
  */
 final class SectionCache {
     /** A cached section expires after this many of its read intervals. */

@@ -42,6 +42,8 @@ final class SilentBrokers {
     ClusterState pingAndAddGaps(ClusterState state) {
         // A quorum that could be read has an active controller, which fences dead brokers, so no ping is needed. The
         // state has no quorum with ZooKeeper, when the read of the quorum failed, and in a monitor of own topics.
+        // With KRaft, the source then pings only a few leaders of own topics, and no broker for a monitor of the
+        // whole cluster.
         Set<Integer> silent = state.quorum().value().isPresent()
                 ? Set.of()
                 : source.findUnresponsiveBrokers(state, relevantBrokers(state), interval);

@@ -47,14 +47,17 @@ final class TopicDiffer {
         TopicPartition topicPartition = topic.topicPartition(current.index());
         boolean differedAtPreviousPoll = pendingBaselines.containsKey(current.index());
         Partition baseline = pendingBaselines.getOrDefault(current.index(), previous);
+        // Going offline is reported at once. Coming back is reported only at the second poll that shows a leader: the
+        // first one keeps the offline baseline, below.
         if (current.isOffline() && !baseline.isOffline()) {
             events.add(new HealthEvent.PartitionOffline(at, topicPartition, previous.leader()));
         } else if (!current.isOffline() && baseline.isOffline() && differedAtPreviousPoll) {
             events.add(new HealthEvent.PartitionOnline(at, topicPartition, current.leader()));
         }
         if (current.isOffline() || (baseline.isOffline() && differedAtPreviousPoll)) {
-            // The partition is offline, or has just been reported as online again. Those events cover the change of
-            // leader, so only the ISR is left to compare.
+            // The partition is offline, or has just been reported as online again. PartitionOffline and
+            // PartitionOnline cover the change of leader, so the baseline takes the current leader, and only the ISR
+            // is left to compare.
             baseline = baseline.toBuilder().leader(current.leader()).build();
         }
         Set<Integer> leftIsr = minus(baseline.isr(), current.isr());
@@ -68,6 +71,8 @@ final class TopicDiffer {
             unconfirmedBaselines.put(current.index(), baseline);
             return;
         }
+        // Two polls in a row have differed from the baseline, though not necessarily in the same way. Report what
+        // differs now.
         if (!leftIsr.isEmpty()) {
             events.add(new HealthEvent.IsrShrank(at, topicPartition, baseline.isr(), current.isr()));
         }

@@ -37,7 +37,8 @@ final class TrailingMarkers {
     /** The largest lag that is checked. */
     private static final int MAX_MARKERS = 100;
 
-    private static final int MAX_CHECKS_PER_POLL = 1000;
+    /** The most tails that are checked after one read of the groups. It also limits the verdicts that are kept for vanished tails. */
+    private static final int MAX_CHECKS_PER_READ = 1000;
 
     /** The end of a log that a group has not read: {@code lag} offsets, starting at the committed offset. */
     private record Tail(TopicPartition partition, long commit, long lag) {}
@@ -54,9 +55,10 @@ final class TrailingMarkers {
     synchronized Map<String, ConsumerGroup> removeMarkerLag(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
         Set<Tail> tails = new HashSet<>();
         groups.values().forEach(group -> tails.addAll(candidateTails(group)));
-        // Drop the verdicts of vanished tails only when many have piled up. A read that misses a group must not
-        // discard its proof, which cannot be repeated once the producers have expired.
-        if (holdsOnlyMarkers.size() > tails.size() + MAX_CHECKS_PER_POLL) {
+        // Drop the verdicts of vanished tails only when the verdicts outnumber the present tails by more than the
+        // limit of checks. A read that misses a group must not discard the proofs for that group, which cannot be
+        // repeated once the producers have expired.
+        if (holdsOnlyMarkers.size() > tails.size() + MAX_CHECKS_PER_READ) {
             holdsOnlyMarkers.keySet().retainAll(tails);
         }
         // Check the smallest lags first, and at most one tail of each partition. The others wait for a later read.
@@ -64,7 +66,7 @@ final class TrailingMarkers {
         tails.stream()
                 .filter(tail -> tailsOfPreviousRead.contains(tail) && !holdsOnlyMarkers.containsKey(tail))
                 .sorted(Comparator.comparingLong(Tail::lag))
-                .limit(MAX_CHECKS_PER_POLL)
+                .limit(MAX_CHECKS_PER_READ)
                 .forEach(tail -> tailsToCheck.putIfAbsent(tail.partition(), tail));
         tailsOfPreviousRead = tails;
         if (!tailsToCheck.isEmpty()) {
@@ -95,7 +97,7 @@ final class TrailingMarkers {
 
     /**
      * Attempts the proof for each tail, and stores the verdict. A tail gets no verdict, and is checked again at a later read, if the
-     * request for its producers got no response or an offset could not be read.
+     * request for its producers got no response or an offset could not be read. Below, n is the tail's lag.
      */
     private void checkAndStoreVerdicts(Map<TopicPartition, Tail> tailsToCheck, LeaderCalls leaders) {
         // Step 1: for a lag of n, find the time of the oldest of the n newest markers.
@@ -105,8 +107,9 @@ final class TrailingMarkers {
             var producers = reply.observed(() -> "producers of " + partition);
             if (producers.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
                 // A producer last wrote a marker if it has a coordinator epoch, which only a marker sets, and no open
-                // transaction. The proof fails with fewer than n such producers, or if the producers could not be
-                // read.
+                // transaction. Its last timestamp is then the time of that marker, or negative if unknown. The
+                // verdict is false if there are fewer than n such times, or if the request was refused or failed,
+                // which leaves no producers.
                 producers.value().stream()
                         .flatMap(state -> state.activeProducers().stream())
                         .filter(producer -> producer.coordinatorEpoch().orElse(-1) >= 0
