@@ -156,9 +156,9 @@ public final class AdminCalls {
     }
 
     /**
-     * Writes, and lets a new read decide about each key that failed with a transient error: an applied key counts as a success, and a key
-     * that was not applied is written once more. It also reads if a repeated write {@linkplain LateWrites conflicts} with what may be its
-     * own first request.
+     * Writes, and lets a new read decide about each key that failed with a transient error (other than a mutation quota or the overall
+     * deadline): an applied key counts as a success, and a key that was not applied is written once more. It also reads if a repeated write
+     * {@linkplain LateWrites conflicts} with what may be its own first request.
      *
      * @param write writes the given keys, and returns the error of each key that failed; it is called at most twice
      * @param read reads the state of the given keys, and returns a function that judges each of them

@@ -149,8 +149,8 @@ public final class AdminErrors {
     }
 
     /**
-     * Whether this is a timeout from {@link #errorForDefiniteFault}: the client cannot connect until somebody changes a setting, for example because it
-     * has the wrong protocol. A failed login from that method does not have this mark.
+     * Whether this is a timeout from {@link #errorForDefiniteFault}: the client cannot connect until somebody changes a setting, for
+     * example because it has the wrong protocol. A failed login from that method does not have this mark.
      */
     public static boolean isDefinite(Throwable error) {
         return ClientFailures.causeChain(error).anyMatch(Definite.class::isInstance);

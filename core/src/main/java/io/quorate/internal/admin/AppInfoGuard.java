@@ -143,8 +143,8 @@ final class AppInfoGuard implements NotificationListener {
     }
 
     private void undo(ObjectName name, boolean registered) {
-        // The correction causes a notification too. Without the mark, it is not taken for our client's change and
-        // undone.
+        // The correction causes a notification too. GUARD_OF_THREAD is cleared meanwhile, so that handleNotification
+        // does not take the correction for our client's change and undo it.
         GUARD_OF_THREAD.remove();
         Copy copy = copies.get(name);
         if (registered) {

@@ -135,7 +135,7 @@ final class BootstrapCheck {
                 .endsWith("SSL");
     }
 
-    /** Whether the first response on a connection can have this size. It is always that to ApiVersions, which has about 1 kB. */
+    /** Whether the first response on a connection can have this size. That response always answers ApiVersions, and has about 1 kB. */
     static boolean isPlausibleFirstResponseSize(int size) {
         return size >= 0 && size <= 1 << 20;
     }

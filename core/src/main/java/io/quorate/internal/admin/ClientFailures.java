@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why a Kafka client could not be created, and removes secrets from the explanation. {@link KafkaClients} runs every creation
- * through {@link #runAndExplainFailure}; the connection diagnosis and the client audit use the parts. Without this class, the message would only say
- * "Failed to construct", and its causes could put passwords into logs, because Kafka and its plug-ins quote settings.
+ * through {@link #runAndExplainFailure}; the connection diagnosis and the client audit use the parts. Without this class, the message would
+ * only say "Failed to construct", and its causes could put passwords into logs, because Kafka and its plug-ins quote settings.
  */
 public final class ClientFailures {
     /** The text that follows the key from {@link #keyWithContentInsteadOfPath} in a message. */

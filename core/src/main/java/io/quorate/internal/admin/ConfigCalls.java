@@ -92,8 +92,8 @@ public final class ConfigCalls {
             Function<K, ConfigResource> resource,
             BiFunction<K, Config, T> convert,
             Supplier<DescribeConfigsOptions> options) {
-        // The guard below fails a key without sending it if the brokers are too old for its type of resource. This map
-        // caches that verdict for each type, because it takes requests of its own.
+        // The precheck below fails a key without sending it if the brokers are too old for its type of resource. This
+        // map caches that verdict for each type, because it takes requests of its own.
         Map<ConfigTypeSupport, Optional<KafkaException>> unsupportedErrors = new HashMap<>();
         return calls.read(
                 keys,
@@ -257,8 +257,8 @@ public final class ConfigCalls {
     }
 
     /**
-     * Returns the values with which a broker runs, for the matching keys. Unlike {@link #valuesByPrecedence}, it lacks the dynamic values that the
-     * broker has rejected.
+     * Returns the values with which a broker runs, for the matching keys. Unlike {@link #valuesByPrecedence}, it lacks the dynamic values
+     * that the broker has rejected.
      */
     public static ConfigSet valuesInUse(Config config, Predicate<String> isWantedKey) {
         Map<String, ConfigValue> values = new HashMap<>();

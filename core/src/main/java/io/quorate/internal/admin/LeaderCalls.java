@@ -191,11 +191,13 @@ public final class LeaderCalls {
     }
 
     /**
-     * Sends a read to the leaders, with a short first attempt and up to two retries. Before each attempt, a guard fails the partitions
-     * that should not be sent: those that do not exist or have no leader, those whose leader is the only in-sync replica and does not
-     * respond, and on retries those whose leader cannot report the end of its log.
+     * Sends a read to the leaders, with a short first attempt (one second, plus a millisecond for every five partitions) and up to two
+     * retries. Before each attempt, the precheck fails the partitions that should not be sent: those that do not exist or have no leader,
+     * those whose leader is the only in-sync replica and does not respond, and on retries of a call that needs the end of the log, those
+     * whose leader cannot report it.
      *
-     * @param needsLogEnd whether a leader can answer the call only if it knows the end of its log
+     * @param needsLogEnd whether a leader can answer the call only if it knows the end of its log, which a new leader does not until enough
+     *     replicas are in sync
      */
     private <T> Replies<TopicPartition, T> readFromLeaders(
             Collection<TopicPartition> partitions, Call<TopicPartition, T> call, boolean needsLogEnd) {
@@ -222,9 +224,10 @@ public final class LeaderCalls {
                             Function<TopicPartition, Optional<KafkaException>> leaderError =
                                     partition -> errorIfNoLeader(partition).or(() -> leaderIfAloneInIsr(partition)
                                             .flatMap(leader -> errorIfPingFailed(leader, partition)));
-                            // On a retry, test whether a reachable leader cannot report the end of its log. A leader
-                            // that is alone in the ISR is tested before the second attempt. Other leaders usually know
-                            // the end again soon, so they get the whole timeout, and are tested only before the third.
+                            // On a retry, test the partitions without a leaderError for a leader that cannot report the
+                            // end of its log. A leader that is alone in the ISR is tested from the second attempt on.
+                            // Other leaders usually know the end again soon, so their second attempt gets the rest of
+                            // the timeout, and they are tested only before the third.
                             var unknownEndErrors = probeForUnknownLogEnds(keys.stream()
                                     .filter(key -> needsLogEnd
                                             && attempt > 1

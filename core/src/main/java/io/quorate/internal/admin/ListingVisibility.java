@@ -53,8 +53,8 @@ public final class ListingVisibility {
 
     /**
      * Whether the expensive search of {@code VisibilityCheck}, through all ACLs and log dirs, could find a hidden topic although
-     * {@link #findHiddenTopicsGap} found no gap. It cannot if no ACL denies describing a topic, and the principal is a super user or has a wildcard ACL.
-     * In doubt the result is true.
+     * {@link #findHiddenTopicsGap} found no gap. It cannot if no ACL denies describing a topic, and the principal is a super user or has a
+     * wildcard ACL. In doubt the result is true.
      */
     public boolean mayFindHiddenTopics() {
         try {

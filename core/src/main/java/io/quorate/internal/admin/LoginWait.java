@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one run (a reassignment or an upgrade) wait out a failed login, which passes when a token, ticket or certificate is renewed. The run
- * makes its calls through {@link #repeatingProxy} or {@link #repeatWhileLoginFails}, which block and try again for up to five minutes. Without this class, a run
- * would take its own expired credentials for a fault of the cluster, and cancel moves or revert sound brokers. A run that has given up once
- * does not wait again. Thread-safe.
+ * makes its calls through {@link #repeatingProxy} or {@link #repeatWhileLoginFails}, which block and try again for up to five minutes.
+ * Without this class, a run would take its own expired credentials for a fault of the cluster, and cancel moves or revert sound brokers. A
+ * run that has given up once does not wait again. Thread-safe.
  */
 public final class LoginWait {
     /** The pauses between the seven attempts, five minutes in all. The attempts are few, because they can lock a directory account. */
@@ -184,8 +184,8 @@ public final class LoginWait {
     }
 
     /**
-     * A proxy of a run's gateway (its interface to the cluster) that {@linkplain #repeatWhileLoginFails repeats} every method after a failed login,
-     * including writes.
+     * A proxy of a run's gateway (its interface to the cluster) that {@linkplain #repeatWhileLoginFails repeats} every method after a
+     * failed login, including writes.
      *
      * @param notRepeated the names of the methods that are called only once: writes that depend on a recent check, and so need a
      *     new read first

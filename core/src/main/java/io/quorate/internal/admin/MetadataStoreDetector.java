@@ -48,8 +48,9 @@ final class MetadataStoreDetector {
     }
 
     /**
-     * True unless the cluster is known to use KRaft. It starts a query in the background if the last answer may be out of date. It waits
-     * for that only briefly, because the query may have gone to a frozen broker, and otherwise returns the previous answer.
+     * True unless the cluster is known to use KRaft. It starts a query in the background if the last answer may be out of date. The query
+     * may have gone to a frozen broker, so the wait for it ends at the limit, or a twentieth of the call timeout after the query began. The
+     * previous answer is then returned.
      */
     boolean mayBeZooKeeper(AdminCalls calls, Duration limit) {
         if (kind == Kind.KRAFT_FOR_GOOD) {

@@ -32,7 +32,8 @@ public final class PreferredLeaders {
     }
 
     /**
-     * Sends the election for the first {@link #MAX_PARTITIONS_PER_ROUND} partitions, if there are any, and returns the error of each one that failed.
+     * Sends the election for the first {@link #MAX_PARTITIONS_PER_ROUND} partitions, if there are any, and returns the error of each one
+     * that failed.
      */
     public static Map<TopicPartition, KafkaException> electOneRound(
             List<TopicPartition> due, Function<Set<TopicPartition>, Map<TopicPartition, KafkaException>> elect) {

@@ -19,14 +19,17 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Decides whether and when one read is repeated; {@link Replies} does the sending. After a transient error, the failed keys are sent once
  * more, with what is left of the call timeout but at least a quarter of it. That overcomes a lost request or one frozen broker, and adds
- * little to the wait for a cluster that is down. A {@linkplain Call#withShortFirstAttempt short first attempt} comes on top of these two.
+ * little to the wait for a cluster that is down. A {@linkplain Call#withShortFirstAttempt short first attempt} comes on top of these two
+ * attempts. Nothing is repeated if retries are off, as for writes and after {@link AdminCalls#withoutRetries}.
  *
  * <p>An application's own client that has connected to a frozen broker first tries no other until its {@code request.timeout.ms} (30 s by
- * default) has passed. While that may be the case, a {@linkplain Call#bootstrapping first call of an operation} is repeated for up to four
- * call timeouts or 40 s, whichever is less.
+ * default) has passed. While that may be the case, a read that is
+ * {@linkplain Call#bootstrapping marked as a possible first call of an operation} is repeated for up to four call timeouts or 40 s,
+ * whichever is less.
  */
 final class ReadRetry {
     private static final Duration MAX_BOOTSTRAP_WAIT = Duration.ofSeconds(40);
+    /** Only an upper bound, for the repeats that outlast a frozen broker. Other reads end after two or three attempts. */
     private static final int MAX_ATTEMPTS = 16;
     private static final IntervalFunction BACKOFF = IntervalFunction.ofRandomized(Duration.ofMillis(50));
     /** Just above the longest pause of {@code BACKOFF}. A read is repeated only if more than this is left of the overall deadline. */
@@ -40,7 +43,10 @@ final class ReadRetry {
     /** The client's timeouts run on the system clock, whichever clock the caller has. */
     private final long start = Time.system().nanos();
 
-    /** Remembered, because the client has no connection for a moment after it has given up on the frozen broker. */
+    /**
+     * Whether an application's own client had an open connection after an unanswered attempt. It is remembered, because the client has no
+     * connection for a moment after it has given up on the frozen broker.
+     */
     private boolean timedOutWhileConnected;
 
     ReadRetry(Admin admin, Duration timeout, boolean enabled, Deadline overallDeadline) {
@@ -50,7 +56,10 @@ final class ReadRetry {
         this.overallDeadline = overallDeadline;
     }
 
-    /** The timeout of the first attempt: the call's short one if it has one and retries are on, and otherwise the call timeout. */
+    /**
+     * The timeout of the first attempt: the call's short first timeout if retries are on and it is below the call timeout, and otherwise
+     * the call timeout.
+     */
     Duration firstTimeout(Call<?, ?> call) {
         return call.shortFirstTimeout()
                 .filter(trial -> enabled && trial.compareTo(timeout) < 0)
@@ -69,6 +78,8 @@ final class ReadRetry {
             return;
         }
         AtomicInteger attempts = new AtomicInteger();
+        // Repeats while the overall deadline leaves time for the pause, and either a frozen broker may have to be
+        // outlasted or the usual retries are not used up: one, or two for a call with a short first attempt.
         RetryConfig config = RetryConfig.custom()
                 .maxAttempts(MAX_ATTEMPTS)
                 .intervalFunction(BACKOFF)

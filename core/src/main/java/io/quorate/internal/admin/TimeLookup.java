@@ -16,8 +16,9 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds in each partition the first offset that is not known to be older than a given time. {@link LeaderCalls#findFirstOffsetsNotOlderThan} creates one
- * instance for each search, for example to reset offsets or to delete records by time.
+ * Finds in each partition the first offset that is not known to be older than a given time.
+ * {@link LeaderCalls#findFirstOffsetsNotOlderThan} creates one instance for each search, for example to reset offsets or to delete records
+ * by time.
  *
  * <p>Kafka's own search is not enough. It skips records without a timestamp as if they were old, and it finds nothing at all if it meets a
  * recent segment that has only such records. A deletion or a reset that trusted it could delete or skip recent records.
@@ -27,14 +28,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>Ask Kafka for the cut.
- *   <li>Accept the cut if no record precedes it, or if the record just before it is old: all earlier records arrived before that one.
- *   <li>If the caller cannot read that record, accept the cut unless something indicates records without timestamps.
- *   <li>Otherwise bisect by time for the newest old record, and return the offset after it. If that offset is before the cut, the result
- *     has a gap for the records of unknown age.
+ *   <li>Accept the cut if no record precedes it, or if the record just before it is old: all earlier records arrived before that one. An
+ *       old record does not suffice if Kafka found nothing although the log's highest timestamp is not old.
+ *   <li>If the caller does not check that record, or lacks the settings or the ACL for it, accept the cut unless something indicates
+ *       records without timestamps. If the caller wanted the check, the result has a {@code NOT_ASKED} gap, unless the bisection confirms
+ *       the cut.
+ *   <li>Otherwise, also if the read of that record failed, bisect by time for the newest old record, and return the offset after it. If
+ *       that offset is before the cut, the result has a gap for the records of unknown age.
  * </ol>
  *
- * <p>For example, offsets 0 to 4 have the timestamps 100, 200, none, none and 900, and the time is 500. Kafka returns 4. Offset 3 has no
- * timestamp, so the bisection runs and finds offset 1. The result is 2, with a gap.
+ * <p>For example, offsets 0 to 4 have the timestamps 100, 200, none, none and 900, and the time is 500. Kafka returns 4. The caller reads
+ * offset 3, which has no timestamp, so the bisection runs and finds offset 1. The result is 2, with a gap.
  */
 final class TimeLookup {
     private static final ListOffsetsResultInfo NO_RECORD = new ListOffsetsResultInfo(-1, -1, Optional.empty());
@@ -122,11 +126,10 @@ final class TimeLookup {
                     var precedingTimestamp = precedingTimestamps.get(partition);
                     var producerState = producers.get(partition);
                     boolean firstIsOld = isOld(partition, firstTimestamped.timestamp());
-                    // If a read of the preceding record was tried, it decides: there is doubt if the record is not old,
-                    // or if
-                    // the read failed. Otherwise (step 3) there are two signs of records without timestamps: records
-                    // precede
-                    // the cut although the first one with a timestamp is not old, or a producer's last write had none.
+                    // If the caller tried to read the preceding record (it has an entry without a NOT_ASKED gap), that
+                    // read decides: there is doubt if the record is not old, or if the read failed. Otherwise (step 3)
+                    // there are two signs of records without timestamps: records precede the cut although the first one
+                    // with a timestamp is not old, or a producer's last write had none.
                     boolean mayLackTimestamps = (precedingTimestamp != null
                                     && precedingTimestamp.gaps().stream()
                                             .noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
@@ -140,17 +143,16 @@ final class TimeLookup {
                             // The caller does not check preceding records, so Kafka's answer stands.
                             return;
                         }
-                        // The caller wanted the check, but could not read the record. The bisection may still confirm
-                        // the cut.
-                        // If it does not, Kafka's answer is returned with the NOT_ASKED gap.
+                        // The caller wanted the check, but lacks the settings or the ACL for it. The bisection may
+                        // still confirm the cut. If it does not, Kafka's answer is returned with the NOT_ASKED gap.
                         uncheckedAnswers.put(partition, Observed.of(kafkaOffset, precedingTimestamp.gaps()));
                     }
                     if (firstTimestamped.offset() < 0 && kafkaOffset < 0) {
                         // Neither search found a record with a timestamp, so the age of the whole log is unknown.
                         results.put(partition, unknownAgeFrom(partition, start, Gap.Kind.UNSUPPORTED));
                     } else {
-                        // Step 4. Without an old record to start from, the range is empty and the result is the log's
-                        // start.
+                        // Step 4, starting from the first record with a timestamp. If that record is not old, the range
+                        // is empty and the result is the log's start.
                         long lowTime = firstIsOld ? firstTimestamped.timestamp() : targetTime(partition);
                         openSearches.put(
                                 partition,
@@ -162,8 +164,8 @@ final class TimeLookup {
                 });
         bisect(openSearches);
         // A partial result now holds the offset from which the age is unknown. If that offset has reached the cut, the
-        // cut is confirmed after all. If not, the partial result stays, unless the only doubt was that the preceding
-        // record could not be read.
+        // cut is confirmed after all. If not, the partial result stays, unless the only doubt was that the caller lacks
+        // the settings or the ACL to read the preceding record: then Kafka's answer is returned with that gap.
         unconfirmedCuts.forEach((partition, cut) -> {
             if (results.get(partition) instanceof Observed.Partial<Long> partialResult) {
                 var confirmed = Observed.present(

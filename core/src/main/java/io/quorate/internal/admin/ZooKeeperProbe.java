@@ -33,13 +33,14 @@ import org.slf4j.LoggerFactory;
  *   <li><b>Probing</b>: requests are held back, and one probe waits at a broker. A response leads to 1. If the probe's connection is lost,
  *       its handler stays blocked: that broker is <i>holding</i>, and another one gets the next probe. If there is no other, 3 follows.
  *   <li><b>Waiting</b>: no probe is open. It returns to 2 when a holding broker stops, which frees its handlers, or after an interval that
- *       grows tenfold each time. So no outage locks a client out, and a day's outage costs four more handlers.
+ *       begins at 30 s and grows tenfold each time. So no outage locks a client out, and a day's outage costs four more handlers.
  * </ol>
  *
  * <p>A change of the brokers or topics also leads to 1. A probe is sent only if a request has been held back since the last one.
  *
- * <p>The thread of {@link ZooKeeperGuard} calls {@link #preferAsProbe}, {@link #holdBackRequests} and {@link #allowRequestOrStartProbe}. The last of these starts a
- * <i>round</i> on another thread, which goes through 2 and 3; rounds never overlap. Any thread may call the other methods.
+ * <p>The thread of {@link ZooKeeperGuard} calls {@link #preferAsProbe}, {@link #holdBackRequests} and {@link #allowRequestOrStartProbe}.
+ * The last of these starts a <i>round</i> on another thread, which goes through 2 and 3; rounds never overlap. Any thread may call the
+ * other methods.
  */
 final class ZooKeeperProbe {
     private static final Logger LOGGER = LoggerFactory.getLogger(ZooKeeperProbe.class);
@@ -48,6 +49,7 @@ final class ZooKeeperProbe {
     /** A probe without a response for this long counts as holding a handler. Also the pause between polls while a broker is holding. */
     private static final Duration HELD_AFTER = Duration.ofSeconds(1);
 
+    /** How often the brokers and topics are read again while a probe is waiting. */
     private static final Duration METADATA_INTERVAL = Duration.ofSeconds(5);
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(30);
     /** The brokers' default {@code connections.max.idle.ms}. A connection that seems to last longer may have been dropped silently. */
@@ -68,7 +70,10 @@ final class ZooKeeperProbe {
          */
         Optional<Node> firstWithZooKeeper(Collection<Node> candidates);
 
-        /** Whether the broker responds to a request that needs no ZooKeeper. It asks on the connection that {@link #send} uses. */
+        /**
+         * Whether the broker responds to a request that needs no ZooKeeper. It asks on the connection that {@link #send} uses, and opens
+         * that connection if necessary. Throws if the login fails.
+         */
         boolean isUp(Node broker);
 
         /**
@@ -96,7 +101,7 @@ final class ZooKeeperProbe {
     private volatile boolean probeIsUnanswered;
     /**
      * Set whenever the guard has a request to send, and cleared by a round when it polls the metadata. So a connection without calls stops
-     * asking the cluster.
+     * sending probes and metadata requests.
      */
     private volatile boolean requestIsWaiting;
     /** Set once, by the thread that closes the connection. */
@@ -105,7 +110,8 @@ final class ZooKeeperProbe {
     // Only the guard's thread uses this.
     private CompletableFuture<Boolean> round = CompletableFuture.completedFuture(true);
 
-    // Only rounds use these.
+    // Only rounds use these. The brokers and topics are what pollForMetadataChange compares with. At nextProbe, which
+    // is one interval after a probe was lost, a holding broker may get another probe.
     private Set<Node> brokers = Set.of();
     private @Nullable Set<String> topics;
     private Duration interval = FIRST_INTERVAL;
@@ -178,9 +184,9 @@ final class ZooKeeperProbe {
     }
 
     /**
-     * One round, which returns whether requests may pass again. Unless a broker is holding, it makes a single attempt. Otherwise it goes
-     * on, even without calls, until no broker is holding or the interval is over, because a broker's restart can be observed only as it
-     * happens.
+     * One round, which returns whether requests may pass again. If no broker is holding after its first attempt, the round ends there.
+     * Otherwise it goes on until no broker is holding, or until the interval is over and no request is waiting. It goes on even without
+     * calls, because a broker's restart shows only while its port is closed.
      */
     private boolean runRound(Request request) {
         do {
@@ -200,6 +206,7 @@ final class ZooKeeperProbe {
                 }
             }
             Poller.pause(time, holdingBrokers.isEmpty() ? PAUSE : HELD_AFTER, "ZooKeeper");
+            // A broker that has stopped holds no handler any more, so it may be probed again.
             holdingBrokers.removeIf(cluster::isStopped);
         } while (!closed && !holdingBrokers.isEmpty() && !nextProbe.hasPassed());
         return false;
@@ -237,14 +244,14 @@ final class ZooKeeperProbe {
             // If no broker is holding, all use KRaft. Otherwise only holding brokers may use ZooKeeper.
             return holdingBrokers.isEmpty();
         }
-        // The ping opens a connection to this broker. A client prefers an open connection, so that also keeps the probe
-        // away from frozen brokers.
+        // The call of isUp opens the probe's connection to this broker. A client prefers an open connection, so that
+        // also keeps the probe away from frozen brokers.
         return cluster.isUp(found.get()) && sendProbeAndAwait(found.get(), request);
     }
 
     /**
      * Sends one probe, and waits until it ends or counts as lost. Returns true if it had a response, or if the metadata has changed
-     * meanwhile. An error is a response too, except an error of the preferred read.
+     * meanwhile. An error from the broker is a response too, unless the probe was the preferred read.
      */
     private boolean sendProbeAndAwait(Node broker, Request request) {
         Request read = preferredRead;
@@ -253,7 +260,8 @@ final class ZooKeeperProbe {
         Deadline countsAsLostAt = Deadline.after(BROKER_IDLE_TIMEOUT.plus(interval), time);
         boolean held = false;
         while (!endsWithin(sent, held ? METADATA_INTERVAL : HELD_AFTER)) {
-            // The first poll makes sure that there are topics to compare with. Later polls need a waiting request.
+            // The first poll of the metadata (held is still false) always runs, so that there are topics to compare
+            // with. Later polls run only if a request has been held back since the previous poll.
             if ((requestIsWaiting || !held) && pollForMetadataChange()) {
                 return true;
             }
@@ -267,8 +275,8 @@ final class ZooKeeperProbe {
         Optional<Throwable> error =
                 sent.handle((value, thrown) -> Optional.ofNullable(thrown)).join();
         if (error.filter(ZooKeeperProbe::isUnanswered).isPresent()) {
-            // The probe's connection was lost. It still blocks a handler if it had been waiting and the broker still
-            // runs.
+            // The probe's connection was lost. The probe still blocks a handler if it had waited for at least
+            // HELD_AFTER and the broker still runs.
             if (held && cluster.isUp(broker)) {
                 noteHolding(broker);
             }
@@ -282,9 +290,9 @@ final class ZooKeeperProbe {
     }
 
     /**
-     * Whether the topics differ from those of the previous poll, or the brokers from those that were listed before the probe; false if they
-     * cannot be read. Brokers and topics come and go only while ZooKeeper works, so a change ends the wait even if the probed broker has
-     * frozen meanwhile. It stores the topics for the next poll, and clears {@code requestIsWaiting}.
+     * Whether the topics differ from those of the previous poll, or the brokers from those that were listed when no broker was holding yet;
+     * false if they cannot be read. Brokers and topics come and go only while ZooKeeper works, so a change ends the wait even if the probed
+     * broker has frozen meanwhile. It stores the topics for the next poll, and clears {@code requestIsWaiting}.
      */
     private boolean pollForMetadataChange() {
         requestIsWaiting = false;

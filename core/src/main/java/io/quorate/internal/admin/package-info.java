@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The only package that calls Kafka's {@code Admin}, and that creates Kafka clients. Start at {@link AdminCalls}. This is the map; the
- * reasons, and when each workaround can go, are in {@code docs/adr/0016-one-path-to-kafka.md}.
+ * The only package of the library (the testkit and the examples aside) that calls Kafka's {@code Admin}, and that creates Kafka clients.
+ * Start at {@link AdminCalls}. This is the map; the reasons, and when each workaround can go, are in
+ * {@code docs/adr/0016-one-path-to-kafka.md}.
  *
  * <p>A <i>connection</i> is an {@link AdminConnection}: the {@code Admin} proxy that a caller holds, with one current Kafka <i>client</i>
  * behind it. An <i>application's own client</i> ({@code Quorate.using(admin)}) has no connection, so nothing in part 1 applies to it. A
@@ -13,16 +14,18 @@
  *   <li><b>Opened.</b> {@link ClientSettings} chooses the timeouts. {@link KafkaClients} drops the settings that belong to the
  *       application's clients, and creates the {@link AdminConnection}.
  *   <li><b>First client.</b> {@link AdminConnection} creates it at once. Without TLS, a {@link BootstrapCheck} of up to 0.5 s comes first.
- *       If no address speaks Kafka, the client is a placeholder that does not connect, and counts as down from the start.
+ *       If no address responds as Kafka does in that time, the client is a placeholder that does not connect, and counts as down from the
+ *       start.
  *   <li><b>Marked as down.</b> {@link WatchedAdmin} polls the client's metrics every 150 ms. It marks a client without an open socket as
- *       down in three cases: its attempts to connect have failed in three polls; a login has failed, and the client is idle and uses no
- *       OAuth token; or a login has failed, a config provider has a new value, and no earlier client is still open.
+ *       down in three cases: its attempts to connect have failed in three polls; a login has failed since the library's last successful
+ *       call, and the client is idle (see 5) and uses no OAuth token; or a login has failed, a config provider has a new value, and no
+ *       earlier client is still open.
  *   <li><b>Kept.</b> Every other client stays: one with an open socket, however slow or frozen its broker is, and a busy or OAuth client
  *       whose login fails with unchanged settings. A client that does not rebootstrap (kafka-clients before 4.0, or
  *       {@code metadata.recovery.strategy=none}) is not polled, so only a placeholder is ever replaced.
  *   <li><b>Closed when down.</b> {@link WatchedAdmin} closes a client that is down as soon as it is idle: the library's calls have ended,
- *       0.5 s have passed since the last was sent (5 s if the client replaced one that had just been refused while idle), and so has twice
- *       the timeout of each direct call of the application. A placeholder is closed when it is replaced.
+ *       the last of them was sent at least 0.5 s ago (5 s if the client replaced one that had just been marked as down for a failed login
+ *       while idle), and each direct call of the application is older than twice its timeout. A placeholder is closed when it is replaced.
  *   <li><b>Replaced.</b> {@link AdminConnection} replaces only a client that is down, and only because of a call. A call of the library
  *       waits until a {@link BootstrapCheck} passes; if an address is silent, a background check of up to a minute can also do the
  *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
@@ -46,25 +49,26 @@
  * <ol>
  *   <li>A feature asks {@link ConfigCalls}, {@link TopicCalls}, {@link GroupCalls} or the like. They describe the request and its
  *       {@link RequiredAcl}s as a {@link Call}, for which {@link AdminCalls} creates {@link Replies}.
- *   <li>(c) If the client has no open socket, the call waits up to 2 s for it to connect or to be marked as down. If it is down, the call
- *       is postponed until it is awaited. It then checks the bootstrap addresses, with pauses of 200 ms, for the rest of its timeout (at
- *       least a quarter). If none becomes usable, or a diagnosis blames a setting, it fails without a retry.
+ *   <li>(c) If the client is not connected, the call waits up to 2 s for it to connect or to be marked as down. If it is down, the call is
+ *       postponed until it is awaited. It then checks the bootstrap addresses, with pauses of 200 ms, for the rest of its timeout (at least
+ *       a quarter). If none becomes usable, or a diagnosis blames a setting, it fails without a retry.
  *   <li>The call's precheck fails the keys that must not be sent, such as partitions without a leader. The others are sent in batches (by
  *       default 200 keys), all at once, or one after another for a sequential call.
- *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from {@link MetadataStoreDetector}
- *       whether the cluster may use it. If so, such batches go one at a time, each attempt for at most one {@code request.timeout.ms}.
- *       After an attempt without a response, they are held back until {@link ZooKeeperProbe} allows them again, and are resent if their
- *       timeout has not passed.
+ *   <li>(c) For keys that need ZooKeeper, {@link ZooKeeperGuard} waits up to a tenth of the timeout to learn from
+ *       {@link MetadataStoreDetector} whether the cluster may use it. If so, such batches go one at a time, each attempt for at most one
+ *       {@code request.timeout.ms}. After an attempt without a response, they are held back until {@link ZooKeeperProbe} allows them again,
+ *       and are resent if their timeout has not passed.
  *   <li>Kafka's client retries by itself within the timeout. {@link Replies} waits for a future at most twice the timeout plus 5 s. (c) It
  *       stops early if the client has never worked and a diagnosis blames a setting.
  *   <li>{@link AdminErrors} classifies each error. After a transient one, {@link ReadRetry} pauses about 50 ms and repeats the failed keys
- *       once, from the wait for a usable address on, with the rest of the timeout but at least a quarter. A call with a short first attempt
- *       gets one more. With an application's own client that may be stuck on a frozen broker, the first call of an operation is repeated
- *       for up to four timeouts or 40 s.
+ *       once, from the wait for a usable address on, with the rest of the timeout but at least a quarter. A read from partition leaders has
+ *       a short first attempt, and gets a second retry. With an application's own client that may be stuck on a frozen broker, the reads
+ *       with which operations begin (such as describing the cluster or listing groups) are repeated for up to four timeouts or 40 s,
+ *       whichever is less.
  *   <li>If the {@link Call} asks for it, {@link Replies} halves a batch whose response cannot be parsed, and repeats in small batches the
  *       keys that overflowed a broker's queue. Each of these requests has a whole timeout.
- *   <li>(c) A failure to connect waits for the diagnosis of the {@link ClientContext}, up to half the timeout and at most 5 s. The feature
- *       then gets a value or an error for each key.
+ *   <li>(c) A timeout or failed login waits for the diagnosis of the {@link ClientContext}, up to half the timeout and at most 5 s. The
+ *       feature then gets a value or an error for each key.
  * </ol>
  *
  * <h3>A write</h3>
@@ -75,15 +79,15 @@
  *       unanswered request, and so does {@link ZooKeeperGuard}.
  *   <li>Keys that the controller rejects for a mutation quota are sent again after the wait that it asks for, by default for up to five
  *       minutes for the whole write. After a batch that stays throttled or has no response, the later batches fail without being sent.
- *   <li>An operation repeats a write only after a read has shown that it was not applied. For that it uses
- *       {@code AdminCalls.writeAndRecheck}: after a transient error, that pauses 100 ms, asks the operation for a {@link Recheck}, writes
- *       once more, and rechecks what fails again. (A few operations, such as a validation, answer "not applied" without a read.)
- *   <li>If a repeated write conflicts with what may be its own first request ({@link LateWrites}), that method reads for up to 5 s, until
- *       the brokers show the change.
+ *   <li>An operation repeats a write only after a read has shown that it was not applied. {@code AdminCalls.writeAndRecheck} implements
+ *       that: after a transient error, it pauses 100 ms, asks the operation for a {@link Recheck}, writes the keys that were not applied
+ *       once more, and rechecks those that fail again. (A few operations, such as a validation, answer "not applied" without a read.)
+ *   <li>If a repeated write conflicts with what may be its own first request ({@link LateWrites}), {@code writeAndRecheck} reads for up to
+ *       5 s, until the brokers show the change.
  * </ol>
  *
- * <p>Around both, a reassignment or upgrade has a {@link LoginWait}. After a failed login, it repeats a call of the run's gateway up to six
- * times in five minutes. That includes some writes, without a new read (ADR 16, "The wait for a login").
+ * <p>Around reads and writes alike, a reassignment or upgrade has a {@link LoginWait}. After a failed login, it repeats a call of the run's
+ * gateway up to six times in five minutes. That includes some writes, without a new read (ADR 16, "The wait for a login").
  *
  * <h2>3. The remaining classes</h2>
  *
