@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
-/** Reads a file as Kafka's tools read {@code --command-config}: as properties, whatever its name and its keys. */
+/**
+ * Reads a file for {@link QuorateConnector} as Kafka's tools read {@code --command-config}: as properties, whatever its name. Unlike them,
+ * it refuses an application's configuration file.
+ */
 final class CommandConfig {
     private CommandConfig() {}
 

@@ -86,6 +86,7 @@ final class AccessComparison {
     private void addUserDrifts(Map<String, Map<String, Integer>> seen) {
         policy.users().forEach((name, mechanisms) -> {
             Set<String> there = seen.getOrDefault(name, Map.of()).keySet();
+            // A user that is declared without mechanisms may have a password of any mechanism.
             boolean isThere = mechanisms.isEmpty() ? !there.isEmpty() : there.containsAll(mechanisms);
             if (!isThere) {
                 String wanted = mechanisms.isEmpty() ? "SCRAM-SHA-512" : String.join(", ", mechanisms);

@@ -173,10 +173,10 @@ final class AclComparison {
         String blockedGrant = blockedGrantByDenial.get(acl);
         String principal = acl.entry().principal();
         if (isOwned(acl)) {
-            boolean isRight = AclRules.allows(acl);
-            Optional<AclBinding> restricted = isRight ? Optional.empty() : neededDenials.restrictedBy(acl);
+            boolean isAllow = AclRules.allows(acl);
+            Optional<AclBinding> restricted = isAllow ? Optional.empty() : neededDenials.restrictedBy(acl);
             drifts.add(new AccessDrift(
-                    isRight ? Kind.UNDECLARED_RIGHT : Kind.UNDECLARED_DENIAL,
+                    isAllow ? Kind.UNDECLARED_RIGHT : Kind.UNDECLARED_DENIAL,
                     principal,
                     "undeclared ACL: " + AclText.of(acl)
                             + (blockedGrant == null ? "" : ", which blocks " + blockedGrant),

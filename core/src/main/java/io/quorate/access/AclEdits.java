@@ -30,6 +30,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * the same rules as a policy.
  */
 final class AclEdits {
+    /** Matches {@code Type:name}. Rejects the types {@code user} and {@code USER}, a doubled {@code User:}, and spaces around the name. */
     private static final Pattern PRINCIPAL = Pattern.compile("(?!(?i:user:user:))(?!user:|USER:)[^:\\s]+:\\S(.*\\S)?");
 
     private AclEdits() {}
@@ -94,9 +95,9 @@ final class AclEdits {
     }
 
     private static AccessDrift missing(AclBinding acl, boolean isFirst) {
-        Kind right = isFirst ? Kind.FIRST_ACL : Kind.MISSING_RIGHT;
+        Kind kindIfAllow = isFirst ? Kind.FIRST_ACL : Kind.MISSING_RIGHT;
         return new AccessDrift(
-                AclRules.allows(acl) ? right : Kind.MISSING_DENIAL,
+                AclRules.allows(acl) ? kindIfAllow : Kind.MISSING_DENIAL,
                 acl.entry().principal(),
                 "to be added: " + AclText.of(acl)
                         + (isFirst

@@ -18,7 +18,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
  * Decides which ACL steps must wait, so that no principal can do what neither the current nor the target ACLs allow. Steps that pass
- * the same guard are safe in any order, and if only some of them succeed.
+ * the same guard are safe in any order, and if only some of them succeed. {@link AccessPlanning} uses it while planning, and
+ * {@link AccessChanges#waiting} before the writes.
  */
 final class AclGuard {
     /** The target's ACLs that do not exist yet, or that brokers may never match. */
@@ -101,9 +102,13 @@ final class AclGuard {
         return Optional.empty();
     }
 
-    private Optional<String> waitsFor(String what, AclIndex others, AclBinding acl, boolean allows) {
+    /**
+     * Returns a reason to wait if {@code others} has an ALLOW ACL ({@code matchAllowAcls}) or a DENY ACL (otherwise) that overlaps the
+     * given ACL.
+     */
+    private Optional<String> waitsFor(String what, AclIndex others, AclBinding acl, boolean matchAllowAcls) {
         return others.overlapping(acl)
-                .filter(other -> AclRules.allows(other) == allows)
+                .filter(other -> AclRules.allows(other) == matchAllowAcls)
                 .findFirst()
                 .map(other -> "it waits for " + what + ": " + AclText.of(other)
                         + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : ""));

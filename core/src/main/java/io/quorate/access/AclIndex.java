@@ -110,6 +110,7 @@ final class AclIndex {
             if (pattern.patternType() != PatternType.PREFIXED) {
                 return Stream.of();
             }
+            // A literal name equal to the prefix is narrower than the prefix, but an equal prefix is not.
             String from = pattern.name();
             return Stream.concat(
                     startingWith(literal, from, true)

@@ -81,6 +81,8 @@ final class QuotaComparison {
                     "correct the declaration, which brokers would reject: " + problem.get(),
                     List.of());
         }
+        // An empty "to" removes the limit, and an empty "from" adds one. Either can tighten a client's limit, because
+        // it can change which entity's quota applies to that client.
         if (step.to().isEmpty()) {
             String remedy = "declare it, or remove it with consent";
             return effect.tightening(step)

@@ -103,6 +103,8 @@ final class QuotaEffect {
         if (step.to().isEmpty() || defaults.stream().noneMatch(limits::willHave)) {
             return Optional.empty();
         }
+        // A new quota of the default user may override any existing quota. Any other step can only be overridden
+        // itself.
         Set<List<Part>> affected =
                 defaults.contains(entity) && step.from().isEmpty() ? limits.before.keySet() : Set.of(entity);
         List<String> clientIds = affected.stream()
@@ -149,6 +151,7 @@ final class QuotaEffect {
         if (precedence.indexOf(effective.entity()) < rank) {
             return Optional.empty();
         }
+        // A step without a value removes the limit, and the client falls back to an entity of lower precedence.
         List<Limit> next = to.map(value -> List.of(new Limit(entity, value)))
                 .orElseGet(() -> fallbacks(limits, precedence.subList(rank + 1, precedence.size())));
         return next.stream()
@@ -166,6 +169,7 @@ final class QuotaEffect {
             Optional<Double> changed = limits.changed.getOrDefault(entity, old.map(Limit::value));
             old.ifPresent(possible::add);
             changed.ifPresent(value -> possible.add(new Limit(entity, value)));
+            // This entity has a limit both before and after the plan, so no lower one can ever apply.
             if (old.isPresent() && changed.isPresent()) {
                 break;
             }

@@ -36,6 +36,7 @@ record PartitionLosses(
                 .flatMap(listed -> state.topicVisibility().gap())
                 .ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         state.replicaGap().ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
+        // Report every gap except those of the kind VANISHED.
         RestartSafety.addGapReasons(state.topicConfigs(), Gap.Kind.VANISHED, reasons);
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
@@ -45,6 +46,8 @@ record PartitionLosses(
                     reasons.add(new UnsafeReason.TooFewInSync(
                             topic.topicPartition(index), topic.partition(index).isr(), topic.replicationFactor(index)));
                 }
+                // Skip a partition that has no replica, in sync or not, on the nodes to stop, or that may be
+                // interrupted.
                 if (countReplicasOn(topic, index, nodes, false) == 0
                         || policy.interruptibleTopics().contains(topic.name())) {
                     continue;
@@ -59,6 +62,7 @@ record PartitionLosses(
         }
     }
 
+    /** Whether every replica is in sync, apart from those on the nodes in {@code alreadyDown}. */
     private boolean isFull(Topic topic, int index) {
         return topic.inSyncCount(index) - countReplicasOn(topic, index, alreadyDown, true)
                 == topic.replicationFactor(index) - countReplicasOn(topic, index, alreadyDown, false);

@@ -48,16 +48,16 @@ final class BackupMaker {
     }
 
     private static Map<String, TopicBackup> userTopics(Map<String, Topic> topics) {
-        Map<String, TopicBackup> users = new TreeMap<>();
+        Map<String, TopicBackup> userTopics = new TreeMap<>();
         topics.forEach((name, topic) -> {
             if (!topic.isInternal()) {
                 List<List<Integer>> replicas = topic.partitions().stream()
                         .map(Partition::targetReplicas)
                         .toList();
-                users.put(name, new TopicBackup(topic.id(), replicas));
+                userTopics.put(name, new TopicBackup(topic.id(), replicas));
             }
         });
-        return users;
+        return userTopics;
     }
 
     /**
@@ -81,13 +81,13 @@ final class BackupMaker {
     }
 
     private static Map<String, ConfigBackup> userTopicOverrides(Map<String, ConfigSet> configs, ClusterState state) {
-        Map<String, ConfigBackup> users = new TreeMap<>();
+        Map<String, ConfigBackup> overridesByTopic = new TreeMap<>();
         configs.forEach((name, config) -> {
             if (state.topic(name).filter(Topic::isInternal).isEmpty()) {
-                users.put(name, topicOverrides(config));
+                overridesByTopic.put(name, topicOverrides(config));
             }
         });
-        return users;
+        return overridesByTopic;
     }
 
     private static ConfigBackup topicOverrides(ConfigSet config) {

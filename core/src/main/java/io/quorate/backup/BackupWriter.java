@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Writes a backup as JSON. Line ends and order are the same on every machine. */
+/** Writes a {@link ClusterBackup} as JSON. Line ends and order are the same on every machine. */
 final class BackupWriter {
     static final int SCHEMA_VERSION = 2;
 
@@ -89,9 +89,9 @@ final class BackupWriter {
      * Streams groups, so it is replaced if the backup contains such a group.
      */
     private static List<String> notContained(ClusterBackup backup) {
-        boolean everyType = backup.groups().orElse(Map.of()).values().stream()
+        boolean hasShareOrStreamsGroup = backup.groups().orElse(Map.of()).values().stream()
                 .anyMatch(group -> NEWER_TYPES.contains(group.typeName()));
-        if (!everyType) {
+        if (!hasShareOrStreamsGroup) {
             return ClusterBackup.NOT_CONTAINED;
         }
         List<String> lacking = new ArrayList<>(ClusterBackup.NOT_CONTAINED);

@@ -67,6 +67,7 @@ final class ContentReader {
         Set<String> redacted = new TreeSet<>();
         configs.fields(Function.identity()).forEach((key, value) -> {
             if (value.isObject()) {
+                // An object stands for a sensitive value. This call only checks that it has the expected field.
                 value.get(ContentWriter.REDACTED).text();
                 redacted.add(key);
             } else {

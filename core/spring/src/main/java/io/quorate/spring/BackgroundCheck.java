@@ -78,6 +78,7 @@ final class BackgroundCheck implements AutoCloseable {
         } catch (UnreachableException e) {
             LOGGER.debug("The start-up check has not reached the cluster: {}", e.getMessage());
         } catch (StartRefusedException e) {
+            // Log only the first refusal. The health endpoint gets the latest one.
             if (!hasFailed()) {
                 LOGGER.error(
                         "The start-up check failed in the background, and is repeated until it passes. {}",

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Computes the settings that a producer or consumer preset adds to those that the application has given a client. */
+/** Computes, for {@link FactorySettings}, the settings that a preset adds to those that the application has given a client. */
 final class ClientPresets {
     /** The client's address, ids and offset reset policy. Only the application knows them, so a preset never adds them. */
-    private static final Set<String> OWN =
+    private static final Set<String> LEFT_TO_APPLICATION =
             Set.of("bootstrap.servers", "client.id", "group.id", "transactional.id", "auto.offset.reset");
 
     /**
@@ -37,7 +37,7 @@ final class ClientPresets {
             "delivery.timeout.ms",
             "linger.ms");
 
-    /** Stands in for the values in {@link #OWN}. */
+    /** Stands in for the values in {@link #LEFT_TO_APPLICATION}. */
     private static final String UNUSED = "unused";
 
     private ClientPresets() {}
@@ -73,7 +73,7 @@ final class ClientPresets {
             }
         }
         Map<String, Object> missing = new HashMap<>(preset.build().asMap());
-        missing.keySet().removeAll(OWN);
+        missing.keySet().removeAll(LEFT_TO_APPLICATION);
         missing.keySet().removeAll(LEFT_TO_KAFKA);
         missing.keySet().removeAll(given.keySet());
         return missing;

@@ -116,10 +116,12 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
         boolean first = done.add(factory.factory());
         Map<String, Object> config = factory.read();
         Map<String, Object> added = first ? factory.missing(preset, config) : new HashMap<>();
+        // Use the recorded instance of each value, so that it can be recognized as the preset's later.
         added.replaceAll((key, value) -> handedOut.computeIfAbsent(Map.entry(key, value), any -> value));
         config.putAll(added);
 
         Set<String> ofPreset = keysOfPreset(config);
+        // A key that the listener container overrides has the user's value, and must not be dropped.
         ofPreset.removeAll(overrides.keySet());
         config.putAll(overrides);
         Set<String> conflicts = factory.conflicts(config, ofPreset);

@@ -30,8 +30,8 @@ import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
  */
 final class ClientSources {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClientSources.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Set<String> OF_BOOT =
+    private static final Duration CONNECTION_TEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Set<String> BOOT_FACTORY_BEANS =
             Set.of("kafkaProducerFactory", "kafkaConsumerFactory", "defaultKafkaStreamsConfig");
     /** The problems that do not show whether the cluster would accept a client's settings. */
     private static final Set<ConnectionProblem> UNDECIDED = Set.of(
@@ -135,7 +135,7 @@ final class ClientSources {
      */
     private Optional<ConnectionProblem> testConnection(ClientSource source) {
         Map<String, Object> settings = source.settings();
-        return tested.computeIfAbsent(ClientSource.identity(settings), key -> ConnectionDiagnosis.of(settings, PATIENCE)
+        return tested.computeIfAbsent(ClientSource.identity(settings), key -> ConnectionDiagnosis.of(settings, CONNECTION_TEST_TIMEOUT)
                 .problem()
                 .filter(found -> found != ConnectionProblem.ADVERTISED_ADDRESS));
     }
@@ -174,7 +174,7 @@ final class ClientSources {
         List<ClientSource> clients = new ArrayList<>();
         for (Class<?> type : types) {
             for (String name : beans.getBeanNamesForType(type, false, false)) {
-                bean(name, OF_BOOT.contains(name) || (allLazy && factories.contains(type)))
+                bean(name, BOOT_FACTORY_BEANS.contains(name) || (allLazy && factories.contains(type)))
                         .flatMap(bean -> source(name, bean))
                         .filter(client -> !client.settings().isEmpty())
                         .ifPresent(clients::add);

@@ -73,15 +73,15 @@ final class ClusterTopics {
      * the beans contradict each other or make no valid policy, adds the reason to {@code unchecked} and leaves them to Spring.
      */
     private Optional<TopicPolicy> adoptBeans(String name, List<NewTopic> same) {
-        List<NewTopic> own = same.stream()
+        List<NewTopic> userBeans = same.stream()
                 .filter(bean -> !NewTopicBeans.isForRetries(bean))
                 .distinct()
                 .toList();
-        if (own.size() > 1) {
+        if (userBeans.size() > 1) {
             unchecked.add("Several NewTopic beans declare topic " + name + " differently.");
             return Optional.empty();
         }
-        NewTopic bean = own.isEmpty() ? same.get(0) : own.get(0);
+        NewTopic bean = userBeans.isEmpty() ? same.get(0) : userBeans.get(0);
         try {
             TopicPolicy policy = NewTopicBeans.policy(bean);
             // A topic that the properties name is merged only with that entry, which overrides the bean. Any other
@@ -122,9 +122,10 @@ final class ClusterTopics {
         }
         ClientSources sources = context.getBean(ClientSources.class);
         List<ClusterTopics> clusters = new ArrayList<>();
-        Set<String> variables = declared.entries().namedByVariables();
+        Set<String> topicsNamedByVariables = declared.entries().namedByVariables();
         Set<String> primaryNames = new TreeSet<>(Set.of(DeclaredTopics.PRIMARY));
         for (String name : names) {
+            // Do not create a lazy KafkaAdmin that does not exist yet and that no topic names.
             boolean unused = !context.getBeanFactory().containsSingleton(name)
                     && context.getBeanFactory().getMergedBeanDefinition(name).isLazyInit()
                     && !declared.adminNames().contains(name);
@@ -133,7 +134,7 @@ final class ClusterTopics {
                     primaryNames.add(name);
                 } else {
                     clusters.add(new ClusterTopics(
-                            new SpringAdmin(name, admin), declared.of(Set.of(name)), variables, beans, sources));
+                            new SpringAdmin(name, admin), declared.of(Set.of(name)), topicsNamedByVariables, beans, sources));
                 }
             }
         }
@@ -143,10 +144,11 @@ final class ClusterTopics {
                     new ClusterTopics(
                             new SpringAdmin(DeclaredTopics.PRIMARY, primary),
                             declared.of(primaryNames),
-                            variables,
+                            topicsNamedByVariables,
                             beans,
                             sources));
         }
+        // Such a variable belongs to no cluster, so it is reported once, with the first one.
         declared.entries().ineffective().forEach(variable -> clusters.stream()
                 .limit(1)
                 .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
@@ -199,7 +201,7 @@ final class ClusterTopics {
         return topics;
     }
 
-    /** Why some declarations are not checked. */
+    /** The reasons why some declarations are not checked. {@link TopicsAtStart} logs them, or refuses the start for them. */
     List<String> unchecked() {
         return unchecked;
     }

@@ -11,18 +11,19 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.Environment;
 
-/** Where a property below {@code quorate} was set: its name, and the file and line if Spring Boot knows them. */
+/**
+ * Names a setting in the error messages for {@link DeclaredTopics}: its property below {@code quorate}, and the file and line if Spring
+ * Boot knows them.
+ */
 record PropertyPlaces(Environment environment) implements Function<List<String>, String> {
     private static final Pattern SIMPLE = Pattern.compile("[a-z][a-z0-9-]*");
     private static final Pattern DOTTED = Pattern.compile("[a-z][a-z0-9-]*(\\.[a-z][a-z0-9-]*)*");
-    private static final Pattern HUMP = Pattern.compile("([A-Z])");
-    /**
-     * Positions in a path such as {@code topics.orders.configs.segment.ms}: the key at {@code ID} is chosen by the user, and the keys from
-     * {@code OURS} on are Kafka's. Both keep their spelling, while Quorate's own keys are converted to kebab case.
-     */
-    private static final int ID = 1;
+    private static final Pattern CAPITAL_LETTER = Pattern.compile("([A-Z])");
+    /** In a path such as {@code topics.orders.configs.segment.ms}, the position of the key that the user chose ({@code orders}). */
+    private static final int TOPIC_KEY_DEPTH = 1;
 
-    private static final int OURS = 3;
+    /** In the same path, the position from which the keys are Kafka's ({@code segment.ms}). */
+    private static final int FIRST_KAFKA_KEY_DEPTH = 3;
 
     @Override
     public String apply(List<String> keys) {
@@ -41,10 +42,12 @@ record PropertyPlaces(Environment environment) implements Function<List<String>,
 
     private static String element(List<String> keys, int depth) {
         String key = keys.get(depth);
-        if ((depth == ID && keys.get(0).equals("topics")) || depth >= OURS) {
-            Pattern plain = depth == ID ? SIMPLE : DOTTED;
+        // The user's and Kafka's keys keep their spelling, in brackets unless they are plain property names. Quorate's
+        // own keys are converted to kebab case.
+        if ((depth == TOPIC_KEY_DEPTH && keys.get(0).equals("topics")) || depth >= FIRST_KAFKA_KEY_DEPTH) {
+            Pattern plain = depth == TOPIC_KEY_DEPTH ? SIMPLE : DOTTED;
             return plain.matcher(key).matches() ? key : "[" + key + "]";
         }
-        return HUMP.matcher(key).replaceAll("-$1").toLowerCase(Locale.ROOT);
+        return CAPITAL_LETTER.matcher(key).replaceAll("-$1").toLowerCase(Locale.ROOT);
     }
 }

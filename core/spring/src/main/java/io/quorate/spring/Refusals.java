@@ -72,18 +72,18 @@ final class Refusals {
     static StartRefusedException unreachable(
             SettingOrigins origins, UnreachableException cause, ConnectionDiagnosis diagnosis) {
         // If no client could be created, the address is not shown: it may hold a password.
-        String seen = cause.getCause() instanceof KafkaException client && !AdminErrors.isTransient(client)
+        String failure = cause.getCause() instanceof KafkaException client && !AdminErrors.isTransient(client)
                 ? ". " + cause.getMessage()
                 : ", because the Kafka cluster at "
                         + origins.source().settings().get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)
                         + " could not be reached (" + cause.getMessage() + ").";
         // The summary names an invalid setting.
-        String named = diagnosis.problem().orElse(null) == ConnectionProblem.INVALID_SETTINGS
+        String textNamingSettings = diagnosis.problem().orElse(null) == ConnectionProblem.INVALID_SETTINGS
                 ? diagnosis.summary() + " " + diagnosis.remedy()
                 : diagnosis.remedy();
         return new StartRefusedException(
-                "The topics could not be checked" + seen + (diagnosis.isSuccess() ? "" : "\n\n" + diagnosis.describe())
-                        + "\n" + origins.describe(named),
+                "The topics could not be checked" + failure + (diagnosis.isSuccess() ? "" : "\n\n" + diagnosis.describe())
+                        + "\n" + origins.describe(textNamingSettings),
                 (diagnosis.isDefinite()
                                 ? "Correct these settings. With"
                                 : "Start the cluster, or correct these settings. quorate.startup.timeout sets how long to wait; with")

@@ -12,7 +12,10 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Names the Spring properties behind the Kafka settings in a remedy. It quotes no value, because one may be a secret. */
+/**
+ * Names the Spring properties behind the Kafka settings in a remedy, for refusals, the log and the health endpoint. It quotes no value,
+ * because one may be a secret. {@code ofBoot} is true if Spring Boot, not the application, defines the source's bean.
+ */
 record SettingOrigins(ClientSource source, Environment environment, boolean ofBoot) {
     private static final String SHARED = "spring.kafka.";
     private static final Pattern KEY = Pattern.compile(

@@ -45,7 +45,7 @@ final class TopicCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicsAtStart.class);
 
     /** With {@code autoCreate} off, plain Spring does not wait for the cluster at all. */
-    private static final Duration WITHOUT_AUTO_CREATE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_WITHOUT_AUTO_CREATE = Duration.ofSeconds(2);
 
     private final ClusterTopics cluster;
     private final QuorateProperties.StartUp settings;
@@ -114,6 +114,7 @@ final class TopicCheck {
                 .filter(topic -> state.topic(topic).map(Topic::partitionCount).orElse(0)
                         < cluster.bean(topic).map(NewTopic::numPartitions).orElse(0))
                 .forEach(leftToSpring::add);
+        // If the start may go on and KafkaAdmin has work left, verify reports the result after that work.
         if (leftToSpring.isEmpty() || !result.isSuccess()) {
             logOrRefuseStart(result);
         } else {
@@ -209,12 +210,13 @@ final class TopicCheck {
     }
 
     private StartUpResult ensure(Connections connections, TopicPolicies policies, Mode mode) {
+        // Plain Spring would not wait for the cluster in this case, so the check waits only briefly.
         boolean brief = !admin.autoCreates() && hasOnlyBeans();
         Duration hostWait = brief ? Duration.ZERO : settings.timeout();
         return connections.check(connection, hostWait, (topics, timeout) -> topics.ensure(
                         policies,
                         mode,
-                        brief ? Collections.min(List.of(timeout, WITHOUT_AUTO_CREATE)) : timeout,
+                        brief ? Collections.min(List.of(timeout, TIMEOUT_WITHOUT_AUTO_CREATE)) : timeout,
                         consents())
                 .failingOn(drift -> policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
     }
@@ -256,6 +258,7 @@ final class TopicCheck {
             return false;
         }
         if (drift instanceof TopicDrift.TooFewPartitions few) {
+            // The risk is worse than ORDERING if keys, compaction or Kafka Streams depend on the partition count.
             return !isStrict()
                     && few.risk() == Risk.ORDERING
                     && bean.numPartitions() >= few.declared().minimum();
@@ -265,9 +268,11 @@ final class TopicCheck {
                     && bean.configs() != null
                     && config.declared().equals(bean.configs().get(config.key()));
         }
+        // KafkaAdmin creates the missing topics that the check cannot: those with replica assignments, and those
+        // without a partition count, which are not "fixable online".
         return drift instanceof TopicDrift.Missing
                 ? bean.replicasAssignments() != null || !drift.isFixableOnline()
-                : isHiddenBean(drift);
+                : isDeniedReadOfBeanTopic(drift);
     }
 
     private boolean failsStart(TopicDrift drift) {
@@ -278,14 +283,14 @@ final class TopicCheck {
         }
         // With autoCreate off, the application may create the topic later by calling initialize() itself.
         boolean comesLater = onlyBean && drift instanceof TopicDrift.Missing && !admin.autoCreates();
-        return isStrict() || (!comesLater && !isHiddenBean(drift) && all.isHarmful(drift));
+        return isStrict() || (!comesLater && !isDeniedReadOfBeanTopic(drift) && all.isHarmful(drift));
     }
 
     /**
      * Whether the drift is a denied read of a topic that only a {@code NewTopic} bean declares. The application's clients may have another
      * principal than {@code KafkaAdmin}, which would only log the denial.
      */
-    private boolean isHiddenBean(TopicDrift drift) {
+    private boolean isDeniedReadOfBeanTopic(TopicDrift drift) {
         return drift instanceof TopicDrift.NotReadable unread
                 && unread.gap().kind() == Gap.Kind.DENIED
                 && GapSubjects.isOfTopic(unread.gap(), drift.topic())

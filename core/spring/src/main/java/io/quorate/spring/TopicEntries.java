@@ -35,7 +35,7 @@ final class TopicEntries {
     private static final String CONFIGS = "configs";
     private static final Pattern PROPERTY =
             Pattern.compile("(?i)quorate\\.topics(?:\\.?\\[([^]]+)]|\\.([^.\\[]+))(.*)");
-    private static final List<String> WORDS = Stream.of(TopicSettings.class.getDeclaredFields())
+    private static final List<String> PROPERTY_NAMES = Stream.of(TopicSettings.class.getDeclaredFields())
             .filter(field ->
                     !Modifier.isStatic(field.getModifiers()) && !field.getName().equals(CONFIGS))
             .map(Field::getName)
@@ -112,12 +112,14 @@ final class TopicEntries {
         if (!property.matches()) {
             return;
         }
+        // Group 1 is a key in brackets, which Spring keeps as it is. Group 2 is a plain key, which it strips.
         String raw = property.group(1) != null ? property.group(1) : property.group(2);
         String key = property.group(1) != null ? raw : raw.replaceAll("[^A-Za-z0-9_-]", "");
         if ((!key.equals(raw) || raw.contains("${")) && !isNamed(key)) {
             throw Refusals.topicKey(raw, key);
         }
         written.add(key);
+        // Sources are visited from the highest precedence down, so this one outranks any variable found later.
         if (variables.isEmpty()) {
             aboveVariables.add(key + "/" + NearestName.normalize(property.group(3)));
         }
@@ -188,7 +190,7 @@ final class TopicEntries {
     private static Optional<String> propertyName(List<String> property) {
         return property.size() > 1 && property.get(0).equals(CONFIGS)
                 ? Optional.of(CONFIGS)
-                : WORDS.stream()
+                : PROPERTY_NAMES.stream()
                         .filter(String.join("", property)::equalsIgnoreCase)
                         .findFirst();
     }

@@ -67,12 +67,12 @@ final class TopicMonitors implements AutoCloseable {
             MonitorCounters polls = monitor.counters();
             // Report UNKNOWN if Quorate's properties declare nothing, no poll was ever answered, and the application
             // may connect with other settings. Such an outage says nothing about the application's health.
-            boolean unused = !cluster.hasProperties()
+            boolean adminMayBeUnused = !cluster.hasProperties()
                     && polls.looks() == polls.unanswered() + polls.skipped()
                     && (cluster.admin().isOpaque()
                             || sources.mayConnectOtherwise(cluster.admin().admin(), outage.remedy()));
             return new TopicsHealth(
-                    unused ? TopicReadiness.Status.UNKNOWN : health.status(),
+                    adminMayBeUnused ? TopicReadiness.Status.UNKNOWN : health.status(),
                     health.reason() + " " + origins.describe(outage.remedy()));
         });
     }

@@ -122,8 +122,9 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
             }
             LOGGER.warn("{}\nThe application starts, and the check continues in the background.", refusal.wrong());
             unreachable.add(admin.name());
-            boolean springsTurn = check.leavesUnreachableClusterToSpring();
-            admin.withhold(topic -> !springsTurn);
+            boolean leftToKafkaAdmin = check.leavesUnreachableClusterToSpring();
+            // Withhold every topic until the cluster has been checked, or none if KafkaAdmin may try.
+            admin.withhold(topic -> !leftToKafkaAdmin);
         }
     }
 
@@ -139,6 +140,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
         for (TopicCheck check : checks()) {
             SpringAdmin admin = check.cluster().admin();
             declared.addAll(check.cluster().declaredTopics());
+            // Verify if the NewTopic beans were not checked in their present form, or if work was left to KafkaAdmin.
             if (recordBeanTopicsIfChanged(check) || unfinished.contains(admin.name())) {
                 run(check, () -> check.verify(connections));
             }

@@ -56,6 +56,7 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
     }
 
     private <K, V> void checkBeforeFirstClient(ProducerFactory<K, V> factory) {
+        // A custom factory may ignore post-processors, so for it the check runs at once.
         if (factory instanceof DefaultKafkaProducerFactory) {
             factory.addPostProcessor(producer -> afterCheck(producer, () -> producer.close(Duration.ZERO)));
         } else {

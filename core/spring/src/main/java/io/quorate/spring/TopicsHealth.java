@@ -29,6 +29,7 @@ record TopicsHealth(TopicReadiness.Status status, String reason) {
     }
 
     static TopicsHealth of(HealthMonitor monitor) {
+        // Before the first poll, a monitor that is not ready means UNKNOWN rather than DOWN.
         boolean polled = monitor.latest().isPresent();
         ProbeAnswer answer = monitor.readiness();
         if (!answer.ok()) {

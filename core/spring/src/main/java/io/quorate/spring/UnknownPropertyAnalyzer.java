@@ -49,7 +49,7 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
     /** Follows the name to its first unknown element, and suggests the most similar property at that level, or lists the valid ones. */
     static String advice(ConfigurationPropertyName name) {
         Class<?> level = QuorateProperties.class;
-        String right = "quorate";
+        String validPrefix = "quorate";
         for (int index = 1; index < name.getNumberOfElements(); index++) {
             String element = name.getElement(index, Form.UNIFORM);
             Map<String, Class<?>> members = members(level);
@@ -57,23 +57,24 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                     .filter(member -> plain(member).equals(element))
                     .findFirst();
             if (same.isEmpty()) {
-                String before = right + ".";
+                String before = validPrefix + ".";
                 String after = index + 1 < name.getNumberOfElements() ? "." + name.subName(index + 1) : "";
                 return members.keySet().stream()
                         .filter(member -> NearestName.editDistance(plain(member), element) <= 1 + element.length() / 4)
                         .min(Comparator.comparingInt(member -> NearestName.editDistance(plain(member), element)))
                         .map(member -> "Did you mean " + before + member + after + "?")
-                        .orElse("Valid properties under " + right + ": " + String.join(", ", members.keySet()) + ".");
+                        .orElse("Valid properties under " + validPrefix + ": " + String.join(", ", members.keySet()) + ".");
             }
-            right += "." + same.get();
+            validPrefix += "." + same.get();
             level = members.getOrDefault(same.get(), Object.class);
+            // The element after 'topics' is the user's own key, so it cannot be misspelled: skip it.
             if (level == Map.class && same.get().equals("topics") && index + 1 < name.getNumberOfElements()) {
                 index++;
-                right += "." + name.getElement(index, Form.ORIGINAL);
+                validPrefix += "." + name.getElement(index, Form.ORIGINAL);
                 level = TopicSettings.class;
             }
         }
-        return right + " does not accept this value.";
+        return validPrefix + " does not accept this value.";
     }
 
     /** The properties of a record or a bean, as they are written. */

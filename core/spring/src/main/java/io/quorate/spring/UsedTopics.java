@@ -109,6 +109,7 @@ final class UsedTopics implements AutoCloseable {
         for (String topic : topics(container)) {
             usage.hasUndeclared |= !declared.contains(topic);
             usage.topics.consumes(topic);
+            // If the main listener has several topics, take the longest one that the retry topic's name contains.
             mainTopics.stream()
                     .filter(main -> !main.equals(topic) && (mainTopics.size() == 1 || topic.contains(main)))
                     .max(Comparator.comparingInt(String::length))

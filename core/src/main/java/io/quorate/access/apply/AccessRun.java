@@ -50,6 +50,8 @@ final class AccessRun {
         writeOrRefuse(ChangeLimit.class::isInstance);
         // Remove ACLs only if every creation succeeded: a new ACL may be the replacement for one that is removed.
         if (results.values().stream().allMatch(result -> result.isDone() || !(result.step() instanceof CreateAcl))) {
+            // ALLOW ACLs go first, because a DENY ACL must stay until the unwanted ALLOW ACLs that it restricts are
+            // gone.
             writeOrRefuse(step -> step instanceof RemoveAcl removed
                     && removed.acl().entry().permissionType() == AclPermissionType.ALLOW);
             writeOrRefuse(RemoveAcl.class::isInstance);

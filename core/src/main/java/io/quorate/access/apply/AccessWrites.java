@@ -28,7 +28,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends access steps to the brokers. */
+/** Sends access steps to the brokers, for {@link AccessReconciler}. */
 final class AccessWrites {
     private static final Logger LOG = LoggerFactory.getLogger(AccessWrites.class);
 
@@ -39,6 +39,7 @@ final class AccessWrites {
     }
 
     List<AccessStepResult> write(List<AccessStep> steps) {
+        // If the outcome of a write is unknown, a new read decides whether it succeeded or may be repeated.
         Map<AccessStep, KafkaException> failures = AdminCalls.writeAndRecheck(steps, this::send, unsure -> {
             StepStates states = new StepStates(SeenAccess.observe(calls.admin(), calls.callTimeout()));
             return step -> states.gap(step).isPresent()

@@ -62,7 +62,7 @@ final class Passwords {
         return users;
     }
 
-    /** The iterations by user. */
+    /** Returns the users that have a password of the mechanism, each with its iteration count. */
     private static Map<String, Integer> iterationsByUser(
             Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
         Map<String, Integer> holders = new TreeMap<>();
@@ -167,6 +167,7 @@ final class Passwords {
                 AdminErrors.reason(error));
     }
 
+    /** Polls until two reads in a row show the iteration count, or no credential if {@code iterations} is empty. */
     private OperationResult awaitConfirmation(
             String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {

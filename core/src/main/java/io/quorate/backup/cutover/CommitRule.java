@@ -93,14 +93,14 @@ final class CommitRule {
         private Optional<Long> matchFromEnd() {
             List<RecordStamp> copies = log.target.all();
             long offset = log.target.log().end();
-            int left = unconsumed.size();
-            for (int i = copies.size() - 1; i >= 0 && left > 0; i--) {
-                if (log.same(unconsumed.get(left - 1), copies.get(i))) {
+            int unmatched = unconsumed.size();
+            for (int i = copies.size() - 1; i >= 0 && unmatched > 0; i--) {
+                if (log.same(unconsumed.get(unmatched - 1), copies.get(i))) {
                     offset = copies.get(i).offset();
-                    left--;
+                    unmatched--;
                 }
             }
-            return left == 0 && log.source.isCompleteFrom(sourceOffset) ? Optional.of(offset) : Optional.empty();
+            return unmatched == 0 && log.source.isCompleteFrom(sourceOffset) ? Optional.of(offset) : Optional.empty();
         }
 
         void judge() {
@@ -111,6 +111,8 @@ final class CommitRule {
             List<RecordStamp> skipped = log.target.isCompleteFrom(targetOffset)
                     ? log.missingOriginals(unconsumed, log.target.from(targetOffset))
                     : List.of();
+            // Unless the samples are complete enough to decide, the lags are compared: if offsets count records, a
+            // smaller lag at the target means that the group skips some.
             long lagAtSource = log.source.log().end()
                     - Math.max(sourceOffset, log.source.log().start());
             long lagAtTarget = Math.max(0, log.target.log().end() - targetOffset);
@@ -205,17 +207,22 @@ final class CommitRule {
          * For a group that skips nothing, measures by timestamps how much it would reprocess, and reports it if that exceeds the budget.
          */
         private void checkRepeats() {
+            // Nothing is reprocessed if nothing is left to read, or if the group resumes at or after the equivalent
+            // offset.
             if (nextAtTarget.isEmpty()
                     || equivalentOffset
                             .filter(offset -> nextAtTarget.get().offset() >= offset)
                             .isPresent()) {
                 return;
             }
+            // A group with changelogs is a Kafka Streams application with state. If the equivalent offset is unknown,
+            // an equal lag in both clusters is taken to mean that it repeats no record.
             boolean equalLag = log.countable
                     && log.source.log().end() - sourceOffset == log.target.log().end() - targetOffset;
             if (!changelogs.isEmpty() && (equivalentOffset.isPresent() || !equalLag)) {
                 reportRepeatsIntoState();
             }
+            // If the target may have replaced the timestamps, measure from the original record's timestamp.
             Optional<RecordStamp> from = log.restamped ? nextAtTarget.flatMap(log::originalOf) : nextAtTarget;
             Optional<RecordStamp> to = log.source
                     .next(sourceOffset)

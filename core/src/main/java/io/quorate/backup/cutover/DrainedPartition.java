@@ -107,6 +107,7 @@ final class DrainedPartition {
             return false;
         }
         RecordStamp last = source.lastRecord().orElseThrow();
+        // The copy has had records, but has no last one to compare. The check of the history decides.
         if (target.isEmpty() || (target.lastRecord().isEmpty() && log.isExpired(last))) {
             return true;
         }
@@ -145,6 +146,8 @@ final class DrainedPartition {
         }
         Optional<RecordStamp> first = log.target.next(0);
         boolean copyWasTrimmed = target.start() > 0;
+        // The offset at the source where the copy starts: matched by record, or else estimated from the length of the
+        // copy. If unknown, it is 0, so that no record is suspected for its offset.
         long copiedFrom = first.flatMap(log::originalOf)
                 .map(RecordStamp::offset)
                 .orElse(copyWasTrimmed && log.countable ? source.end() - log.target.length() : 0);

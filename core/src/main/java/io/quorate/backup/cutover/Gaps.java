@@ -5,7 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
-/** Describes the gaps of a section. */
+/** Describes the gaps of a section for the findings of the cutover rules. */
 final class Gaps {
     private static final int SHOWN = 3;
 

@@ -187,6 +187,7 @@ final class GroupCutoverRules {
         findings.valueOrReportGaps("offsets of group " + id + " in the backup", group.commits())
                 .ifPresent(saved -> commits.forEach((partition, commit) -> {
                     @Nullable CommittedOffset kept = saved.get(partition);
+                    // A lower offset in the backup only repeats records after a rollback. A higher one would skip some.
                     if (kept == null || kept.offset() > commit) {
                         findings.addViolation(
                                 "group " + id + " in " + partition,

@@ -12,7 +12,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The sampled records of one partition's log. It also knows which offset ranges were read completely, so that a record that does not exist
- * can be told from one that was not sampled.
+ * can be told from one that was not sampled. {@link Cutover} creates the samples. In a query, the offset 0 stands for the start of the
+ * log, so {@code isCompleteFrom(0)} means that the whole log was read.
  */
 final class LogSample {
     private final SeenLog log;
@@ -62,6 +63,7 @@ final class LogSample {
         return log.end() - log.start();
     }
 
+    /** Whether a sampled run of records had an offset without a record, as after compaction or at a transaction marker. */
     boolean skipsOffsets() {
         return skipsOffsets;
     }

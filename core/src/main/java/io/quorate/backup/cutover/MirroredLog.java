@@ -64,6 +64,7 @@ final class MirroredLog {
                         .state()
                         .observedAt()
                         .plus(cutover.target().logs().between())));
+        // The source's retention excuses missing records only if the copy has been trimmed at all.
         boolean expires = target.log().start() > 0
                 && cutover.sourceConfig(topic, "cleanup.policy").orElse("").contains("delete");
         requiredSince = Collections.max(List.of(
@@ -155,6 +156,8 @@ final class MirroredLog {
 
     /** Compaction explains why the record was not seen at the target. */
     boolean isCompacted(RecordStamp record) {
+        // 0 means that the record has no key. Compaction removes a record whose key has a newer one, or an old
+        // tombstone together with its key.
         int key = record.keyChecksum();
         return mayLackCopy(record)
                 && key != 0

@@ -133,22 +133,22 @@ final class TopicCutoverRules {
     }
 
     private void reportConfigDifferences(
-            String topic, ConfigSet sourceConfigs, ConfigSet there, CutoverRuleFindings findings) {
+            String topic, ConfigSet sourceConfigs, ConfigSet targetConfigs, CutoverRuleFindings findings) {
         Set<String> keys = new TreeSet<>(CutoverCheck.COMPARED_CONFIGS);
         keys.addAll(overriddenKeys(sourceConfigs));
-        keys.addAll(overriddenKeys(there));
+        keys.addAll(overriddenKeys(targetConfigs));
         keys.removeAll(cutover.settings().mayDiffer());
         for (String key : keys) {
-            Optional<String> mine = sourceConfigs.value(key);
-            Optional<String> other = there.value(key);
-            if (mine.isEmpty() && other.isEmpty()) {
+            Optional<String> sourceValue = sourceConfigs.value(key);
+            Optional<String> targetValue = targetConfigs.value(key);
+            if (sourceValue.isEmpty() && targetValue.isEmpty()) {
                 // Neither cluster reports the key, so there is nothing to compare.
                 continue;
             }
-            if (mine.isEmpty() || other.isEmpty() || !same(key, mine.get(), other.get())) {
+            if (sourceValue.isEmpty() || targetValue.isEmpty() || !same(key, sourceValue.get(), targetValue.get())) {
                 findings.addViolation(
                         "topic " + topic,
-                        key + " is " + mine.orElse("not set") + " at the source and " + other.orElse("not set")
+                        key + " is " + sourceValue.orElse("not set") + " at the source and " + targetValue.orElse("not set")
                                 + " at the target",
                         remedy(topic, key, sourceConfigs) + ", or list it in configsThatMayDiffer");
             }

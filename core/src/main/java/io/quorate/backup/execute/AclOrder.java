@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Restores ACLs so that no ALLOW ACL exists without the backup's DENY ACLs that restrict it. */
+/** Restores ACLs for {@link ClusterRestore}, so that no ALLOW ACL exists without the backup's DENY ACLs that restrict it. */
 final class AclOrder {
     /** Stands in for the target's ACLs. A restore only creates ACLs, so no step has to wait because of an existing one. */
     private static final AccessState NO_ACLS =
@@ -51,6 +51,7 @@ final class AclOrder {
             // The second pass creates the ALLOW ACLs that had to wait for DENY ACLs of the first pass.
             List<RestoreStep> left = writeSafeSteps(writeSafeSteps(onCluster.getOrDefault(isOnCluster, List.of())));
             Map<AccessStep, String> reasons = missing.waiting(NO_ACLS, done);
+            // These steps still wait and were never sent, which the kind NOT_ASKED expresses.
             left.forEach(step -> failures.put(
                     step,
                     new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(toAccessStep(step)) + "; plan again")));

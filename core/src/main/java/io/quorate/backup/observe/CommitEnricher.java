@@ -50,13 +50,13 @@ final class CommitEnricher {
         }
         Map<String, GroupBackup> all = new TreeMap<>(groups.value().get());
         var ranges = readLogRanges(all.values());
-        Map<TopicPartition, LogRange> first = known(ranges);
+        Map<TopicPartition, LogRange> firstRanges = known(ranges);
         // An offset below the log start may be stale: the group may have committed again and purged the log between
         // the two reads. Such groups are read again, so that their offsets are read after the log start and before the
         // log end.
         Map<String, GroupBackup> suspects = new HashMap<>(all);
         suspects.values().removeIf(group -> positions(List.of(group)).stream().noneMatch(position -> {
-            LogRange log = first.get(position.partition());
+            LogRange log = firstRanges.get(position.partition());
             return log != null && position.offset() < log.start();
         }));
         if (!suspects.isEmpty()) {
@@ -69,7 +69,7 @@ final class CommitEnricher {
                     .forEach((partition, log) -> ranges.put(
                             partition,
                             Observed.present(new LogRange(
-                                    first.getOrDefault(partition, log).start(), log.end()))));
+                                    firstRanges.getOrDefault(partition, log).start(), log.end()))));
         }
         var found = times.findTimes(positions(all.values()), known(ranges));
         Map<Position, Instant> saved = new HashMap<>();

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Removes the gaps of topics that were deleted during a backup. What was read of them stays, because the deletion may be a mistake. */
+/**
+ * Removes, for {@link ClusterExport}, the gaps of topics that were deleted during a backup. Such a topic stays in the backup if its configs
+ * were read too, because the deletion may be a mistake.
+ */
 final class DeletedTopics {
     private DeletedTopics() {}
 
