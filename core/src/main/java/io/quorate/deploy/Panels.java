@@ -4,7 +4,7 @@ package io.quorate.deploy;
 import io.quorate.deploy.Panel.Line;
 import java.util.List;
 
-/** What the dashboard shows: the verdict first, then nodes, partitions, the quorum, groups and disks. */
+/** The panels of {@link GrafanaDashboard}: the verdict first, then nodes, partitions, the quorum, groups and disks. */
 final class Panels {
     private Panels() {}
 

@@ -4,7 +4,7 @@ package io.quorate.deploy;
 import io.quorate.deploy.AlertRule.Text;
 import java.util.List;
 
-/** Alerts for partitions. */
+/** The partition alerts of {@link PrometheusRules}. */
 final class PartitionAlertRules {
     private PartitionAlertRules() {}
 

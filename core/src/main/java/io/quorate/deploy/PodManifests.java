@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The StatefulSet of the nodes of one role in one rack, and their properties. */
+/** Builds one StatefulSet, and the ConfigMap with the properties of its nodes, for {@link KubernetesManifests}. */
 final class PodManifests {
     private static final String CONFIG = "/etc/quorate";
     private static final int KAFKA_USER = 1000;

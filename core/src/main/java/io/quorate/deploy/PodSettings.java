@@ -4,7 +4,7 @@ package io.quorate.deploy;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What every pod gets. */
+/** The settings that {@link KubernetesManifests} applies to every pod. */
 record PodSettings(
         String namespace,
         String image,

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Services and network policies. */
+/** Builds the Services and the NetworkPolicy for {@link KubernetesManifests}. */
 final class ServiceManifests {
     private final ClusterTopology topology;
     private final String namespace;

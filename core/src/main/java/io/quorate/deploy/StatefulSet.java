@@ -50,6 +50,7 @@ record StatefulSet(String name, SortedMap<Integer, TopologyNode> pods) {
     /** Returns the zone that its pods must run in. Pods that began without a rack have volumes in any zone, so they get none. */
     Optional<String> zone(String cluster) {
         String suffix = name.substring(Math.min(cluster.length(), name.length()));
+        // A suffix that has only the role, as in "-broker" or "-broker-id14", marks a set that began without a rack.
         return first().rack().filter(rack -> !suffix.matches("-[a-z]+(-id" + first().nodeId() + ")?"));
     }
 }

@@ -7,7 +7,7 @@ import io.quorate.topology.QuorumKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Alerts for a cluster that has fewer brokers or voters than its topology declares. */
+/** The alerts of {@link PrometheusRules} for a cluster that has fewer brokers or voters than its topology declares. */
 final class TopologyAlertRules {
     private TopologyAlertRules() {}
 

@@ -22,7 +22,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** Writes YAML that parsers of 1.1 and of 1.2 read alike. */
+/** Writes YAML that parsers of 1.1 and of 1.2 read alike, for {@link YamlFile}. */
 final class YamlEmitter {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@-]*(:[A-Za-z0-9_./@-]+)*");
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the JSON file of {@code kafka-leader-election.sh}. */
+/** Reads the JSON file of {@code kafka-leader-election.sh}, for {@link Elections}. */
 final class ElectionFile {
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 

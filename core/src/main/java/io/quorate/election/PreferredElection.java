@@ -24,7 +24,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 
-/** One preferred leader election: elects in batches until the brokers report each leader, or nothing has changed for a call timeout. */
+/**
+ * Runs one preferred leader election for {@link Elections}: elects in batches until the brokers report each leader, or no partition has
+ * been settled for a call timeout.
+ */
 final class PreferredElection {
     private final ElectionReader reader;
     private final Map<TopicPartition, Integer> elected = new HashMap<>();
@@ -39,7 +42,7 @@ final class PreferredElection {
         this.reader = reader;
     }
 
-    ElectionResult run(ClusterState state, Collection<TopicPartition> partitions, List<Gap> unseen) {
+    ElectionResult run(ClusterState state, Collection<TopicPartition> partitions, List<Gap> listingGaps) {
         for (TopicPartition name : partitions) {
             if (Partitions.find(state, name)
                     .filter(PreferredElection::isLedAsPreferred)
@@ -61,7 +64,7 @@ final class PreferredElection {
         return ElectionResult.of(
                 elected,
                 notNeeded,
-                Stream.concat(unseen.stream(), failed.values().stream()).toList());
+                Stream.concat(listingGaps.stream(), failed.values().stream()).toList());
     }
 
     private int pollAndElect() {
@@ -101,6 +104,8 @@ final class PreferredElection {
         Optional<Partition> found = Partitions.find(state, name);
         if (found.isEmpty()) {
             Gap gap = Partitions.explainAbsence(state, name);
+            // After a read without an answer, the partition stays pending. If its election was sent, it keeps the
+            // reason that the outcome is unknown.
             if (gap.kind() != Gap.Kind.UNREACHABLE) {
                 fail(name, gap);
             } else if (!sent.contains(name)) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ProducerState;
 
 /**
- * The evidence of which replicas of one partition have the newer records.
+ * The evidence of which replicas of one partition have the newer records, for {@link UncleanPlanning}.
  *
  * @param producers the idempotent producers that each replica knows, by broker id
  * @param sizes the bytes of each replica, by broker id; empty unless the topic {@link #keepsEverything}

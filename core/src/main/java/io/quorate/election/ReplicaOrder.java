@@ -49,6 +49,7 @@ final class ReplicaOrder {
         changed.putAll(orders);
         Map<TopicPartition, KafkaException> errors = new HashMap<>(write(orders));
         errors.forEach((name, error) -> {
+            // Only a definite refusal proves that the order is unchanged, and needs no restoring.
             if (!AdminErrors.isTransient(error) && !AdminErrors.isUnknownServerError(error)) {
                 changed.remove(name);
             }
@@ -106,6 +107,13 @@ final class ReplicaOrder {
                 .toList();
     }
 
+    /**
+     * Handles one poll: writes the original orders that the controller has not yet accepted, and confirms those that it has.
+     *
+     * @param left the partitions that are not settled, each with the failure to report if it stays so
+     * @param written the partitions whose original order the controller has accepted
+     * @param failures receives the partitions that are given up
+     */
     private void restore(
             ClusterState state, Map<TopicPartition, Gap> left, Set<TopicPartition> written, List<Gap> failures) {
         Map<TopicPartition, List<Integer>> orders = new HashMap<>();
@@ -114,6 +122,7 @@ final class ReplicaOrder {
             Optional<Partition> now = Partitions.find(state, name);
             if (now.isEmpty()) {
                 Gap why = Partitions.explainAbsence(state, name);
+                // A read without an answer is repeated by the next poll. Any other cause is final.
                 if (why.kind() != Gap.Kind.UNREACHABLE) {
                     left.remove(name);
                     failures.add(notRestored(name, why.cause()));
@@ -154,13 +163,14 @@ final class ReplicaOrder {
      */
     private List<Integer> orderToRestore(TopicPartition name) {
         Partition partition = before.partition(name);
-        List<Integer> registered = changed.getOrDefault(name, partition.replicas());
+        // The temporary order lacks the brokers that the controller has rejected as unregistered.
+        List<Integer> temporaryOrder = changed.getOrDefault(name, partition.replicas());
         if (before.startsEmpty(name)) {
-            return registered; // written once more, which completes the move
+            return temporaryOrder; // written once more, which completes the move
         }
-        return registered.containsAll(partition.targetReplicas())
+        return temporaryOrder.containsAll(partition.targetReplicas())
                 ? partition.targetReplicas()
-                : partition.replicas().stream().filter(registered::contains).toList();
+                : partition.replicas().stream().filter(temporaryOrder::contains).toList();
     }
 
     /**

@@ -136,6 +136,7 @@ final class UncleanElection {
                             .orElse(Recheck.UNKNOWN);
                 });
         errors.forEach((name, error) -> {
+            // With an unknown outcome, the partition stays pending: the polls below may still find its leader.
             if (AdminErrors.classify(error) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
                 fail(name, explained(name, "not elected: ", error));
             }

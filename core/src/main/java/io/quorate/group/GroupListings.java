@@ -68,6 +68,7 @@ final class GroupListings {
     }
 
     Observed<Map<String, ListedGroup>> find(Set<String> ids) {
+        // Describing gets only part of the timeout and no retries, because the listing can make up for a failure.
         AdminCalls brief = calls.briefly();
         Map<String, ListedGroup> found = new DescribedGroups(brief)
                 .identify(
@@ -102,7 +103,7 @@ final class GroupListings {
             Supplier<GroupCalls.Listing<L>> list,
             Function<L, ListedGroup> translate,
             Predicate<String> wanted,
-            List<Gap> known) {
+            List<Gap> clientGaps) {
         try {
             GroupCalls.Listing<L> reply = list.get();
             Map<String, ListedGroup> listed = new TreeMap<>();
@@ -112,7 +113,7 @@ final class GroupListings {
                     listed.put(group.groupId(), group);
                 }
             }
-            List<Gap> gaps = new ArrayList<>(known);
+            List<Gap> gaps = new ArrayList<>(clientGaps);
             for (Throwable error : reply.errors()) {
                 Throwable cause =
                         AdminErrors.unwrap(error) instanceof KafkaException kafka ? calls.explain(kafka) : error;

@@ -24,6 +24,7 @@ record GroupObservation(
         Observed<GroupDescription> description,
         Observed<Map<TopicPartition, GroupCommits.Commit>> commits,
         Set<TopicPartition> partitions) {
+    /** Marks a group whose lag was skipped on purpose. {@link GroupReader} leaves it out of the gaps of the whole result. */
     static final Gap NO_READER = new Gap("lag", Gap.Kind.NOT_ASKED, "the group reads none of the selected topics");
 
     static GroupObservation of(
@@ -46,6 +47,7 @@ record GroupObservation(
                 all.addAll(member.assignment());
             }
         }
+        // Every assigned partition has a commit, so the committed ones need no copy.
         if (all.isEmpty()) {
             return committed;
         }

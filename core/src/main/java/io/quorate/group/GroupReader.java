@@ -93,6 +93,7 @@ final class GroupReader {
         List<GroupObservation> observed = new ArrayList<>();
         listed.forEach((id, listing) -> observed.add(
                 GroupObservation.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
+        // If the caller selected topics, this drops the partitions of groups that read none of them.
         observed.replaceAll(selection);
 
         // Request the log offsets only after all commits have arrived, or a busy group could seem ahead of its log.
@@ -132,6 +133,7 @@ final class GroupReader {
             groups.put(group.id(), group.toConsumerGroup(later, counts));
         }
         groups.values().forEach(group -> gaps.addAll(group.partitions().gaps()));
+        // Lag that the selection skipped does not make the result incomplete.
         gaps.removeIf(GroupObservation.NO_READER::equals);
         return Observed.of(Collections.unmodifiableMap(groups), gaps);
     }

@@ -25,6 +25,7 @@ record OffsetColumns(List<Integer> indexes) {
     static Optional<OffsetColumns> ofHeader(Line row) {
         List<Integer> filled = filledColumns(row);
         List<Integer> named = new ArrayList<>();
+        // Only a header with four columns has the group.
         for (String name : NAMES.subList(filled.size() == 4 ? 0 : 1, 4)) {
             filled.stream()
                     .filter(index -> row.fields()

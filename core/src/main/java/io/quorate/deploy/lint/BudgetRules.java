@@ -10,10 +10,10 @@ final class BudgetRules implements Rules {
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (Workload workload : cluster.workloads()) {
-            List<Resource> own = cluster.resources("PodDisruptionBudget").stream()
+            List<Resource> matchingBudgets = cluster.resources("PodDisruptionBudget").stream()
                     .filter(budget -> maySelect(budget, workload))
                     .toList();
-            if (own.isEmpty() && (workload.replicas() > 1 || cluster.workloads().size() > 1)) {
+            if (matchingBudgets.isEmpty() && (workload.replicas() > 1 || cluster.workloads().size() > 1)) {
                 findings.warning(
                         LintRule.K22,
                         workload.place(workload.document()),
@@ -23,11 +23,12 @@ final class BudgetRules implements Rules {
                                 ? "Add a PodDisruptionBudget with maxUnavailable: 1 for these pods"
                                 : "Add one PodDisruptionBudget for all pods that share a role, with minAvailable one below their number");
             }
-            checkOverlap(workload, own, findings);
-            own.forEach(budget -> checkEvictionLimit(workload, budget, cluster, findings));
+            checkOverlap(workload, matchingBudgets, findings);
+            matchingBudgets.forEach(budget -> checkEvictionLimit(workload, budget, cluster, findings));
         }
     }
 
+    /** Compares only {@code matchLabels}. That is enough not to warn of a missing budget; other findings use {@link #selects}. */
     private static boolean maySelect(Resource budget, Workload workload) {
         return workload.isSelectedBy(budget.document().at("spec", "selector", "matchLabels"));
     }
@@ -47,8 +48,8 @@ final class BudgetRules implements Rules {
                 && (namespace.isMissing() || ofPods.isMissing() || namespace.is(ofPods.textOr("")));
     }
 
-    private static void checkOverlap(Workload workload, List<Resource> own, LintFindingCollector findings) {
-        List<String> names = own.stream()
+    private static void checkOverlap(Workload workload, List<Resource> matchingBudgets, LintFindingCollector findings) {
+        List<String> names = matchingBudgets.stream()
                 .filter(budget -> selects(budget, workload))
                 .map(Resource::name)
                 .distinct()
@@ -72,6 +73,7 @@ final class BudgetRules implements Rules {
         Yaml spec = budget.document().at("spec");
         Yaml max = spec.at("maxUnavailable");
         Yaml min = spec.at("minAvailable");
+        // A lax budget may allow two evictions at once. Any percentage in maxUnavailable counts as lax.
         boolean isLax = (!max.isMissing() && !max.is("1") && !max.is("0"))
                 || min.is("0")
                 || min.is("0%")

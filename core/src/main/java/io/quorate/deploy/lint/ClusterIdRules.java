@@ -25,7 +25,7 @@ final class ClusterIdRules implements Rules {
 
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
-        Set<String> all = new TreeSet<>();
+        Set<String> distinctIds = new TreeSet<>();
         for (KafkaNode node : cluster.nodes()) {
             if (node.usesZooKeeper()
                     || node.origin == KafkaNode.Origin.FILE
@@ -39,12 +39,12 @@ final class ClusterIdRules implements Rules {
             }
             Optional<String> value = id.get().value();
             value.ifPresent(text -> checkIdValue(text, node, id.get(), findings));
-            value.ifPresent(all::add);
-            if (all.size() > 1) {
+            value.ifPresent(distinctIds::add);
+            if (distinctIds.size() > 1) {
                 findings.error(
                         LintRule.K03,
                         id.get().place(),
-                        "nodes have different cluster ids, " + String.join(" and ", all) + ": they reject each other",
+                        "nodes have different cluster ids, " + String.join(" and ", distinctIds) + ": they reject each other",
                         "For a new cluster, set the same id on all nodes; an existing node starts only with the cluster.id in"
                                 + " its meta.properties, so replace a node of another cluster with a new one");
                 return;

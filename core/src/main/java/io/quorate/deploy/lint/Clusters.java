@@ -80,6 +80,7 @@ final class Clusters {
                         .filter(own -> own.containsAll(hosts))
                         .count()
                 > 1;
+        // A single voter host links only properties files. Compose nodes with one stay within their project.
         if ((hosts.size() > 1 && !isCopy) || (hosts.size() == 1 && node.origin == KafkaNode.Origin.FILE)) {
             keys.add("voters " + Voter.of(node).stream().map(Voter::id).sorted().toList() + " "
                     + hosts.stream().sorted().toList());

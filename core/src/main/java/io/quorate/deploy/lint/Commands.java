@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Extracts settings and other facts from a container's command line, with regular expressions instead of a shell parser. */
+/**
+ * Extracts settings and other facts from a container's command line for the readers and rules, with regular expressions instead of a shell
+ * parser.
+ */
 final class Commands {
     private static final Pattern CLUSTER_ID = Pattern.compile("(?:--cluster-id|-t)[ =]+[\"']?([^\\s\"';&]+)");
     private static final Pattern ORDINAL = Pattern.compile(
@@ -51,13 +54,16 @@ final class Commands {
         return command.contains("kafka-server-start");
     }
 
-    /** The folder, if any, of the sample file that Kafka is started with; empty if it is started with another one. */
+    /**
+     * Returns the folder of the sample file that Kafka is started with, relative to {@code config/}: {@code "kraft/"} or {@code ""}. The
+     * Optional is empty if the command names no sample file.
+     */
     static Optional<String> sampleConfigFolder(String command) {
         Matcher matcher = SAMPLE.matcher(command);
         return matcher.find() ? Optional.of(matcher.group(1) == null ? "" : matcher.group(1)) : Optional.empty();
     }
 
-    /** Substitutes the container's variables as a shell would. Empty if a variable is unknown, or if another substitution remains. */
+    /** Substitutes {@code $NAME} and <code>${NAME}</code>. Empty if a variable is unknown, or if another substitution remains. */
     static Optional<String> expanded(String text, Map<String, LintedSetting> variables) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();

@@ -26,7 +26,10 @@ final class ComposeIncludes {
         }
     }
 
-    /** Follows includes of includes. Each file is taken once, so a circle ends. */
+    /**
+     * Follows includes of includes. Each file is moved once, so a cycle ends. {@code joined} holds the files that are already part of each
+     * file's project, so that a repeated include is not reported as missing.
+     */
     private static void join(
             String file, Map<String, List<Yaml>> parts, Manifests found, Map<String, Set<String>> joined) {
         List<Yaml> own = parts.getOrDefault(file, new ArrayList<>());

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Merges an overriding Compose service into its base as Compose does: maps are merged, lists appended, and commands replaced. */
+/**
+ * Merges an overriding Compose service into its base, for override files and {@code extends}: maps are merged, lists appended, and commands
+ * replaced. Unlike Compose, it keeps both entries if two ports or volumes have the same target.
+ */
 final class ComposeMerge {
     private static final Set<String> REPLACED = Set.of("command", "entrypoint", "test");
     private static final Set<String> PAIRS = Set.of("environment", "labels", "extra_hosts");

@@ -27,16 +27,17 @@ record ComposeProject(String file, Map<String, Yaml> services) {
      * directory whose services it changes. An override with no base, or with an ambiguous one, is reported as not read.
      */
     static List<ComposeProject> of(Map<String, Yaml> documents, Manifests found) {
-        Map<String, Yaml> whole = new LinkedHashMap<>();
-        Map<String, Yaml> changes = new LinkedHashMap<>();
-        documents.forEach((file, document) -> (isOverrideFile(file, document) ? changes : whole).put(file, document));
+        Map<String, Yaml> baseFiles = new LinkedHashMap<>();
+        Map<String, Yaml> overrideFiles = new LinkedHashMap<>();
+        documents.forEach((file, document) -> (isOverrideFile(file, document) ? overrideFiles : baseFiles).put(file, document));
+        // The documents of each project by its base file, in the order in which they are merged.
         Map<String, List<Yaml>> parts = new LinkedHashMap<>();
-        whole.forEach((file, document) -> parts.put(file, new ArrayList<>(List.of(document))));
+        baseFiles.forEach((file, document) -> parts.put(file, new ArrayList<>(List.of(document))));
         ComposeIncludes.join(parts, found);
-        changes.forEach((file, document) -> {
-            List<String> bases = whole.keySet().stream()
+        overrideFiles.forEach((file, document) -> {
+            List<String> bases = baseFiles.keySet().stream()
                     .filter(base -> PathNames.directory(base).equals(PathNames.directory(file)))
-                    .filter(base -> overridesServiceOf(document, whole.get(base)))
+                    .filter(base -> overridesServiceOf(document, baseFiles.get(base)))
                     .toList();
             if (bases.isEmpty()) {
                 found.reportNotRead(

@@ -32,17 +32,17 @@ final class ComposeReader {
     private void readService(String name, Yaml service) {
         KafkaImage image =
                 KafkaImage.of(variables.interpolateKnown(service.at("image").textOr("")));
-        Map<String, LintedSetting> own = variables.of(service);
+        Map<String, LintedSetting> serviceVariables = variables.of(service);
         String command = (service.at("entrypoint").words() + " "
                         + service.at("command").words())
                 .replace("$$", "$")
                 .strip();
-        switch (Containers.kind(name, image, own.keySet(), command)) {
+        switch (Containers.kind(name, image, serviceVariables.keySet(), command)) {
             case NODE -> {
                 if (found.limitNodeCount(service, 1) == 0) {
                     return;
                 }
-                KafkaNode node = node(name, service, image, own, command);
+                KafkaNode node = node(name, service, image, serviceVariables, command);
                 found.expansion.countNode(node, service.place());
                 found.nodes.add(node);
                 if (node.needsUnknownImage()) {
@@ -84,7 +84,7 @@ final class ComposeReader {
     }
 
     private KafkaNode node(
-            String name, Yaml service, KafkaImage image, Map<String, LintedSetting> own, String command) {
+            String name, Yaml service, KafkaImage image, Map<String, LintedSetting> serviceVariables, String command) {
         Place place = service.place();
         KafkaNode node = new KafkaNode(name, place, image);
         node.origin = KafkaNode.Origin.COMPOSE;
@@ -98,7 +98,7 @@ final class ComposeReader {
         if (service.at("network_mode").is("host")) {
             node.hosts.addAll(Set.of("localhost", "127.0.0.1"));
         }
-        node.variables.putAll(own);
+        node.variables.putAll(serviceVariables);
         node.hasAllVariables = variables.hasAllEnvFiles(service);
         NodeSettings.fill(node, command, mountedProperties(service));
         found.unknown.addAll(NodeSettings.hiddenByScript(node, command, name));

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The variables of a service, with the values that Compose gives them. */
+/** Resolves the variables of a service for {@link ComposeReader}, from the linted files only and not from the shell. */
 final class ComposeVariables {
     private static final Pattern VARIABLE =
             Pattern.compile("\\$(?:\\$|\\{([A-Za-z_][A-Za-z0-9_]*)(?::?([-?+])([^}]*))?\\}|([A-Za-z_][A-Za-z0-9_]*))");
@@ -78,12 +78,16 @@ final class ComposeVariables {
         return file.map(files::get);
     }
 
-    /** Substitutes variables as Compose does. If a variable has no value in the files, records it as unknown and returns empty. */
+    /**
+     * Substitutes variables from {@code .env}. Of Compose's modifiers, only a default after {@code -} or {@code :-} is applied, and only to
+     * an unset variable. If a variable has no value in the files, records it as unknown and returns empty.
+     */
     Optional<String> interpolate(String text) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();
         while (matcher.find()) {
             String name = matcher.group(1) == null ? matcher.group(4) : matcher.group(1);
+            // A match without a name is $$, the escape for a literal dollar sign.
             if (name == null) {
                 matcher.appendReplacement(out, Matcher.quoteReplacement("$"));
                 continue;

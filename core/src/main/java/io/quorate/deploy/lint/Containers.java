@@ -4,7 +4,7 @@ package io.quorate.deploy.lint;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Tells which containers run a node of Kafka. */
+/** Decides which containers run a Kafka node, for {@link ComposeReader} and {@link KubernetesReader}. */
 final class Containers {
     /** Variables that are set only for a broker or controller. */
     private static final Pattern NODE_VARIABLE = Pattern.compile(

@@ -103,6 +103,7 @@ final class ContradictionRules implements Rules {
                         "two listeners are on port " + address.port() + ": Kafka does not start",
                         "Give each listener its own port");
             }
+            // A map that is unknown, or may be set in something that was not read, is assumed to have the listener.
             boolean mapped = node.isSet(MAP)
                     ? node.value(MAP).isEmpty() || node.protocols().containsKey(name)
                     : !node.isComplete || isMappedByDefault(name, node);
@@ -139,8 +140,8 @@ final class ContradictionRules implements Rules {
      */
     private static void checkControllerListeners(KafkaNode node, LintFindingCollector findings) {
         List<String> names = node.list(CONTROLLER_LISTENERS);
-        boolean known = node.value("listeners").isPresent() || node.isKnownUnset("listeners");
-        if (node.list("process.roles").isEmpty() || !known || node.origin == KafkaNode.Origin.STRIMZI) {
+        boolean areListenersKnown = node.value("listeners").isPresent() || node.isKnownUnset("listeners");
+        if (node.list("process.roles").isEmpty() || !areListenersKnown || node.origin == KafkaNode.Origin.STRIMZI) {
             return;
         }
         // Images make listeners of the advertised ones.

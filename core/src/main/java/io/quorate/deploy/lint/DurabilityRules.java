@@ -94,6 +94,7 @@ final class DurabilityRules implements Rules {
         if (minIsr.isEmpty() || replicas.isEmpty()) {
             return;
         }
+        // A replication factor of 1 is a finding of its own, so the min ISR is compared with the recommended factor.
         int effectiveReplicas = replicas.getAsInt() > 1
                 ? replicas.getAsInt()
                 : Math.min(RECOMMENDED_REPLICAS, brokers.orElse(RECOMMENDED_REPLICAS));

@@ -18,7 +18,7 @@ final class ImageRules implements Rules {
     static final List<String> OF_ZOOKEEPER =
             List.of("zookeeper.connect", "inter.broker.protocol.version", "log.message.format.version");
     private static final KafkaImage OFFICIAL_IMAGE = KafkaImage.of("apache/kafka");
-    private static final Set<String> PLAIN = Set.of("KAFKA_CONTROLLER_LISTENER_NAMES", "KAFKA_MIN_INSYNC_REPLICAS");
+    private static final Set<String> EXTRA_PROPERTY_VARIABLES = Set.of("KAFKA_CONTROLLER_LISTENER_NAMES", "KAFKA_MIN_INSYNC_REPLICAS");
 
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
@@ -172,10 +172,10 @@ final class ImageRules implements Rules {
         if (!variable.startsWith("KAFKA_") || node.image.property(variable).isPresent()) {
             return false;
         }
-        return PLAIN.contains(variable) || isProperty(variable);
+        return EXTRA_PROPERTY_VARIABLES.contains(variable) || isProperty(variable);
     }
 
-    /** Whether the official image would turn the variable into a known broker property. */
+    /** Whether the official image would turn the variable into a broker property that Kafka 3.9 knows. */
     private static boolean isProperty(String variable) {
         return OFFICIAL_IMAGE
                 .property(variable)
@@ -206,11 +206,12 @@ final class ImageRules implements Rules {
                 .filter(need -> Arrays.stream(need.split("\\|", -1)).noneMatch(node.variables::containsKey))
                 .map(need -> need.replace("|", " or "))
                 .toList();
-        boolean mayBeElsewhere = !node.isComplete || (node.image.lacksZooKeeper() && node.usesZooKeeper());
-        if (!missing.isEmpty() && !mayBeElsewhere) {
-            boolean clusterId = missing.contains("CLUSTER_ID");
+        // Stay silent if something unread may set the variables, or if K25 already reports the missing ZooKeeper mode.
+        boolean skipsMissingVariables = !node.isComplete || (node.image.lacksZooKeeper() && node.usesZooKeeper());
+        if (!missing.isEmpty() && !skipsMissingVariables) {
+            boolean lacksClusterId = missing.contains("CLUSTER_ID");
             findings.error(
-                    clusterId ? LintRule.K03 : LintRule.K04,
+                    lacksClusterId ? LintRule.K03 : LintRule.K04,
                     node,
                     node.place,
                     String.join(", ", missing) + Text.plural(missing.size(), " is", " are")
@@ -218,7 +219,7 @@ final class ImageRules implements Rules {
                     "Set "
                             + String.join(", ", missing)
                                     .replace("KAFKA_OPTS", "KAFKA_OPTS=-Djava.security.auth.login.config=<file>")
-                            + (clusterId
+                            + (lacksClusterId
                                     ? "; for a new cluster, generate one id for all nodes with kafka-storage random-uuid"
                                             + LintRemedies.KEEP_ID
                                     : ""));

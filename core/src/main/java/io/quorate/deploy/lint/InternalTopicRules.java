@@ -114,6 +114,7 @@ final class InternalTopicRules implements Rules {
                             .kafkaRelease()
                             .filter(kafka -> !kafka.isBefore(3, 7))
                             .isPresent()) {
+                // The release is before 3.7, or unknown.
                 reportMinIsrAboveReplicas(node, topic, replicas.getAsInt(), findings);
             } else if ((targetReplicas > 1 && replicas.getAsInt() == 1)
                     || (targetReplicas == DEFAULT_REPLICAS && minIsr.orElse(2) == 1)) {

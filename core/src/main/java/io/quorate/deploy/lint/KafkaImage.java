@@ -77,6 +77,7 @@ final class KafkaImage {
         }
         MinorRelease image = release().get();
         TreeMap<MinorRelease, MinorRelease> releases = new TreeMap<>();
+        // Each pair is IMAGE:KAFKA, such as 7.9:3.9. Without pairs, the image is numbered like Kafka.
         for (String pair : facts.words("kafka")) {
             String[] both = pair.split(":", 2);
             MinorRelease.in(both[0])
@@ -90,6 +91,7 @@ final class KafkaImage {
     /** Whether it is known to have no ZooKeeper mode. */
     boolean lacksZooKeeper() {
         Optional<MinorRelease> first = MinorRelease.in(facts.text("zookeeper"));
+        // The first release without ZooKeeper mode is 0.0 for an image that never had it, so its tag does not matter.
         return first.isPresent()
                 && (first.get().major() == 0
                         || release()
@@ -103,6 +105,7 @@ final class KafkaImage {
         if (prefix().isEmpty() || !named.startsWith(prefix()) || (!isBitnami() && named.startsWith("KAFKA_CFG_"))) {
             return Optional.empty();
         }
+        // The "own" variables configure the image or Kafka's scripts, such as KAFKA_HEAP_OPTS.
         if (ALL.words("own").contains(variable) || facts.words("own").contains(variable)) {
             return Optional.empty();
         }
@@ -111,6 +114,7 @@ final class KafkaImage {
         if (facts.isTrue("plain")) {
             return Optional.of(dotted.replace("sasl.ssl", "sasl_ssl").replace("sasl.plaintext", "sasl_plaintext"));
         }
+        // Three underscores in the variable stand for a dash, and two for an underscore.
         return Optional.of(dotted.replace("...", "-").replace("..", "_"));
     }
 

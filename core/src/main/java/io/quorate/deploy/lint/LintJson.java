@@ -4,7 +4,7 @@ package io.quorate.deploy.lint;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 
-/** Writes a report as JSON. */
+/** Writes a {@link LintReport} as JSON. */
 final class LintJson {
     private LintJson() {}
 

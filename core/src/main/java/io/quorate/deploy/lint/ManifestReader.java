@@ -69,13 +69,13 @@ final class ManifestReader {
 
     /** Returns the node that a properties or env file describes on its own, or empty if it sets no typical broker property. */
     private Optional<KafkaNode> standaloneNode(String file, List<LintedSetting> settings) {
-        boolean variables = file.endsWith(".env");
+        boolean isEnvFile = file.endsWith(".env");
         boolean bitnami = settings.stream().anyMatch(setting -> setting.key().startsWith("KAFKA_CFG_"));
         KafkaImage image = KafkaImage.of(bitnami ? "bitnamilegacy/kafka" : "apache/kafka");
         KafkaNode node = new KafkaNode(file, new Place(file, 1), KafkaImage.NONE);
         Map<String, LintedSetting> own = new LinkedHashMap<>();
         for (LintedSetting setting : settings) {
-            if (variables) {
+            if (isEnvFile) {
                 node.variables.put(setting.key(), setting);
                 image.property(setting.key()).ifPresent(key -> own.put(key, setting.named(key)));
             } else {
@@ -83,7 +83,8 @@ final class ManifestReader {
             }
         }
         node.settings.putAll(own);
-        node.isComplete = !variables;
+        // An env file does not show its image, so the image's defaults are unknown.
+        node.isComplete = !isEnvFile;
         return SettingsFileParser.hasBrokerKey(List.copyOf(own.values())) ? Optional.of(node) : Optional.empty();
     }
 }

@@ -40,20 +40,20 @@ final class MemoryRules implements Rules {
         }
     }
 
-    private static void checkHeap(KafkaNode node, Yaml limit, boolean kubernetes, LintFindingCollector findings) {
-        Optional<Long> memory = quantity(limit.textOr(""), kubernetes);
+    private static void checkHeap(KafkaNode node, Yaml limit, boolean usesKubernetesUnits, LintFindingCollector findings) {
+        Optional<Long> memory = quantity(limit.textOr(""), usesKubernetesUnits);
         LintedSetting options = node.variables.get("KAFKA_HEAP_OPTS");
         if (memory.isEmpty() || (options != null && options.value().isEmpty()) || !node.isComplete) {
             return;
         }
-        Optional<Long> set = options == null
+        Optional<Long> configuredHeap = options == null
                 ? Optional.empty()
                 : parseMaxHeap(options.value().orElse(""));
-        long heap = set.orElse(DEFAULT_HEAP);
-        if (options != null && set.isEmpty()) {
+        long heap = configuredHeap.orElse(DEFAULT_HEAP);
+        if (options != null && configuredHeap.isEmpty()) {
             return; // a percentage, for example
         }
-        String what = (set.isPresent() ? "the heap is " : "KAFKA_HEAP_OPTS is not set, so the heap is ") + (heap >> 20)
+        String what = (configuredHeap.isPresent() ? "the heap is " : "KAFKA_HEAP_OPTS is not set, so the heap is ") + (heap >> 20)
                 + " MiB";
         String fix = "Give the heap a quarter to a half of the memory";
         if (heap >= memory.get()) {
@@ -94,13 +94,14 @@ final class MemoryRules implements Rules {
     }
 
     /** Parses a memory size into bytes. Without an {@code i}, Kubernetes units are powers of 1000; Compose units are powers of 1024. */
-    private static Optional<Long> quantity(String text, boolean kubernetes) {
+    private static Optional<Long> quantity(String text, boolean usesKubernetesUnits) {
         Matcher matcher = QUANTITY.matcher(text.strip().toLowerCase(Locale.ROOT));
-        if (!matcher.matches() || (kubernetes && text.strip().endsWith("m"))) {
+        // In Kubernetes, a lower-case m means thousandths, not megabytes.
+        if (!matcher.matches() || (usesKubernetesUnits && text.strip().endsWith("m"))) {
             return Optional.empty();
         }
         int shift = shift(matcher.group(2));
-        boolean decimal = kubernetes && matcher.group(3).isEmpty();
+        boolean decimal = usesKubernetesUnits && matcher.group(3).isEmpty();
         double unit = decimal ? Math.pow(1_000, shift / 10.0) : Math.pow(2, shift);
         return Optional.of((long) (Double.parseDouble(matcher.group(1)) * unit));
     }

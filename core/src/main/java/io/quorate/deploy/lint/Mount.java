@@ -87,6 +87,7 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         List<Mount> mounts = new ArrayList<>();
         for (Yaml mount : workload.container().at("volumeMounts").items()) {
             String name = mount.at("name").textOr("");
+            // This kind holds unless one of the pod's volumes has the name, which the loop below checks.
             Kind kind = !claims.contains(name) ? Kind.FILE : mount.at("subPath").isMissing() ? Kind.CLAIM : Kind.VOLUME;
             for (Yaml volume : workload.pod().at("volumes").items()) {
                 if (volume.at("name").is(name)) {

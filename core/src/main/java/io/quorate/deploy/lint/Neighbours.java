@@ -38,6 +38,7 @@ final class Neighbours {
                             .isPresent())
                     .forEach(service -> hosts.add(service.name()));
         }
+        // The index narrows the search to texts that contain the first DNS label of one of the hosts.
         Map<String, List<Text>> index = byWord.computeIfAbsent(
                 compose ? node.project : "", any -> index(compose ? services(node, found) : resources(found)));
         Yaml own = node.workload.map(Workload::document).orElse(node.service);

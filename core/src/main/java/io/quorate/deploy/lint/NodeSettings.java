@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Works out the properties of a node in a container, as its image does it. */
+/**
+ * Works out the properties of a node in a container from what {@code images.properties} says about its image, for {@link ComposeReader} and
+ * {@link KubernetesReader}.
+ */
 final class NodeSettings {
     private static final List<String> CLUSTER_ID = List.of("CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID");
     private static final ImageFacts SAMPLE = ImageFacts.of("sample");
@@ -42,6 +45,7 @@ final class NodeSettings {
         boolean isConfigured = !node.settings.isEmpty() || mounted.isPresent();
         mounted.ifPresent(file -> file.forEach(node.settings::putIfAbsent));
         if (node.stockEntryPoint && !fileReplacesVariables) {
+            // The "untold" defaults apply only if nothing is configured, and the "told" ones to every unset property.
             if (!isConfigured) {
                 addImageDefaults(node, node.image.facts.below("untold"));
             }

@@ -35,17 +35,17 @@ final class PodRules implements Rules {
         }
         List<Manifests.Resource> harmless = new ArrayList<>();
         for (Manifests.Resource service : cluster.resources("Service")) {
-            String port = service.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_PORT";
+            String portVariable = service.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_PORT";
             boolean headless = service.document().at("spec", "clusterIP").is("None");
-            String harm = headless ? "" : describeHarm(stock.get(), port);
+            String harm = headless ? "" : describeHarm(stock.get(), portVariable);
             if (!harm.isEmpty()) {
                 findings.error(
                         LintRule.K21,
                         service.place(service.document().at("metadata", "name")),
-                        "service " + service.name() + " gives the pods of " + workload.name() + " the variable " + port
+                        "service " + service.name() + " gives the pods of " + workload.name() + " the variable " + portVariable
                                 + ", " + harm,
                         "Set enableServiceLinks: false in the pods of " + workload.name());
-            } else if (!headless && stock.get().image.property(port).isPresent()) {
+            } else if (!headless && stock.get().image.property(portVariable).isPresent()) {
                 harmless.add(service);
             }
         }
@@ -63,19 +63,20 @@ final class PodRules implements Rules {
     }
 
     /** What a variable like KAFKA_PORT does to an image; empty if Kafka starts in spite of it. */
-    private static String describeHarm(KafkaNode node, String port) {
-        if (node.image.facts.words("refuses").contains(port)) {
+    private static String describeHarm(KafkaNode node, String portVariable) {
+        if (node.image.facts.words("refuses").contains(portVariable)) {
             return "which makes image " + node.image.name.text() + " exit at startup";
         }
-        Optional<String> property = node.image.property(port);
-        boolean number = List.of("port", "advertised.port").contains(property.orElse(""))
+        Optional<String> property = node.image.property(portVariable);
+        boolean needsNumber = List.of("port", "advertised.port").contains(property.orElse(""))
                 && node.image
                         .kafkaRelease()
                         .filter(kafka -> kafka.isBefore(3, 0))
                         .isPresent();
-        if (number) {
+        if (needsNumber) {
             return "which is not a number, so Kafka does not start";
         }
+        // The "untold" defaults apply only while no variable sets a property, and this variable would be the first.
         boolean dropsImageDefaults = property.isPresent()
                 && !node.image.facts.below("untold").isEmpty()
                 && node.settings.values().stream().allMatch(LintedSetting::ofImage);

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The variables of a pod's container, expanded in their order as the kubelet does it. */
+/** Resolves the variables of a pod's container for {@link KubernetesReader}: those of {@code envFrom}, then those of {@code env}. */
 final class PodVariables {
     private static final Pattern REFERENCE = Pattern.compile("\\$(\\$)?\\(([A-Za-z_][A-Za-z0-9_.-]*)\\)");
     private static final Pattern SHELL = Pattern.compile("\\$\\{[A-Za-z_][A-Za-z0-9_]*[^}]*\\}");
@@ -72,8 +72,13 @@ final class PodVariables {
                 .flatMap(resource -> resource.document().at("data", key).text());
     }
 
+    /**
+     * Replaces each {@code $(NAME)} with the value of an earlier variable, and reports references that are undefined or in shell syntax
+     * (K02). Returns empty if the value of a referenced variable is unknown.
+     */
     private Optional<String> expand(String text, Place place) {
         Matcher shell = SHELL.matcher(text).region(0, text.lastIndexOf('}') + 1);
+        // The kubelet does not expand ${...}. The three exceptions are references for Kafka's config providers.
         if (shell.find() && !text.contains("${secrets:") && !text.contains("${env:") && !text.contains("${file:")) {
             KubernetesReader.reportUndefinedVariable(found, place, shell.group(), text);
         }
@@ -81,6 +86,7 @@ final class PodVariables {
         StringBuilder out = new StringBuilder();
         boolean known = true;
         while (matcher.find()) {
+            // $$(NAME) is the escape for a literal $(NAME).
             if (matcher.group(1) != null) {
                 matcher.appendReplacement(out, Matcher.quoteReplacement("$(" + matcher.group(2) + ")"));
                 continue;

@@ -56,6 +56,7 @@ final class PublishedPorts implements Rules {
                 .filter(project -> project.file().equals(node.project))
                 .flatMap(project -> project.services().values().stream())
                 .toList();
+        // On a network that is shared with the host or another service, the node's own ports prove nothing.
         boolean sharesNetwork = !Set.of("", "bridge")
                         .contains(node.service.at("network_mode").textOr(""))
                 || services.stream()

@@ -10,9 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Parses properties files as Java does, and env files as Compose does. Each setting keeps its line number. */
+/**
+ * Parses properties files and env files for {@link ManifestLint}, and values of ConfigMaps for {@link KubernetesReader}. Each setting keeps
+ * its line number.
+ */
 final class SettingsFileParser {
-    private static final Set<String> OF_BROKERS = Set.of(
+    /** Keys that mark a text as the configuration of a broker or controller, rather than that of a client or another program. */
+    private static final Set<String> TYPICAL_BROKER_KEYS = Set.of(
             "process.roles",
             "node.id",
             "broker.id",
@@ -26,19 +30,23 @@ final class SettingsFileParser {
 
     private SettingsFileParser() {}
 
+    /**
+     * Parses a properties file entry by entry with {@code Properties.load}. Unlike that method, it strips whitespace from the end of a
+     * value, and returns every occurrence of a repeated key.
+     */
     static List<LintedSetting> read(String text, Function<Integer, Place> places) {
         List<LintedSetting> settings = new ArrayList<>();
         String[] lines = text.split("\\R", -1);
         for (int i = 0; i < lines.length; i++) {
             int line = i + 1;
-            StringBuilder whole = new StringBuilder(lines[i]);
-            boolean comment =
+            StringBuilder entryText = new StringBuilder(lines[i]);
+            boolean isComment =
                     lines[i].strip().startsWith("#") || lines[i].strip().startsWith("!");
-            while (!comment && isContinued(whole) && i + 1 < lines.length) {
+            while (!isComment && isContinued(entryText) && i + 1 < lines.length) {
                 i++;
-                whole.append('\n').append(lines[i]);
+                entryText.append('\n').append(lines[i]);
             }
-            parseEntry(whole.toString(), line)
+            parseEntry(entryText.toString(), line)
                     .forEach((key, value) ->
                             settings.add(LintedSetting.of(key, value.stripTrailing(), places.apply(line))));
         }
@@ -48,7 +56,7 @@ final class SettingsFileParser {
     /** Parses a value of a ConfigMap. It may be a script or another program's file, so it is skipped unless it mentions a broker key. */
     static List<LintedSetting> ofConfigMap(Yaml value, Manifests found) {
         String text = value.textOr("");
-        if (OF_BROKERS.stream().noneMatch(text::contains)) {
+        if (TYPICAL_BROKER_KEYS.stream().noneMatch(text::contains)) {
             return List.of();
         }
         // A block begins on the line after its key.
@@ -83,7 +91,10 @@ final class SettingsFileParser {
         }
     }
 
-    /** Reads lines of {@code NAME=value}: a value may be in quotes, and {@code export} may stand before the name. */
+    /**
+     * Reads lines of {@code NAME=value}: a value may be in quotes and followed by a comment, and {@code export} may stand before the name.
+     * This is a subset of Compose's format: variables, escapes and values of several lines are not interpreted.
+     */
     static List<LintedSetting> readEnvFile(String text, Function<Integer, Place> places) {
         List<LintedSetting> settings = new ArrayList<>();
         String[] lines = text.split("\\R", -1);
@@ -107,6 +118,6 @@ final class SettingsFileParser {
 
     /** Whether the settings contain a key that is typical of {@code server.properties}. */
     static boolean hasBrokerKey(List<LintedSetting> settings) {
-        return settings.stream().map(LintedSetting::key).anyMatch(OF_BROKERS::contains);
+        return settings.stream().map(LintedSetting::key).anyMatch(TYPICAL_BROKER_KEYS::contains);
     }
 }

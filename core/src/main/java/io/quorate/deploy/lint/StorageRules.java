@@ -88,14 +88,14 @@ final class StorageRules implements Rules {
                 reportOutsideVolume(node, dir, mounts, findings);
             }
         } else if (isHiddenByImageVolume(node, dir, mount.get())) {
-            String own = node.image.facts.text("volume");
+            String imageVolume = node.image.facts.text("volume");
             report(
                     node,
                     mount.get().place(),
-                    "the image declares a volume at " + own + ", which hides the one at "
+                    "the image declares a volume at " + imageVolume + ", which hides the one at "
                             + mount.get().path() + ": records are lost "
                             + (isPod(node) ? "with the pod" : "after docker compose down"),
-                    withDataMoveAdvice(node, "mount the volume at " + own + (isPod(node) ? ", with a subPath" : "")),
+                    withDataMoveAdvice(node, "mount the volume at " + imageVolume + (isPod(node) ? ", with a subPath" : "")),
                     findings);
         } else if (mount.get().kind() == Mount.Kind.TEMPORARY) {
             report(
@@ -130,10 +130,10 @@ final class StorageRules implements Rules {
 
     /** Docker and containerd mount an empty volume wherever the image declares one, unless something is mounted just there. */
     private static boolean isHiddenByImageVolume(KafkaNode node, String dir, Mount mount) {
-        String own = node.image.facts.text("volume");
-        boolean below = dir.equals(own) || dir.startsWith(own + "/");
-        boolean declared = !own.isEmpty() && !node.image.name.isOf(node.image.facts.text("volume.except"));
-        return declared && below && own.startsWith(mount.path().replaceAll("/$", "") + "/");
+        String imageVolume = node.image.facts.text("volume");
+        boolean below = dir.equals(imageVolume) || dir.startsWith(imageVolume + "/");
+        boolean declared = !imageVolume.isEmpty() && !node.image.name.isOf(node.image.facts.text("volume.except"));
+        return declared && below && imageVolume.startsWith(mount.path().replaceAll("/$", "") + "/");
     }
 
     private static boolean isPod(KafkaNode node) {
@@ -209,11 +209,12 @@ final class StorageRules implements Rules {
                     LintRemedies.afterDrain("use a StatefulSet with volumeClaimTemplates"));
             return;
         }
-        boolean other = workload.pod().at("volumes").items().stream()
+        // Volumes of these kinds may hold the records instead, and the K17 checks judge them.
+        boolean hasOtherVolume = workload.pod().at("volumes").items().stream()
                 .anyMatch(volume -> !volume.at("emptyDir").isMissing()
                         || !volume.at("hostPath").isMissing()
                         || !volume.at("persistentVolumeClaim").isMissing());
-        if (workload.spec().at("volumeClaimTemplates").items().isEmpty() && !other) {
+        if (workload.spec().at("volumeClaimTemplates").items().isEmpty() && !hasOtherVolume) {
             findings.error(
                     LintRule.K18,
                     workload.place(workload.spec()),

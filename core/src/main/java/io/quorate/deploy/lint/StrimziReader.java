@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Recovers the nodes that Strimzi makes of a {@code Kafka} resource and its {@code KafkaNodePool}s. */
+/** Adds the nodes that Strimzi makes of a {@code Kafka} resource and its {@code KafkaNodePool}s to {@link Manifests}. */
 final class StrimziReader {
     static final String API = "kafka.strimzi.io/";
 
@@ -90,6 +90,7 @@ final class StrimziReader {
                     .forEach((key, value) ->
                             node.settings.put(key, new LintedSetting(key, value.text(), value.place())));
             Yaml rack = cluster.at("rack");
+            // The operator sets the rack, so the key is set but its value is unknown.
             if (!rack.isMissing()) {
                 node.settings.put("broker.rack", new LintedSetting("broker.rack", Optional.empty(), rack.place()));
             }

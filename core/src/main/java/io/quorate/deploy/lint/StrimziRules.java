@@ -15,7 +15,7 @@ final class StrimziRules implements Rules {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final Set<String> OUTSIDE = Set.of("loadbalancer", "nodeport", "route", "ingress");
     /** The operator sets these itself and drops them from {@code config} (strimzi: KafkaClusterSpec, FORBIDDEN_PREFIXES). */
-    private static final List<String> OF_OPERATOR = List.of(
+    private static final List<String> OPERATOR_KEY_PREFIXES = List.of(
             "listeners",
             "advertised.",
             "listener.",
@@ -85,7 +85,7 @@ final class StrimziRules implements Rules {
             }
         }
         kafka.document().at("spec", "kafka", "config").entries().forEach((key, value) -> {
-            if (OF_OPERATOR.stream().anyMatch(key::startsWith)) {
+            if (OPERATOR_KEY_PREFIXES.stream().anyMatch(key::startsWith)) {
                 findings.warning(
                         LintRule.K29,
                         value.place(),

@@ -4,7 +4,7 @@ package io.quorate.deploy.lint;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds files that become manifests only when a tool has filled them in. */
+/** Refuses files that become manifests only when a tool has filled them in, for {@link YamlReader}. */
 final class Templates {
     /** What only charts of Helm have; Compose and rules of Prometheus have braces, too. */
     private static final Pattern CHART = Pattern.compile(

@@ -49,6 +49,7 @@ final class YamlReader {
         }
         Map<String, Yaml> entries = new LinkedHashMap<>();
         List<YamlNode.Entry> written = ((YamlNode.Mapping) node).entries();
+        // Strimzi gets its spec as kubectl converts it, which reads an unquoted 010 as 8 and yes as true.
         boolean isOfStrimzi = written.stream()
                 .anyMatch(entry -> entry.value() instanceof YamlNode.Scalar api
                         && api.text().startsWith(StrimziReader.API));

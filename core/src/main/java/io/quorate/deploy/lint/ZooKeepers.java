@@ -62,9 +62,9 @@ final class ZooKeepers implements Rules {
     static Set<String> ensembleKeys(KafkaNode node, Manifests found) {
         String connect = node.value(CONNECT).orElse("");
         String root = connect.contains("/") ? connect.substring(connect.indexOf('/')) : "/";
-        boolean members = services(node, found).values().stream().anyMatch(ZooKeepers::listsEnsemble);
+        boolean hasEnsemble = services(node, found).values().stream().anyMatch(ZooKeepers::listsEnsemble);
         Set<String> names = new HashSet<>();
-        hosts(node).forEach(host -> names.add((members ? "ensemble" : host) + root));
+        hosts(node).forEach(host -> names.add((hasEnsemble ? "ensemble" : host) + root));
         return names;
     }
 
@@ -109,8 +109,8 @@ final class ZooKeepers implements Rules {
     static boolean areAllInProject(KafkaNode node, Manifests found) {
         List<String> hosts = hosts(node);
         LintedSetting connect = node.settings.get(CONNECT);
-        boolean inside = connect != null && connect.ofImage() && hosts.contains("127.0.0.1");
-        return inside || (!hosts.isEmpty() && services(node, found).keySet().containsAll(hosts));
+        boolean isStartedByImage = connect != null && connect.ofImage() && hosts.contains("127.0.0.1");
+        return isStartedByImage || (!hosts.isEmpty() && services(node, found).keySet().containsAll(hosts));
     }
 
     @Override
