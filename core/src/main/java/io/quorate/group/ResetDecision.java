@@ -33,6 +33,8 @@ final class ResetDecision {
 
     private ResetDecision(ResetRequest request, ResetObservation observed, boolean inFuture) {
         this.inFuture = inFuture;
+        // An offset of -1 means that all records are older. A lookup with a gap does not count, unless the gap is
+        // NOT_ASKED, which only says that the record before the offset could not be checked.
         this.anyPartitionHasRecordSinceTime = observed.atTime().values().stream()
                 .filter(found -> found.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
                 .anyMatch(found -> found.orElse(-1L) >= 0);
@@ -213,6 +215,7 @@ final class ResetDecision {
                                 ? from.getAsLong() + shift.by()
                                 : target instanceof ResetTarget.Current ? from.orElse(-1) : -1;
         if (skipsRangeCheck(partition, from, given)) {
+            // The log's start and end are unknown, which a change states as -1.
             changes.add(new OffsetChange(partition, from, given, -1, -1));
             return;
         }
@@ -232,6 +235,7 @@ final class ResetDecision {
             if (range.acknowledged() > 0) {
                 acknowledged.put(partition, range.acknowledged());
             }
+            // A share group has come further than its stored start offset, by the offsets that it has acknowledged.
             OptionalLong reached = from.isPresent() ? OptionalLong.of(from.getAsLong() + range.acknowledged()) : from;
             changes.add(new OffsetChange(partition, reached, to, range.start(), range.end()));
         }
@@ -310,6 +314,7 @@ final class ResetDecision {
                             : found.gaps().get(0).describe());
             return Optional.empty();
         }
+        // UNSUPPORTED means that the lookup found no record with a timestamp.
         if (found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
                 && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
             addProblem(

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/** Writes the notes of a reset plan: caveats that do not refuse the reset, such as partitions that it leaves out. */
+/** Writes the notes of a reset plan for {@link ResetDecision}: caveats that do not refuse it, such as partitions that it leaves out. */
 final class ResetNotes {
     private static final String HIDDEN = "the group may have more commits, which are not reset, in ";
     private static final String UNDATED = "records of unknown age are read, not skipped: ";
@@ -43,6 +43,7 @@ final class ResetNotes {
                         + " records. To include them, name the topics in the request"));
         joinMatching(observed.leftOut(), commits::containsKey)
                 .ifPresent(names -> notes.add("not reset, because the target has no offsets for them: " + names));
+        // A negative log end means that the log could not be read, so the offset cannot be compared with it.
         Set<TopicPartition> outside = changes.stream()
                 .filter(change -> change.logEnd() >= 0)
                 // The brokers move a share group to the log start.
@@ -55,6 +56,8 @@ final class ResetNotes {
                         names -> notes.add(
                                 "the committed offset stays outside the log in " + names
                                         + ", so auto.offset.reset decides where the group resumes; OutOfRange.CLAMP moves it into the log"));
+        // Add a note for each gap of the lookups by time. NOT_ASKED means that the record before the offset could not
+        // be checked; any other gap, that records may have no timestamp. The default only stands for "no gaps".
         changes.stream()
                 .flatMap(change ->
                         observed.atTime().getOrDefault(change.partition(), Observed.present(-1L)).gaps().stream())

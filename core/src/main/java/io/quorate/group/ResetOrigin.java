@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Checks that a reset is applied to the cluster and the topics that it was planned for. */
+/** Checks for {@link ResetRun} that a reset is applied to the cluster and the topics that it was planned for. */
 final class ResetOrigin {
     private ResetOrigin() {}
 

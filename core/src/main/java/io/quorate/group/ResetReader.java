@@ -64,9 +64,9 @@ final class ResetReader {
         Map<String, Observed<GroupDescription>> described =
                 new DescribedGroups(calls).read(listed.orElse(Map.of()).values());
         // A reset of all commits misses those in topics that the principal may not describe.
-        Predicate<ResetRequest> takesAll = request -> !request.hasExplicitSelection()
+        Predicate<ResetRequest> resetsAllCommits = request -> !request.hasExplicitSelection()
                 && entryFor(positions, request).value().isPresent();
-        List<Gap> hidden = requests.stream().anyMatch(takesAll)
+        List<Gap> hidden = requests.stream().anyMatch(resetsAllCommits)
                 ? new ListingVisibility(calls)
                         .findHiddenTopicsGap().or(this::hiddenTopics).stream().toList()
                 : List.of();
@@ -80,6 +80,8 @@ final class ResetReader {
         return request -> {
             Observed<Map<TopicPartition, Long>> commits = offsets(entryFor(positions, request));
             var logs = ranges(ends, entryFor(toReset, request));
+            // A named topic that cannot be described has no partitions to reset. Record its gap as that of partition 0,
+            // so that the plan is refused instead of leaving the topic out.
             request.topics().forEach(topic -> leaders.partitionCounts(Set.of(topic))
                     .gaps()
                     .forEach(gap -> logs.putIfAbsent(new TopicPartition(topic, 0), Observed.unavailable(gap))));
@@ -90,7 +92,7 @@ final class ResetReader {
                     .collect(Collectors.toMap(one -> one, ofTarget::get));
             return new ResetObservation(
                     standing(request.groupId(), listed, described, commits.gaps()),
-                    takesAll.test(request) ? Observed.of(commits.orElse(Map.of()), hidden) : commits,
+                    resetsAllCommits.test(request) ? Observed.of(commits.orElse(Map.of()), hidden) : commits,
                     logs,
                     partitionsLeftOut(leaders, request, entryFor(toReset, request)),
                     times);
@@ -340,6 +342,7 @@ final class ResetReader {
         Map<String, ListedGroup> reachable = new HashMap<>();
         for (String id : ids) {
             ListedGroup group = listed(listed, id);
+            // A group that seems dead may only be unlisted because its coordinator is offline.
             Optional<KafkaException> offline =
                     group.phase() == GroupPhase.DEAD ? calls.groups().errorIfCoordinatorOffline(id) : Optional.empty();
             offline.ifPresentOrElse(

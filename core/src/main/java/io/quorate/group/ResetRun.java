@@ -57,6 +57,7 @@ final class ResetRun {
                 .toList();
     }
 
+    /** Whether the plan can be applied, now or once the group has stopped, and so must record its origin: the cluster id and topic ids. */
     private static boolean needsOrigin(ResetPlan plan) {
         return plan.isExecutable() || plan.needsOnlyAStop();
     }
@@ -130,6 +131,7 @@ final class ResetRun {
     }
 
     private ResetResult apply(ResetPlan plan, ResetObservation now) {
+        // A plan awaits a stop if it was stored while its group had members, so the group's commits may have moved.
         ResetPlan current =
                 StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
         List<ResetProblem> problems = ResetDecision.problemsSincePlanning(current, now);
@@ -158,6 +160,7 @@ final class ResetRun {
                                                         .collect(Collectors.toMap(
                                                                 OffsetChange::partition,
                                                                 change -> new OffsetAndMetadata(change.to()))))),
+                // If the outcome of the write is unknown, read the commits to find it out. -1 means no commit.
                 changes -> GroupChanges.recheck(resets.readCommits(group), (commits, change) -> {
                     long now = commits.getOrDefault(change.partition(), -1L);
                     boolean unchanged =

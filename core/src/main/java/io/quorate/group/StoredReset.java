@@ -127,13 +127,14 @@ final class StoredReset {
             Optional<ResetObservation.Range> log =
                     Optional.ofNullable(observed.logs().get(partition)).flatMap(Observed::value);
             long acknowledgedNow = log.map(ResetObservation.Range::acknowledged).orElse(0L);
-            boolean passed = !rewinds && commit + acknowledgedNow > change.to();
-            if (commit < plan.request().commitAtPlanning(change).orElse(0) || (passed && !skips)) {
+            // The commit is -1 if there is none. Being past the target is expected if the plan rewinds any partition.
+            boolean isPastTarget = !rewinds && commit + acknowledgedNow > change.to();
+            if (commit < plan.request().commitAtPlanning(change).orElse(0) || (isPastTarget && !skips)) {
                 // Keep the change as planned, so that the check before the write refuses it if the commit has moved:
                 // either the commit went back, or a plan that showed no effect would now rewind the group.
                 changes.add(change);
                 acknowledged.put(partition, plan.request().acknowledged(partition));
-            } else if (passed) {
+            } else if (isPastTarget) {
                 // The plan only skips records, and the group is already past the target: do not rewind it.
                 notes.add(partition + " stays at " + commit + ": the group has read past " + change.to());
             } else {

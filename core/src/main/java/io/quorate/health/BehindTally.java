@@ -34,11 +34,11 @@ final class BehindTally {
 
     private static final class Tally {
         private final Set<BehindBroker.Cause> causes = EnumSet.noneOf(BehindBroker.Cause.class);
-        private int partitions;
+        private int outOfSyncReplicas;
         private long missingBytes;
     }
 
-    /** The memory of the health checks and the current time, which together give how long a broker has been behind. */
+    /** What the health checks remember, and the current time. They show how long a broker has been behind, and whether it restarted. */
     record Since(HealthMemory memory, Instant now) {}
 
     /**
@@ -53,7 +53,7 @@ final class BehindTally {
             int nodeId = topic.replica(index, position);
             if (!topic.isInSync(index, nodeId) && (adding == null || !adding.contains(nodeId))) {
                 Tally tally = byBroker.computeIfAbsent(nodeId, id -> new Tally());
-                tally.partitions++;
+                tally.outOfSyncReplicas++;
                 tally.missingBytes += missingBytes(topic, index, nodeId);
                 if (adding != null) {
                     tally.causes.add(BehindBroker.Cause.REASSIGNMENT);
@@ -67,6 +67,7 @@ final class BehindTally {
         return found;
     }
 
+    /** Returns how much smaller the broker's replica is than the largest; 0 if its log dirs were not read, or the difference is small. */
     private long missingBytes(Topic topic, int index, int nodeId) {
         List<LogDir> dirs = state.logDirs().orElse(Map.of()).get(nodeId);
         if (dirs == null) {
@@ -82,7 +83,7 @@ final class BehindTally {
         return byBroker.keySet();
     }
 
-    /** The brokers that are behind, the one with most replicas first. */
+    /** The brokers that are behind, the one with the most out-of-sync replicas first. */
     List<BehindBroker> brokers(Since since) {
         return byBroker.entrySet().stream()
                 .map(entry -> diagnoseBroker(entry.getKey(), entry.getValue(), since))
@@ -97,8 +98,11 @@ final class BehindTally {
         if (!roster.isOnline(nodeId)) {
             causes.add(BehindBroker.Cause.BROKER_DOWN);
         } else if (roster.silent().containsKey(nodeId)) {
+            // The broker is listed as online, but has stopped fetching the metadata log.
             causes.add(BehindBroker.Cause.BROKER_SILENT);
         } else if (since.memory().phase(nodeId).isPresent()) {
+            // A phase is a stage of an outage or restart (BrokerPhase). An online broker has one only if an earlier
+            // check found it offline and it has not caught up since.
             causes.add(BehindBroker.Cause.RESTARTED);
         }
         if (logDirs.hasFailed(nodeId)) {
@@ -114,7 +118,7 @@ final class BehindTally {
         }
         return new BehindBroker(
                 nodeId,
-                tally.partitions,
+                tally.outOfSyncReplicas,
                 HealthMemory.durationSince(since.memory().behindSince(), nodeId, since.now()),
                 tally.missingBytes,
                 causes);

@@ -51,6 +51,7 @@ enum BrokerPhase {
         for (int nodeId : nodeIds) {
             Optional<BrokerPhase> last = before.map(all -> all.get(nodeId));
             if (!roster.isOnline(nodeId)) {
+                // At the previous check, an online broker had either no phase or BACK.
                 boolean wasOnline = before.isPresent()
                         && last.filter(phase -> phase != BACK).isEmpty();
                 phases.put(nodeId, phaseOfOfflineBroker(isAlive(now, nodeId, alive), wasOnline, last.orElse(GONE)));

@@ -19,7 +19,7 @@ final class FillingDisk {
 
     private final int nodeId;
     private final LogDir dir;
-    private final Map<Integer, List<LogDir>> cluster;
+    private final Map<Integer, List<LogDir>> logDirsByBroker;
     private final double targetUsage;
 
     /** The bytes that must go to end the warning. */
@@ -28,10 +28,11 @@ final class FillingDisk {
     /** The sentences that the finding adds to its message and to its remedy. */
     record Explanation(String contents, String goal, Optional<String> tiered) {}
 
-    FillingDisk(int nodeId, LogDir dir, Map<Integer, List<LogDir>> cluster, double usableWarning) {
+    /** {@code usableWarning} is the usable fraction of a volume below which the health check warns. */
+    FillingDisk(int nodeId, LogDir dir, Map<Integer, List<LogDir>> logDirsByBroker, double usableWarning) {
         this.nodeId = nodeId;
         this.dir = dir;
-        this.cluster = cluster;
+        this.logDirsByBroker = logDirsByBroker;
         this.targetUsage = Math.max(1, Math.round(100 * (1 - usableWarning - MARGIN))) / 100.0;
         this.excess = -room(dir, 1 - usableWarning);
     }
@@ -65,7 +66,7 @@ final class FillingDisk {
         }
         String relieve = "ReassignmentGoal.relieveDisks(" + targetUsage + ")";
         boolean toOthers = canTakeExcess(
-                cluster.keySet().stream().filter(id -> id != nodeId).toList());
+                logDirsByBroker.keySet().stream().filter(id -> id != nodeId).toList());
         if (canTakeExcess(List.of(nodeId))) {
             return "Plan ReassignmentGoal.evenLogDirs(" + nodeId + ") to use the broker's other disks"
                     + (toOthers ? ", or " + relieve + " to use other brokers." : ".");
@@ -84,7 +85,7 @@ final class FillingDisk {
         Map<TopicPartition, Long> movable = new HashMap<>();
         long totalRoom = 0;
         for (int broker : brokers) {
-            List<LogDir> dirs = cluster.getOrDefault(broker, List.of());
+            List<LogDir> dirs = logDirsByBroker.getOrDefault(broker, List.of());
             var rooms = dirs.stream()
                     .filter(other -> !other.cordoned() && other.problem().isEmpty())
                     .mapToLong(other -> Math.max(0, room(other, targetUsage)))

@@ -76,6 +76,7 @@ final class GapRules {
         reported.addAll(rules.notVisible);
         new TreeMap<>(more).forEach((section, gaps) -> {
             for (Gap gap : gaps) {
+                // Skip what was not requested, what was not found any more, and gaps that are already reported.
                 if (gap.kind() != Gap.Kind.NOT_ASKED && gap.kind() != Gap.Kind.VANISHED && reported.add(gap)) {
                     (isExpectedGap(section, gap, policy) ? rules.notVisible : rules.notObserved).add(gap);
                 }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 final class LogDirRules {
     private final ClusterState state;
     private final HealthPolicy policy;
-    private final Map<Integer, List<LogDir>> cluster;
+    private final Map<Integer, List<LogDir>> logDirsByBroker;
     private final List<LogDirFinding.Place> failed = new ArrayList<>();
     private final Map<LogDirFinding.Fill, LogDir> filling = new LinkedHashMap<>();
     private final List<LogDirFinding.Place> cordoned = new ArrayList<>();
@@ -27,13 +27,13 @@ final class LogDirRules {
 
     private LogDirRules(ClusterState state, HealthPolicy policy) {
         this.state = state;
-        this.cluster = state.logDirs().orElse(Map.of());
+        this.logDirsByBroker = state.logDirs().orElse(Map.of());
         this.policy = policy;
     }
 
     static LogDirRules of(ClusterState state, HealthPolicy policy) {
         LogDirRules rules = new LogDirRules(state, policy);
-        rules.cluster.forEach((nodeId, dirs) -> dirs.forEach(dir -> rules.add(nodeId, dir)));
+        rules.logDirsByBroker.forEach((nodeId, dirs) -> dirs.forEach(dir -> rules.add(nodeId, dir)));
         return rules;
     }
 
@@ -74,7 +74,7 @@ final class LogDirRules {
             List<LogDirFinding.Fill> fills = new ArrayList<>(filling.keySet());
             fills.sort(Comparator.comparingDouble(LogDirFinding.Fill::usable));
             LogDir dir = Objects.requireNonNull(filling.get(fills.get(0)));
-            FillingDisk fullest = new FillingDisk(fills.get(0).place().nodeId(), dir, cluster, policy.usableWarning());
+            FillingDisk fullest = new FillingDisk(fills.get(0).place().nodeId(), dir, logDirsByBroker, policy.usableWarning());
             var topics = filling.values().stream().flatMap(one -> one.topics().stream());
             findings.add(new LogDirFinding.Filling(
                     PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.adviceForTieredTopics(state, topics))),

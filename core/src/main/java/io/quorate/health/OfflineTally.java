@@ -60,13 +60,13 @@ final class OfflineTally {
         List<StartFirst> order = new ArrayList<>();
         for (Recovery recovery : Recovery.values()) {
             List<Map.Entry<RecoveryOption, Integer>> left = new ArrayList<>(partitionCountByOption.entrySet().stream()
-                    .filter(way -> way.getKey().recovery() == recovery
-                            && !way.getKey().brokers().isEmpty())
+                    .filter(option -> option.getKey().recovery() == recovery
+                            && !option.getKey().brokers().isEmpty())
                     .toList());
             while (!left.isEmpty()) {
                 StartFirst next = bestBrokerToStart(left, recovery);
                 order.add(next);
-                left.removeIf(way -> way.getKey().brokers().contains(next.nodeId()));
+                left.removeIf(option -> option.getKey().brokers().contains(next.nodeId()));
             }
         }
         return order;
@@ -75,7 +75,7 @@ final class OfflineTally {
     private StartFirst bestBrokerToStart(Collection<Map.Entry<RecoveryOption, Integer>> left, Recovery recovery) {
         Map<Integer, Integer> byBroker = new TreeMap<>();
         left.forEach(
-                way -> way.getKey().brokers().forEach(nodeId -> byBroker.merge(nodeId, way.getValue(), Integer::sum)));
+                option -> option.getKey().brokers().forEach(nodeId -> byBroker.merge(nodeId, option.getValue(), Integer::sum)));
         // On a tie, prefer the broker that is down: the one that is running has not recovered the partitions.
         Map.Entry<Integer, Integer> best = byBroker.entrySet().stream()
                 .min(Comparator.comparingInt((Map.Entry<Integer, Integer> found) -> -found.getValue())

@@ -131,6 +131,8 @@ final class PartitionScan {
         if (inSync >= replicas && inSync >= highestMinIsr) {
             return;
         }
+        // Brokers may differ in min.insync.replicas. The highest value only rules out problems quickly; the leader's
+        // value decides. If it is unknown, 0 keeps the partition from counting as under min ISR.
         int configured = state.minIsr().of(topic.name(), topic.leader(index)).orElse(0);
         int needed = state.minIsr().required(topic, index, configured);
         if (inSync < needed) {
@@ -160,7 +162,7 @@ final class PartitionScan {
         return List.copyOf(gaps);
     }
 
-    List<HealthFinding> findings(double imbalance, BehindTally.Since since) {
+    List<HealthFinding> findings(double toleratedImbalance, BehindTally.Since since) {
         List<HealthFinding> findings = new ArrayList<>();
         offline.finding().ifPresent(findings::add);
         if (!underMinIsr.isEmpty()) {
@@ -183,7 +185,8 @@ final class PartitionScan {
             all.addAll(single);
             findings.add(new PlacementFinding.SingleReplica(all, singleInternal.size()));
         }
-        if (imbalanced > imbalance * partitionsWithLeader) {
+        // A partition is imbalanced if its preferred leader is in sync but does not lead.
+        if (imbalanced > toleratedImbalance * partitionsWithLeader) {
             findings.add(new PlacementFinding.LeadersImbalanced(imbalanced, partitionsWithLeader));
         }
         return findings;

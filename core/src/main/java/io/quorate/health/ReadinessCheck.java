@@ -105,6 +105,8 @@ final class ReadinessCheck {
         } else if (!doubts.isEmpty()) {
             unknown.add(firstWithCount(doubts) + ", and min.insync.replicas is unknown: " + whyNoMinIsr(topic.name()));
         } else {
+            // Writes may still fail if min.insync.replicas exceeds the replica count and the leader may be older than
+            // Kafka 3.7, which caps the value at that count.
             state.minIsr().unknownCap(topic).ifPresent(gap -> unknown.add(gap.subject() + ": " + gap.cause()));
         }
     }

@@ -59,6 +59,10 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
         return brokers.isEmpty() ? Optional.empty() : Optional.of(new RetentionOverridden(brokers));
     }
 
+    /**
+     * Finds a longer retention that the broker's effective, dynamic one hides. If it hides both the cluster's dynamic default and the time
+     * in the broker's file, returns the longer of the two; on a tie, the cluster's.
+     */
     private static Optional<Times> longestOverridden(
             BrokerSettings broker, BrokerSettings file, BrokerSettings cluster) {
         boolean isOwn = broker.valueFrom(ConfigValue.Source.DYNAMIC_BROKER, KEY).isPresent();

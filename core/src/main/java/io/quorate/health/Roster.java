@@ -23,9 +23,12 @@ final class Roster {
     private final int[] nodeIds;
     private final int[] rackOf;
     private final int racks;
+
+    /** By broker index: whether it could take a new replica, because it is online and has a rack and a usable log dir. */
     private final boolean[] canReceive;
+
     private final int[] receiversByRack;
-    // By rack, for the partition that isUneven is checking.
+    // By rack, for the partition that isUnevenAcrossRacks is checking.
     private final int[] replicasByRack;
     private final int[] freeReceiversByRack;
     private final Set<Integer> online;
@@ -51,6 +54,7 @@ final class Roster {
         for (int i = 0; i < nodeIds.length; i++) {
             boolean hasOpenDir = dirs.getOrDefault(nodeIds[i], List.of()).stream()
                     .anyMatch(dir -> dir.problem().isEmpty() && !dir.cordoned());
+            // If no broker's log dirs were read, all are assumed to be usable.
             if (rackOf[i] != NO_RACK && online.contains(nodeIds[i]) && (hasOpenDir || dirs.isEmpty())) {
                 canReceive[i] = true;
                 receiversByRack[rackOf[i]]++;

@@ -239,6 +239,7 @@ final class AddressProbe {
                     "Try again. If it stays so, read the broker's log and check advertised.listeners.");
         }
         passed.add("metadata");
+        // With several brokers, this address may lead to another broker than the one that advertises it.
         if (metadata.brokers().size() > 1) {
             List<Integer> expected = metadata.brokers().stream()
                     .filter(broker ->

@@ -18,7 +18,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Resolves the gaps of topics that were listed and then not found, because they were just created or deleted. */
+/**
+ * Resolves for an {@link Observation} the gaps of topics that were listed and then not found, because they were just created or deleted.
+ */
 record ChangedTopics(AdminCalls calls, TopicReader topicReader, ConfigReader configReader) {
     private static final Duration PROPAGATION = Duration.ofMillis(100);
 

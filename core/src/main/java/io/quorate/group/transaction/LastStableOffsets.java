@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds the partitions whose last stable offset is behind the end of the log. */
+/** Finds for {@link OpenTransactions} the partitions whose last stable offset is behind the end of the log. */
 final class LastStableOffsets {
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
@@ -65,6 +65,8 @@ final class LastStableOffsets {
                 .send(leaders, held.keySet());
         Set<TopicPartition> young = new HashSet<>();
         held.forEach((partition, stable) -> {
+            // The last stable offset is where the oldest open transaction begins. A lookup by time returns the first
+            // offset that is at least that new, or -1 if there is none.
             Predicate<Long> upToStable = offset -> offset >= 0 && offset <= stable;
             if (recent.get(partition).get().value().filter(upToStable).isPresent()
                     && future.get(partition)

@@ -27,11 +27,13 @@ final class Checkpoints {
             longestInterval = 0;
             pollsWaited = 0;
         } else if (advanced) {
+            // After a pause that is too long to be a checkpoint interval, learn the interval anew.
             boolean isFirst = allowedPolls == 0 || pollsWaited > LONGEST_INTERVAL;
             longestInterval = isFirst ? 0 : Math.max(longestInterval, pollsWaited + 1);
             allowedPolls = isFirst ? FIRST_ALLOWED_POLLS : Math.max(PartitionWindow.WINDOW_POLLS, 2 * longestInterval);
             pollsWaited = 0;
         } else if (hasLag && pollsWaited <= 2 * LONGEST_INTERVAL + 2) {
+            // The count stops just above the largest value that allowedPolls can have.
             pollsWaited++;
         }
     }

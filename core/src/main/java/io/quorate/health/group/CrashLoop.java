@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group;
 
-/** Recognizes a crash loop on a quiet topic, where a small lag would pass for transaction markers whenever a member is back. */
+/**
+ * Recognizes for {@link GroupWindow} a consumer that keeps crashing on a quiet topic. Whenever a member is back, the small lag would
+ * otherwise pass for transaction markers.
+ */
 final class CrashLoop {
     /** Members that stay this long no longer crash: five minutes with the monitor's default. */
     private static final int POLLS_UNTIL_STABLE = 30;

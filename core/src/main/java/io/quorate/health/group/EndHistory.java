@@ -46,7 +46,10 @@ final class EndHistory {
         size++;
     }
 
-    /** How long ago the record with this offset was written. */
+    /**
+     * How long ago the record with this offset was written. The flag is false if that is only a lower bound, because the history does not
+     * reach back to the offset.
+     */
     LagTime age(long offset, long nowMillis) {
         if (size == 0) {
             return new LagTime(Duration.ZERO, false);

@@ -86,9 +86,10 @@ final class GroupWindow {
         pollsBeyondEnd = poll.beyondEnd == null ? 0 : pollsBeyondEnd + 1;
         PartitionVerdict verdict = verdictIfStopped(poll)
                 .orElseGet(() -> poll.verdict(group.partitions().gaps()));
-        boolean caughtUp = poll.unread == null && poll.maxLag.orElse(0) <= 1; // a final marker may remain
+        boolean caughtUp = poll.unreadableEnd == null && poll.maxLag.orElse(0) <= 1; // a final marker may remain
         verdict = loss.recordPollAndAdjust(crashLoop.recordPollAndAdjust(verdict, poll.advanced || caughtUp), caughtUp);
-        boolean lagMayBeHidden = poll.unread != null && poll.maxLag.orElse(0) == 0;
+        // If the end of a log could not be read, a lag of 0 in the others does not show that the group has none.
+        boolean lagMayBeHidden = poll.unreadableEnd != null && poll.maxLag.orElse(0) == 0;
         return new GroupHealth(
                 group.groupId(),
                 verdict.status(),
@@ -141,7 +142,7 @@ final class GroupWindow {
         private @Nullable TopicPartition lostIn;
         private @Nullable LagTime behind;
         private @Nullable PartitionVerdict worst;
-        private @Nullable Gap unread;
+        private @Nullable Gap unreadableEnd;
         private @Nullable PartitionVerdict beyondEnd;
         private int withoutCommit;
         private boolean advanced;
@@ -153,7 +154,7 @@ final class GroupWindow {
         void addPartition(TopicPartition partition, GroupPartition one) {
             counted.add(one);
             if (one.lag() instanceof PartitionLag.EndUnknown unknown) {
-                unread = unknown.gap();
+                unreadableEnd = unknown.gap();
             } else if (one.lag() instanceof PartitionLag.BeyondLogEnd beyond) {
                 beyondEnd = new PartitionVerdict(
                         GroupStatus.STALLED,
@@ -192,7 +193,7 @@ final class GroupWindow {
         }
 
         Optional<LagTime> behind() {
-            return Optional.ofNullable(behind).map(time -> unread == null ? time : new LagTime(time.atLeast(), false));
+            return Optional.ofNullable(behind).map(time -> unreadableEnd == null ? time : new LagTime(time.atLeast(), false));
         }
 
         /**
@@ -203,7 +204,7 @@ final class GroupWindow {
             if (beyondEnd != null && pollsBeyondEnd > 1) { // a new leader may briefly report an earlier end
                 return beyondEnd;
             }
-            @Nullable Gap missing = unread != null ? unread : gaps.isEmpty() ? null : gaps.get(0);
+            @Nullable Gap missing = unreadableEnd != null ? unreadableEnd : gaps.isEmpty() ? null : gaps.get(0);
             PartitionVerdict seen = worst;
             if (seen != null && (missing == null || seen.badness() > 0)) {
                 PartitionVerdict known = maxLag.orElse(0) == 0 ? NOTHING_TO_READ : seen;

@@ -78,6 +78,8 @@ final class PartitionWindow {
      * if the group had a backlog or was stalled.
      */
     private boolean moreThanMarkers(long lost, long start) {
+        // The group had a backlog if its lag at the last commit was too large to be markers, or if it committed
+        // recently and the log already reached beyond its new start then.
         boolean backlog = lagAtCommit > MAX_MARKER_LAG || (advancedIn(WINDOW_POLLS) && endAtCommit > start);
         return lost > MAX_MARKER_LAG || (lost > 1 && (backlog || pollsSinceWritten >= WINDOW_POLLS - 1));
     }

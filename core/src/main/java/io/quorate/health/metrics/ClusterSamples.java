@@ -77,14 +77,14 @@ final class ClusterSamples {
         state.topics().value().ifPresent(topics -> {
             Tally tally = new Tally();
             topics.values().forEach(tally::add);
-            boolean all = !stale && state.topics().isComplete() && !lacksTopicsInScope(health);
+            boolean complete = !stale && state.topics().isComplete() && !lacksTopicsInScope(health);
             samples.put(Family.TOPICS, unknownIfStale(topics.size()));
             samples.put(Family.PARTITIONS, unknownIfStale(tally.partitions));
-            samples.putByTopic(Family.OFFLINE, tally.offline, all, maxTopics);
+            samples.putByTopic(Family.OFFLINE, tally.offline, complete, maxTopics);
             samples.putByTopic(
-                    Family.UNDER_REPLICATED, tally.underReplicated, all && !tally.replicasUnknown, maxTopics);
-            samples.putByTopic(Family.UNDER_MIN_ISR, tally.underMinIsr, all && !tally.minIsrUnknown, maxTopics);
-            samples.putByTopic(Family.AT_MIN_ISR, tally.atMinIsr, all && !tally.minIsrUnknown, maxTopics);
+                    Family.UNDER_REPLICATED, tally.underReplicated, complete && !tally.replicasUnknown, maxTopics);
+            samples.putByTopic(Family.UNDER_MIN_ISR, tally.underMinIsr, complete && !tally.minIsrUnknown, maxTopics);
+            samples.putByTopic(Family.AT_MIN_ISR, tally.atMinIsr, complete && !tally.minIsrUnknown, maxTopics);
         });
         state.reassignments().value().ifPresent(ongoing -> {
             Map<String, Integer> byTopic = new HashMap<>();
@@ -125,6 +125,8 @@ final class ClusterSamples {
                 count(offline, topic, topic.leader(index) < 0);
                 boolean lacking = isr < topic.targetReplicationFactor(index);
                 count(underReplicated, topic, lacking);
+                // minIsr is the highest value of any broker, or -1 if unknown; it only rules out problems quickly, and
+                // the leader's value decides. No replicas means that the cluster does not report them.
                 if (minIsr >= 0 && replicas > 0 && isr < Math.max(replicas, minIsr)) {
                     int configured =
                             state.minIsr().of(topic.name(), topic.leader(index)).orElse(minIsr);

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The series of consumer groups: counts by status, and details of those that matter most. Thread-safe. */
+/** Adds the series of consumer groups for {@link SnapshotSamples}: counts by status, and details of those that matter most. Thread-safe. */
 final class GroupSamples {
     private static final double MILLIS = 1000.0;
     private static final Duration RECENT = Duration.ofDays(1);
@@ -51,6 +51,8 @@ final class GroupSamples {
                 group -> group.members().isEmpty() && group.status().isAlarming()
                         ? now
                         : lastInUse.getOrDefault(group.groupId(), Instant.MIN);
+        // First come the groups that were in use recently, then those with a problem, then the last used, then those
+        // with the most lag.
         return Comparator.comparing(used.andThen(now.minus(RECENT)::isBefore))
                 .thenComparing(group -> group.status().isAlarming() || group.isLosingRecords())
                 .thenComparing(used)
@@ -62,6 +64,8 @@ final class GroupSamples {
     /** Adds the series of one group. An unknown value gets no series, because 0 would claim that the group has no lag. */
     private static void putGroup(GroupHealth group, Samples samples) {
         String id = group.groupId();
+        // A lag of 0 can be trusted only if every log end was read, no commit is beyond its log end, and the group does
+        // not lack a commit in every partition.
         boolean zeroIsKnown = group.lag()
                 .filter(sum -> sum.unknown() == 0 && sum.beyondEnd() == 0)
                 .filter(sum -> sum.withoutCommit() == 0 || group.maxLag().isPresent())

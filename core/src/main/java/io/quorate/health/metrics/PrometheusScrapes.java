@@ -19,9 +19,9 @@ final class PrometheusScrapes {
     private final Set<PrometheusRegistry> registries;
     private final Collector scrapeDetector;
 
-    private PrometheusScrapes(Set<PrometheusRegistry> registries, Collector first) {
+    private PrometheusScrapes(Set<PrometheusRegistry> registries, Collector scrapeDetector) {
         this.registries = registries;
-        this.scrapeDetector = first;
+        this.scrapeDetector = scrapeDetector;
     }
 
     /**

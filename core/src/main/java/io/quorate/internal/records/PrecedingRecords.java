@@ -39,6 +39,7 @@ public record PrecedingRecords(@Nullable Records records) {
     private Gap read(String topic, Map<Integer, Long> ends, Map<Integer, Long> found) {
         String subject = "records of " + topic;
         try {
+            // The gap is made even if every partition was found; the caller then does not use it.
             return records != null && read(records, topic, ends, found)
                     ? new Gap(subject, Gap.Kind.FAILED, "the read was incomplete")
                     : new Gap(subject, Gap.Kind.NOT_ASKED, "needs Quorate.connect and READ on the topic");

@@ -41,16 +41,16 @@ public final class ApplicationSettings {
 
     static ApplicationSettings of(List<Document> weakestFirst, List<String> givenProfiles) {
         Profiles profiles = Profiles.of(weakestFirst, givenProfiles);
-        List<Document> counting = new ArrayList<>();
-        List<String> others = new ArrayList<>();
+        List<Document> activeStrongestFirst = new ArrayList<>();
+        List<String> inactiveProfiles = new ArrayList<>();
         for (Document document : weakestFirst) {
             if (document.isActiveFor(profiles.asSet())) {
-                counting.add(0, document);
+                activeStrongestFirst.add(0, document);
             } else {
-                others.addAll(document.profiles());
+                inactiveProfiles.addAll(document.profiles());
             }
         }
-        return new ApplicationSettings(counting, Map.of(), profiles.asSet(), others);
+        return new ApplicationSettings(activeStrongestFirst, Map.of(), profiles.asSet(), inactiveProfiles);
     }
 
     /**

@@ -5,7 +5,7 @@ import io.quorate.internal.settings.ApplicationSettings.Filled;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Fills in {@code ${name:default}}, where names, defaults and values may have placeholders themselves. */
+/** Fills in {@code ${name:default}} for {@link ApplicationSettings}. Names, defaults and values may have placeholders themselves. */
 final class Placeholders {
     /** Names are not looked up beyond this depth, so that a placeholder that refers to itself stays unresolved. */
     private static final int DEEPEST_LOOKUP = 20;
@@ -39,6 +39,7 @@ final class Placeholders {
         StringBuilder filled = new StringBuilder();
         int from = 0;
         for (int begin = text.indexOf("${"); begin >= 0; begin = text.indexOf("${", from)) {
+            // A backslash escapes the placeholder: drop the backslash, and keep the rest as text.
             if (begin > from && text.charAt(begin - 1) == '\\') {
                 filled.append(text, from, begin - 1).append("${");
                 from = begin + 2;

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Splits a properties file into documents at the lines {@code #---} and {@code !---}, and parses each of them. */
 final class PropertiesDocuments {
-    private static final Pattern OF_CODE = Pattern.compile("[(){};,]|^<");
+    private static final Pattern CODE_OR_MARKUP = Pattern.compile("[(){};,]|^<");
 
     private PropertiesDocuments() {}
 
@@ -18,10 +18,10 @@ final class PropertiesDocuments {
         StringBuilder document = new StringBuilder();
         String before = "";
         for (String line : text.split("\\R", -1)) {
-            boolean isNext = line.matches("[#!]---\\s*");
+            boolean looksLikeSeparator = line.matches("[#!]---\\s*");
             // The line is no separator after a comment with the same marker, where it is one more comment, or after a
             // backslash, where it continues a value.
-            if (isNext && !before.startsWith(line.substring(0, 1)) && !before.endsWith("\\")) {
+            if (looksLikeSeparator && !before.startsWith(line.substring(0, 1)) && !before.endsWith("\\")) {
                 documents.add(entries(document.toString()));
                 document.setLength(0);
             } else {
@@ -36,7 +36,7 @@ final class PropertiesDocuments {
     private static Map<String, String> entries(String text) {
         Map<String, String> entries = DataFile.parse(text);
         for (String name : entries.keySet()) {
-            if (OF_CODE.matcher(name).find()) {
+            if (CODE_OR_MARKUP.matcher(name).find()) {
                 throw new IllegalArgumentException(
                         "it contains code, markup or other text instead of settings. Write its settings as a .properties"
                                 + " file, or audit the map that the client gets");

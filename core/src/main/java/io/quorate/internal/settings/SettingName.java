@@ -9,7 +9,11 @@ import java.util.stream.Collectors;
 
 /**
  * The name of a setting, with Spring Boot's relaxed binding: {@code batch-size}, {@code batchSize} and {@code BATCH_SIZE} are the same
- * name. The keys of a map keep their spelling, and an element in brackets is taken literally, including its dots.
+ * name. {@link ApplicationSettings} therefore compares names by their {@link #plain()} form.
+ *
+ * <p>If a setting is an entry of a map, the end of its name is the entry's key. There, capitals, dashes and underscores matter: in the map
+ * {@code a.properties}, the name {@code a.properties.myKey} has the key {@code myKey}, not {@code mykey} (see {@link #keyAfter}). An
+ * element in brackets is taken literally, including its dots.
  *
  * @param elements the levels of the name, as they are written
  */
@@ -49,22 +53,23 @@ public record SettingName(List<Element> elements) {
         int lastBracket = text.lastIndexOf(']');
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
-            int end = next == '[' && i < lastBracket ? text.indexOf(']', i) : -1;
-            if (next == '.' || end > 0) {
-                add(elements, level);
+            // The index of the bracket that closes an element starting here, or -1. An unclosed [ is ordinary text.
+            int closingBracket = next == '[' && i < lastBracket ? text.indexOf(']', i) : -1;
+            if (next == '.' || closingBracket > 0) {
+                endLevel(elements, level);
             }
-            if (end > 0) {
-                elements.add(new Element(text.substring(i + 1, end), true));
-                i = end;
+            if (closingBracket > 0) {
+                elements.add(new Element(text.substring(i + 1, closingBracket), true));
+                i = closingBracket;
             } else if (next != '.') {
                 level.append(next);
             }
         }
-        add(elements, level);
+        endLevel(elements, level);
         return new SettingName(elements);
     }
 
-    private static void add(List<Element> elements, StringBuilder level) {
+    private static void endLevel(List<Element> elements, StringBuilder level) {
         if (!level.isEmpty()) {
             elements.add(new Element(level.toString(), false));
             level.setLength(0);
@@ -81,10 +86,11 @@ public record SettingName(List<Element> elements) {
     }
 
     /**
-     * Returns the key that a map gets under this name.
+     * Returns the key of the map entry that this name sets: {@code linger.ms} for {@code a.properties.linger.ms} and 2 levels.
      *
      * @param levels how many levels lead to the map
-     * @return the rest, as Spring Boot reads it: without brackets and odd characters
+     * @return the remaining levels, joined by dots and without their brackets. A level that was not in brackets loses a leading dash, and
+     *     all characters but ASCII letters, digits, dashes and underscores
      */
     public String keyAfter(int levels) {
         return elements.stream()

@@ -29,6 +29,7 @@ final class VariableLines {
         return variables;
     }
 
+    /** Returns the text between the quotes or, if the value is not quoted, the text without a trailing comment. */
     private static String value(String text) {
         char first = text.isEmpty() ? 0 : text.charAt(0);
         int end = first == '"' || first == '\'' ? text.indexOf(first, 1) : -1;

@@ -144,6 +144,7 @@ public final class Repeats {
                 .add(name.apply(one).toString()));
         List<R> shown = new ArrayList<>();
         for (T one : all) {
+            // Null if the kind was already shown as one merged line, which removed it from the map.
             List<String> names = kinds.get(kind.apply(one));
             if (names != null && (whole || names.size() <= FEW)) {
                 shown.add(result.apply(name.apply(one).toString(), text.apply(one)));

@@ -18,7 +18,10 @@ import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 
-/** Checks the size and depth that a text has with its aliases expanded, without expanding them or keeping a value. */
+/**
+ * The first pass of {@link YamlLoader}. Checks the size and depth that a text has with its aliases expanded, without expanding them or
+ * keeping a value.
+ */
 final class YamlMeasure {
     /** The expanded size of one value. While a collection is open, this also holds the state of its parsing. */
     private static final class Size {
@@ -51,7 +54,7 @@ final class YamlMeasure {
             anchors.clear();
         } else if (event instanceof AliasEvent alias) {
             Size size = anchored(alias.getAlias().getValue(), line);
-            if (!noteMergeAndCheckRepeat(size)) {
+            if (!recordAliasAndCheckIfMergedTwice(size)) {
                 countAndCheckLimits(size, line);
                 addToParent(size, false);
             }
@@ -74,6 +77,8 @@ final class YamlMeasure {
             Size size = open.pop();
             size.open = false;
             size.merged = null;
+            // A list with anything but mappings is not merged, but read as an ordinary value. Its repeated aliases
+            // would then expand, although they were not counted.
             if (size.hasRepeats && size.hasOtherThanMappings) {
                 throw new YamlException(line, "the list of a merge key (<<) may contain only mappings");
             }
@@ -82,9 +87,9 @@ final class YamlMeasure {
     }
 
     /**
-     * If the open collection is the list of a merge key, records the alias in it. Returns false for the first use, and outside such a list.
+     * If the open collection is the list of a merge key, records the alias in it. Returns true if that list already had the alias.
      */
-    private boolean noteMergeAndCheckRepeat(Size size) {
+    private boolean recordAliasAndCheckIfMergedTwice(Size size) {
         Size list = open.peek();
         if (list == null || list.merged == null || list.merged.add(size)) {
             return false;

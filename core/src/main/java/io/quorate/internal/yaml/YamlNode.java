@@ -55,6 +55,7 @@ public sealed interface YamlNode {
                 if (isMergeKey(key) && values.stream().allMatch(Mapping.class::isInstance)) {
                     sources.addAll(values);
                 } else if (!(key instanceof Scalar name) || keys.add(name.text()) || !merged) {
+                    // The only entries left out are merged ones whose scalar key is already there.
                     entries.add(new Entry(key, value, merged));
                 }
             }
