@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** Rules for admin clients: A01, A02. */
+/** The rules of {@link ClientAudit} for admin clients: A01, A02. */
 final class AdminRules {
     private static final String API = "default.api.timeout.ms";
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 
-/** Rules for classes that the client loads by name: R02, R03. */
+/** The rules of {@link ClientAudit} for classes that the client loads by name: R02, R03. */
 final class ClassRules {
     private static final Map<String, Class<?>> COMMON = Map.of(
             "metric.reporters", MetricsReporter.class,
@@ -74,6 +74,7 @@ final class ClassRules {
             }
             return;
         }
+        // If the client runs on another class path than the audit (hasOwnClassPath), a problem here proves nothing.
         for (String name : names(config, key)) {
             problem(name, type)
                     .ifPresent(problem -> context.report(

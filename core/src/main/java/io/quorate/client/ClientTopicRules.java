@@ -122,7 +122,7 @@ final class ClientTopicRules {
             AuditContext context, ClusterState cluster, String name, Map<Flaw, Set<String>> flaws) {
         Topic topic = cluster.topic(name).orElse(null);
         if (topic == null) {
-            // A gap in the listing may hide it.
+            // The topic may be missing, hidden from this principal, or in a part of the listing that was not read.
             add(flaws, flawOfUnlistedTopic(cluster, name), name);
             return;
         }
@@ -140,7 +140,8 @@ final class ClientTopicRules {
         if (minIsr.isEmpty()) {
             add(flaws, isMinIsrUnreported(cluster, name) ? Flaw.UNREPORTED : Flaw.UNREAD, name);
         }
-        // __consumer_offsets and others are written with acks=all too.
+        // Kafka writes its internal topics with acks=all too. Of those, only __consumer_offsets is exempt from this
+        // check.
         if (minIsr.isPresent() && minIsr.getAsInt() < 2 && !name.equals(OFFSETS)) {
             add(flaws, Flaw.MIN_ISR, name);
         }
@@ -182,12 +183,14 @@ final class ClientTopicRules {
 
     private static Flaw flawOfUnlistedTopic(ClusterState cluster, String name) {
         Set<String> hidden = cluster.topicVisibility().hiddenTopics();
+        // If the hidden topics are known by name, that list decides. Otherwise any doubt about the listing counts.
         if (hidden.isEmpty() ? visibilityGap(cluster).isPresent() : hidden.contains(name)) {
             return Flaw.HIDDEN;
         }
         return cluster.topics().isComplete() ? Flaw.MISSING : Flaw.UNREAD;
     }
 
+    /** Returns why the listing may hide topics. A visibility check that was not requested ({@code NOT_ASKED}) does not count. */
     static Optional<Gap> visibilityGap(ClusterState cluster) {
         return cluster.topicVisibility().gap().filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED);
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Rules for every client: C01 to C05, C08, C10, C11. */
+/** The rules of {@link ClientAudit} for every client: C01 to C05, C08, C10, C11. */
 final class CommonRules {
     private static final String BOOTSTRAP = "bootstrap.servers";
     private static final String CONTROLLERS = "bootstrap.controllers";

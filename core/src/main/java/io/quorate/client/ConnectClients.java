@@ -98,6 +98,7 @@ final class ConnectClients implements FileClients {
         });
         ConnectClients made = new ConnectClients();
         if (hasProducer) {
+            // Attach the findings to one client only: for a sink, that is its consumer.
             made.addConnectorClient(ClientRole.PRODUCER, connector, isSink ? List.of() : findings);
         }
         if (isSink) {

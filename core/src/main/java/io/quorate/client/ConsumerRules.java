@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Rules for consumers: G01 to G08, G10, G12. */
+/** The rules of {@link ClientAudit} for consumers: G01 to G08, G10, G12. */
 final class ConsumerRules {
     static final String GROUP = "group.id";
     static final String AUTO_COMMIT = "enable.auto.commit";
@@ -62,7 +62,10 @@ final class ConsumerRules {
                 maybeGiven ? "Set group.id here, or groupId on each listener" : "Set group.id");
     }
 
-    /** Listeners of spring-kafka set this themselves; the map of their factory does not have it. */
+    /**
+     * Whether a listener container of spring-kafka may set this missing key itself, outside the audited map. Spring is looked for only if
+     * the client shares the audit's class path.
+     */
     private static boolean mayComeFromSpring(AuditContext context, String key) {
         return !context.config().isSupplied(key)
                 && !context.audit().hasOwnClassPath()

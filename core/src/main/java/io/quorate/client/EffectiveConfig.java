@@ -138,6 +138,7 @@ final class EffectiveConfig {
         if (unresolved.contains(BOOTSTRAP)) {
             rest.put(BOOTSTRAP, "filled-in-later:1");
         }
+        // The config class requires serializers, but an application may pass them to the client's constructor instead.
         serializers().forEach((key, type) -> {
             if (rest.get(key) == null) {
                 rest.put(key, type);

@@ -3,7 +3,7 @@ package io.quorate.client;
 
 import java.util.List;
 
-/** The documented limits of managed services: M01, M02. */
+/** The rules of {@link ClientAudit} for the documented limits of managed services: M01, M02. */
 final class ManagedServiceRules {
     static final String TOPIC_MIN_ISR = "topic.min.insync.replicas";
     static final int IAM_BACKOFF_MS = 1_000;

@@ -57,6 +57,7 @@ final class NestedClients implements FileClients {
 
     @Override
     public List<ConfiguredClient> of(ClientRole role) {
+        // If the keys of no client suggest this role, every client is returned in that role.
         boolean hasRole = roles().contains(role);
         return clients.values().stream()
                 .filter(client -> !hasRole || client.roles().contains(role))

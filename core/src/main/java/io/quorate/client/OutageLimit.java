@@ -71,19 +71,20 @@ record OutageLimit(long millis, String key) {
      * (KIP-951), so the longest back-off is left out.
      */
     private static long totalRetryBackoffMillis(EffectiveConfig config) {
-        long most = config.number(MAX_BACKOFF);
-        double next = Math.min(config.number(BACKOFF), most);
-        double jitter = next < most ? LEAST_JITTER : 1;
+        long maxBackoff = config.number(MAX_BACKOFF);
+        double next = Math.min(config.number(BACKOFF), maxBackoff);
+        // Kafka adds jitter only if the backoff can grow.
+        double jitter = next < maxBackoff ? LEAST_JITTER : 1;
         long waits = Math.max(0, config.number(ProducerRules.RETRIES) - 1);
         if (next == 0) {
             // Unlimited retries without a pause outlast any timeout all the same.
             return config.number(ProducerRules.RETRIES) == Integer.MAX_VALUE ? Long.MAX_VALUE : 0;
         }
         double sum = 0;
-        for (; waits > 0 && next < most; waits--) {
+        for (; waits > 0 && next < maxBackoff; waits--) {
             sum += Math.floor(jitter * next);
             next *= 2;
         }
-        return (long) (sum + waits * Math.floor(jitter * most));
+        return (long) (sum + waits * Math.floor(jitter * maxBackoff));
     }
 }

@@ -30,13 +30,14 @@ final class PlainClients implements FileClients {
         if (keys.contains("application.id")) {
             return List.of(ClientRole.STREAMS);
         }
-        List<ClientRole> able = Arrays.stream(new ClientRole[] {ClientRole.PRODUCER, ClientRole.CONSUMER})
+        // A key suggests a role only if neither the opposite role nor the admin client knows it.
+        List<ClientRole> suggestedRoles = Arrays.stream(new ClientRole[] {ClientRole.PRODUCER, ClientRole.CONSUMER})
                 .filter(role -> keys.stream()
                         .anyMatch(key -> KnownKeys.isKnown(role, key)
                                 && !KnownKeys.isKnown(ClientRole.ADMIN, key)
                                 && !KnownKeys.isKnown(other(role), key)))
                 .toList();
-        return able.size() == 1 ? able : isForTools() ? List.of(ClientRole.ADMIN) : List.of();
+        return suggestedRoles.size() == 1 ? suggestedRoles : isForTools() ? List.of(ClientRole.ADMIN) : List.of();
     }
 
     /**

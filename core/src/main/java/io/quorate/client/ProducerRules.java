@@ -3,7 +3,7 @@ package io.quorate.client;
 
 import java.util.regex.Pattern;
 
-/** Rules for producers: P01 to P09. */
+/** The rules of {@link ClientAudit} for producers: P01 to P09. */
 final class ProducerRules {
     static final String ACKS = "acks";
     static final String IDEMPOTENCE = "enable.idempotence";
@@ -139,6 +139,7 @@ final class ProducerRules {
     private static void checkTransactions(AuditContext context) {
         EffectiveConfig config = context.config();
         String id = config.text(TRANSACTIONAL_ID);
+        // An unresolved id is normally not judged, but a ${random...} placeholder shows that it changes at each start.
         if (config.isUnresolved(TRANSACTIONAL_ID)
                 && config.shown(TRANSACTIONAL_ID).contains("${random")) {
             id = config.shown(TRANSACTIONAL_ID);

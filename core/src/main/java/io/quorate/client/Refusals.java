@@ -10,6 +10,7 @@ final class Refusals {
 
     static void check(AuditContext context) {
         for (EffectiveConfig.Refusal refusal : context.config().refusals()) {
+            // A class that cannot be loaded here may exist if the client runs on another class path than the audit.
             boolean ofAClass = ClassRules.isClassSetting(context.config().role(), refusal.key());
             if (!isAlreadyReported(context, refusal)
                     && !(ofAClass && context.audit().hasOwnClassPath())) {

@@ -4,7 +4,7 @@ package io.quorate.client;
 import java.util.List;
 import java.util.Locale;
 
-/** Rules of TLS and SASL: C06, C07, C09. */
+/** The rules of {@link ClientAudit} for TLS and SASL: C06, C07, C09. */
 final class SecurityRules {
     private static final String PROTOCOL = "security.protocol";
     private static final String ENDPOINT = "ssl.endpoint.identification.algorithm";
@@ -53,6 +53,7 @@ final class SecurityRules {
                     "First add the brokers' host names to their certificates, and then set it to https");
         }
         if (sasl && config.text(JAAS).isBlank() && !hasJaasFile()) {
+            // A client on another class path than the audit may have a JAAS file that this JVM does not know of.
             boolean maybeElsewhere = context.audit().hasOwnClassPath();
             context.report(
                     "C09",

@@ -157,12 +157,12 @@ final class ServerRules {
         if (StreamsClients.isExactlyOnce(config) && producer.isSupplied("transaction.timeout.ms")) {
             checkTransactionTimeout(context.forEmbeddedClient(producer, "producer."), cluster);
         }
-        boolean ofBrokers =
+        boolean usesBrokerDefault =
                 !config.isSupplied(StreamsRules.REPLICATION) || config.number(StreamsRules.REPLICATION) == -1;
         OptionalLong byDefault = brokerNumber(cluster, "default.replication.factor");
-        if (ofBrokers && byDefault.isEmpty()) {
+        if (usesBrokerDefault && byDefault.isEmpty()) {
             reportUnchecked(context, "default.replication.factor of the brokers", "their configs were not read");
-        } else if (ofBrokers && byDefault.getAsLong() < 3) {
+        } else if (usesBrokerDefault && byDefault.getAsLong() < 3) {
             context.report(
                     "S01",
                     context.goal().forbidsLoss() ? Severity.ERROR : Severity.WARNING,

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Fits a preset to the documented limits of a managed service. The caller's own settings stay as they are. */
+/** Fits a preset to the documented limits of a managed service, for {@link ClientConfig}. The caller's own settings stay as they are. */
 final class ServiceSettings {
     private static final String AZURE = "Azure Event Hubs, recommended configurations";
     private static final int PRODUCER_REQUEST_MS = 30_000;
@@ -54,14 +54,15 @@ final class ServiceSettings {
         if (prefix.isEmpty()) {
             set(prefix, "compression.type", "none", "the Standard tier has no compression");
         }
-        long needed = PRODUCER_REQUEST_MS + number(prefix + ProducerRules.LINGER, prefix.isEmpty() ? 0 : 100);
+        // The prefix is empty for a plain producer. For the producer of Streams, linger.ms defaults to 100.
+        long minDeliveryTimeout = PRODUCER_REQUEST_MS + number(prefix + ProducerRules.LINGER, prefix.isEmpty() ? 0 : 100);
         String delivery = prefix + ProducerRules.DELIVERY;
         if (number(delivery, Long.MAX_VALUE) <= PRODUCER_REQUEST_MS) {
             set(prefix, ProducerRules.DELIVERY, 2 * PRODUCER_REQUEST_MS, "leaves time for a retry");
         }
         // With a shorter delivery timeout of the caller's, the producer would refuse to start. The audit names the
         // conflict.
-        if (number(delivery, Long.MAX_VALUE) >= needed) {
+        if (number(delivery, Long.MAX_VALUE) >= minDeliveryTimeout) {
             set(prefix, ProducerRules.REQUEST, PRODUCER_REQUEST_MS, "the service may take 20 s to respond");
         }
     }

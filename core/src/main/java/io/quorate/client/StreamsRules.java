@@ -143,6 +143,8 @@ final class StreamsRules {
     private static void checkReplication(AuditContext context) {
         EffectiveConfig config = context.config();
         long replication = config.isSupplied(REPLICATION) ? config.number(REPLICATION) : -1;
+        // -1 selects the brokers' default. If the audit has the cluster's state, ServerRules checks that default
+        // instead.
         if (replication == -1) {
             if (context.audit().cluster().isEmpty()) {
                 context.report(

@@ -115,22 +115,24 @@ final class SurvivalAnalysis {
         Set<String> topics = context.audit().topics().orElseGet(() -> ServerRules.userTopics(cluster));
         Optional<String> fragile =
                 topics.stream().filter(topic -> canLoseRecords(cluster, topic)).min(String::compareTo);
-        int spare = topics.stream()
+        int tolerableLosses = topics.stream()
                 .mapToInt(topic -> tolerableBrokerLosses(cluster, topic))
                 .min()
                 .orElse(-1);
+        // A negative number of tolerable losses means unknown. The claim is then conditional, as it is if topics may be
+        // hidden.
         if (fragile.isPresent()) {
             suffers.add(
                     "the loss of a leader: topic " + fragile.get() + " can lose acknowledged records, because it has"
                             + " one replica, min.insync.replicas=1 or unclean leader election");
-        } else if (spare < 0
+        } else if (tolerableLosses < 0
                 || (!named && ClientTopicRules.visibilityGap(cluster).isPresent())) {
             survives.add(kept + IF_DURABLE);
-        } else if (spare == 0) {
+        } else if (tolerableLosses == 0) {
             survives.add(kept);
             suffers.add("the loss of a broker: writes stop, because min.insync.replicas requires every replica");
         } else {
-            survives.add(kept + "; its topics stay writable after losing " + Text.count(spare, "broker"));
+            survives.add(kept + "; its topics stay writable after losing " + Text.count(tolerableLosses, "broker"));
         }
     }
 

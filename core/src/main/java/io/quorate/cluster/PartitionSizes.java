@@ -23,12 +23,13 @@ final class PartitionSizes {
         this.logDirs = logDirs;
     }
 
+    /** Records one replica's size unless a larger one is known. Grows the topic's array, which is indexed by partition, as needed. */
     static void keepLargest(Map<String, long[]> byTopic, String topic, int partition, long bytes) {
         long[] sizes = byTopic.get(topic);
         if (sizes == null || sizes.length <= partition) {
-            int known = sizes == null ? 0 : sizes.length;
-            sizes = Arrays.copyOf(sizes == null ? new long[0] : sizes, Math.max(partition + 1, known + known / 2));
-            Arrays.fill(sizes, known, sizes.length, NOT_SEEN);
+            int oldLength = sizes == null ? 0 : sizes.length;
+            sizes = Arrays.copyOf(sizes == null ? new long[0] : sizes, Math.max(partition + 1, oldLength + oldLength / 2));
+            Arrays.fill(sizes, oldLength, sizes.length, NOT_SEEN);
             byTopic.put(topic, sizes);
         }
         sizes[partition] = Math.max(sizes[partition], bytes);
@@ -38,10 +39,10 @@ final class PartitionSizes {
         Map<String, long[]> byTopic = cachedSizes;
         if (byTopic == null) {
             // Two threads may build the same map at the same time, which does no harm.
-            Map<String, long[]> raised = new HashMap<>();
-            logDirs.values().forEach(dirs -> dirs.forEach(dir -> dir.mergeSizesInto(raised)));
-            byTopic = raised;
-            cachedSizes = raised;
+            Map<String, long[]> largestSizes = new HashMap<>();
+            logDirs.values().forEach(dirs -> dirs.forEach(dir -> dir.mergeSizesInto(largestSizes)));
+            byTopic = largestSizes;
+            cachedSizes = largestSizes;
         }
         long[] sizes = byTopic.get(partition.topic());
         int number = partition.partition();

@@ -47,18 +47,18 @@ final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
         long[] bytes = new long[sorted.size()];
         String[] topics = new String[sorted.size()];
         int[] starts = new int[sorted.size() + 1];
-        int found = 0;
+        int topicCount = 0;
         for (int i = 0; i < sorted.size(); i++) {
             TopicPartition partition = sorted.get(i).getKey();
-            if (found == 0 || !topics[found - 1].equals(partition.topic())) {
-                starts[found] = i;
-                topics[found++] = partition.topic();
+            if (topicCount == 0 || !topics[topicCount - 1].equals(partition.topic())) {
+                starts[topicCount] = i;
+                topics[topicCount++] = partition.topic();
             }
             partitions[i] = partition.partition();
             bytes[i] = sorted.get(i).getValue();
         }
-        starts[found] = sorted.size();
-        return new ReplicaSizes(Arrays.copyOf(topics, found), Arrays.copyOf(starts, found + 1), partitions, bytes);
+        starts[topicCount] = sorted.size();
+        return new ReplicaSizes(Arrays.copyOf(topics, topicCount), Arrays.copyOf(starts, topicCount + 1), partitions, bytes);
     }
 
     List<String> topics() {

@@ -39,6 +39,7 @@ final class ConfigKeys {
 
     private ConfigKeys() {}
 
+    /** Returns the entry by which brokers describe the key. A broker key with a listener prefix is looked up without that prefix. */
     private static Optional<ConfigEntry> definition(ObservedConfigs seen, String key) {
         List<String> bases = Resources.isBrokers(seen.resource()) ? BrokerKeys.unprefixedKeys(key) : List.of();
         return (bases.isEmpty() ? List.of(key) : bases)
@@ -97,6 +98,7 @@ final class ConfigKeys {
         if (!base.equals(key) && !PER_LISTENER.matcher(base).matches()) {
             return Optional.of(key + " would have no effect: " + base + " cannot be set for one listener");
         }
+        // An update that also changes listeners may add the listener that the key names.
         return change.edits().containsKey("listeners") ? Optional.empty() : unknownListener(seen, key);
     }
 
@@ -109,6 +111,8 @@ final class ConfigKeys {
         String base = BrokerKeys.unprefixedKeys(key).stream()
                 .reduce((first, last) -> last)
                 .orElse(key);
+        // Suggest the same setting under the name that it has on this type of resource (broker, topic or group), or
+        // else a key with a similar spelling.
         Optional<String> meant = Stream.concat(
                         Stream.concat(
                                 InheritedConfigs.strongestBrokerKeyOf(key).stream(),

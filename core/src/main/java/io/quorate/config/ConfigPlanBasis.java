@@ -87,11 +87,13 @@ final class ConfigPlanBasis {
 
     /** Whether nothing is left to write. A removal is done if the key has the value of the pin that replaces it. */
     boolean isDone() {
-        Map<String, String> own =
+        Map<String, String> pinsOfResource =
                 pins.byResource().getOrDefault(change.resource().name(), Map.of());
+        // No other resource needs a pin, a pin replaces every write, and this resource already has each of its pins. A
+        // plan without writes and pins passes all three.
         return pins.byResource().keySet().stream().allMatch(change.resource().name()::equals)
-                && own.keySet().containsAll(writes.keySet())
-                && own.entrySet().stream()
+                && pinsOfResource.keySet().containsAll(writes.keySet())
+                && pinsOfResource.entrySet().stream()
                         .allMatch(pin -> Values.certainlyEquals(
                                 before.getOrDefault(pin.getKey(), Optional.empty()), Optional.of(pin.getValue())));
     }
@@ -104,7 +106,7 @@ final class ConfigPlanBasis {
         return clusterId;
     }
 
-    /** The edits that change something, or may. */
+    /** The edits that change something, or may. An empty value removes the key. */
     Map<String, Optional<String>> writes() {
         return Collections.unmodifiableMap(writes);
     }
@@ -182,6 +184,7 @@ final class ConfigPlanBasis {
         return changed;
     }
 
+    /** The written keys whose previous value brokers hide as sensitive, so that an undo cannot put it back. */
     List<String> irreversibleKeys() {
         return writes.keySet().stream()
                 .filter(key -> before.getOrDefault(key, Optional.empty())

@@ -134,6 +134,7 @@ final class ConfigPlanner {
 
     private void warnOfThreadCounts() {
         basis.pins().settingsAfter().values().stream()
+                // The bug that ThreadCounts describes is one of KRaft brokers, and only they have process.roles.
                 .filter(broker -> broker.strongestValue("process.roles")
                         .filter(roles -> !roles.value().isBlank())
                         .isPresent())
@@ -170,6 +171,10 @@ final class ConfigPlanner {
                 .findFirst());
     }
 
+    /**
+     * Adds the effect of each written key on one broker. If the broker's own value overrides a new cluster default, refuses the change,
+     * unless the caller has accepted that. An empty {@code wanted} value is a removal, which gets only a note there.
+     */
     private void addBrokerEffects(int nodeId, BrokerValues broker) {
         BrokerSettings before = broker.settings();
         BrokerSettings after = before.withEdits(Resources.level(resource), basis.redactedWrites());

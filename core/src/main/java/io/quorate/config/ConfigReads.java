@@ -114,6 +114,7 @@ final class ConfigReads {
                     .map(topic -> InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()))
                     .orElse(Set.of()));
             List<Gap> gaps = readBrokers(hosts, brokers);
+            // An empty value is a removal, after which the topic inherits the defaults of these brokers.
             if (change.edits().containsValue(Optional.<String>empty())) {
                 gaps.stream().findFirst().ifPresent(gap -> notes.add("a default is unknown: " + gap.describe()));
             }

@@ -95,6 +95,7 @@ final class ConfigRun {
                 seen, plan.basis().change(), writes -> reloads ? validate(plan.resource(), writes) : Optional.empty());
     }
 
+    /** After a write with an unknown outcome, finds out whether it was applied, may be repeated, or must keep its error. */
     private Recheck recheck(ConfigPlan plan, Set<Risk> accepted) {
         ObservedConfigs seen = reads.forPlan(plan.basis().change());
         ConfigPlan fresh = replan(plan, seen);
@@ -105,9 +106,9 @@ final class ConfigRun {
 
     /** Why the plan must not be applied, given the one that would be made now. */
     static Optional<String> objection(ConfigPlan plan, ConfigPlan fresh, ObservedConfigs seen, Set<Risk> accepted) {
-        Optional<String> other = plan.basis().resourceMismatch(seen);
-        if (other.isPresent()) {
-            return other.map(reason -> Reasons.typed(reason, OutdatedPlanException::new));
+        Optional<String> mismatch = plan.basis().resourceMismatch(seen);
+        if (mismatch.isPresent()) {
+            return mismatch.map(reason -> Reasons.typed(reason, OutdatedPlanException::new));
         }
         if (!fresh.refusals().isEmpty()) {
             return Optional.of(Reasons.join("; ", fresh.refusals()));
@@ -231,11 +232,12 @@ final class ConfigRun {
             }
             now.brokers().forEach((nodeId, broker) -> {
                 // A broker may store a default that it cannot apply, for example more than twice its threads.
+                // So check both the stored value and, unless another level overrides it, the value in use.
                 Optional<ConfigValue> inUse = Values.of(broker.config().get(key));
-                boolean applies = wanted.isPresent()
+                boolean isLevelInUse = wanted.isPresent()
                         && inUse.filter(value -> value.source() == level).isPresent();
                 if (!Values.mayEqual(broker.settings().valueFrom(level, key), wanted)
-                        || (applies && !Values.mayEqual(inUse, wanted))) {
+                        || (isLevelInUse && !Values.mayEqual(inUse, wanted))) {
                     differences.add("broker " + nodeId + " has " + key + "=" + Values.text(inUse));
                 }
             });

@@ -42,20 +42,23 @@ final class TopicEffects {
         return refusals;
     }
 
-    static TopicEffects ofBrokerChange(ObservedConfigs seen, ConfigPlanBasis basis) {
+    /** Finds the topics that inherit a changed value from one broker, or from the cluster's defaults. */
+    static TopicEffects ofBrokerChange(ObservedConfigs observed, ConfigPlanBasis basis) {
         Function<BrokerValues, Defaults> defaultsOf = broker -> Defaults.of(
                 broker.settings(),
-                broker.settings().withEdits(Resources.level(seen.resource()), basis.redactedWrites()));
-        Map<Integer, Defaults> brokers = new TreeMap<>();
-        seen.brokers().forEach((nodeId, broker) -> brokers.put(nodeId, defaultsOf.apply(broker)));
-        // Old clients do not list a broker that is down.
-        Optional<Defaults> unlisted = Optional.of(seen.config())
-                .filter(config -> seen.resource().isDefault())
+                broker.settings().withEdits(Resources.level(observed.resource()), basis.redactedWrites()));
+        Map<Integer, Defaults> defaultsByBroker = new TreeMap<>();
+        observed.brokers().forEach((nodeId, broker) -> defaultsByBroker.put(nodeId, defaultsOf.apply(broker)));
+        // kafka-clients before 4.0 do not list a broker that is down, so a topic can have a replica on a broker that is
+        // missing from defaultsByBroker. A change of the cluster's defaults reaches that broker too, so it is judged as
+        // if it had only those defaults. A change of one broker affects no other, and needs no fallback.
+        Optional<Defaults> unlistedBrokerDefaults = Optional.of(observed.config())
+                .filter(config -> observed.resource().isDefault())
                 .map(config -> defaultsOf.apply(BrokerValues.unread(config)));
 
         TopicEffects all = new TopicEffects(basis.change());
         InheritedChange.findAll(
-                        seen.state(), InheritedChange.topicKeys(basis.writes().keySet()), brokers, unlisted)
+                        observed.state(), InheritedChange.topicKeys(basis.writes().keySet()), defaultsByBroker, unlistedBrokerDefaults)
                 .forEach(all::addInheritedEffect);
         return all;
     }
@@ -66,7 +69,7 @@ final class TopicEffects {
         String subject = inherited.isOfUnobservedTopics()
                 ? "hidden or unreadable topics"
                 : "topic " + topic + (inherited.areOverridesKnown() ? "" : " (its configs could not be read)");
-        ConfigPlan.Effect effect = add(subject, key, inherited.before(), inherited.after(), inherited.risks());
+        ConfigPlan.Effect effect = addEffect(subject, key, inherited.before(), inherited.after(), inherited.risks());
         if (effect.risks().containsKey(Risk.DATA_LOSS)) {
             InternalTopics.objectionToConfigChange(topic, key, inherited.after().map(ConfigValue::value))
                     .ifPresent(reason -> refusals.add(
@@ -77,35 +80,45 @@ final class TopicEffects {
         }
     }
 
-    static Collection<ConfigPlan.Effect> ofTopicChange(ObservedConfigs seen, ConfigPlanBasis basis) {
-        Topic topic = seen.topic().orElseThrow();
+    /**
+     * Compares the topic's effective configs before and after a change of its overrides, once for each distinct set of defaults among the
+     * brokers of its replicas. An empty set of defaults stands for a broker that was not read.
+     */
+    static Collection<ConfigPlan.Effect> ofTopicChange(ObservedConfigs observed, ConfigPlanBasis basis) {
+        Topic topic = observed.topic().orElseThrow();
         Map<String, ConfigValue> described = new HashMap<>();
-        seen.config().entries().forEach(entry -> Values.of(entry)
+        observed.config().entries().forEach(entry -> Values.of(entry)
                 .ifPresent(value -> described.put(entry.name(), value)));
-        Map<String, ConfigValue> own = InheritedChange.overrides(described);
+        Map<String, ConfigValue> overrides = InheritedChange.overrides(described);
 
         TopicEffects all = new TopicEffects(basis.change());
-        List<Map<String, ConfigValue>> alternatives =
-                InheritedConfigs.replicaBrokers(topic, seen.brokers().keySet()).stream()
-                        .map(nodeId -> Optional.ofNullable(seen.brokers().get(nodeId))
+        List<Map<String, ConfigValue>> distinctBrokerDefaults =
+                InheritedConfigs.replicaBrokers(topic, observed.brokers().keySet()).stream()
+                        .map(nodeId -> Optional.ofNullable(observed.brokers().get(nodeId))
                                 .map(broker -> broker.settings().topicDefaults())
                                 .orElse(Map.of()))
                         .distinct()
                         .toList();
-        for (Map<String, ConfigValue> inherited :
-                alternatives.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : alternatives) {
-            Map<String, ConfigValue> defaults = InheritedChange.effectiveValues(inherited, Map.of());
+        for (Map<String, ConfigValue> brokerDefaults :
+                distinctBrokerDefaults.isEmpty() ? List.of(Map.<String, ConfigValue>of()) : distinctBrokerDefaults) {
+            // What a key falls back to without an override: this broker's default, or false for a switch that has no
+            // broker config.
+            Map<String, ConfigValue> valuesWithoutOverride = InheritedChange.effectiveValues(brokerDefaults, Map.of());
+            // The description has the defaults of whichever broker answered. Replace them with this broker's where
+            // those are known, and put the topic's overrides back on top.
             Map<String, ConfigValue> before = new HashMap<>(described);
-            before.putAll(inherited);
-            before.putAll(own);
+            before.putAll(brokerDefaults);
+            before.putAll(overrides);
+            // An empty value removes the override. In "before" that override hides the default behind it, so
+            // the new value comes from valuesWithoutOverride. If that lacks the key, the new value is unknown.
             Map<String, ConfigValue> after = new HashMap<>(before);
             basis.redactedWrites().forEach((key, value) -> {
                 after.remove(key);
-                value.or(() -> Optional.ofNullable(defaults.get(key))).ifPresent(known -> after.put(key, known));
+                value.or(() -> Optional.ofNullable(valuesWithoutOverride.get(key))).ifPresent(known -> after.put(key, known));
             });
             basis.writes()
                     .keySet()
-                    .forEach(key -> all.add(
+                    .forEach(key -> all.addEffect(
                             "topic " + topic.name(),
                             key,
                             Optional.ofNullable(before.get(key)),
@@ -116,7 +129,7 @@ final class TopicEffects {
     }
 
     @CanIgnoreReturnValue
-    private ConfigPlan.Effect add(
+    private ConfigPlan.Effect addEffect(
             String subject, String key, Optional<ConfigValue> from, Optional<ConfigValue> to, List<ConfigRisk> risks) {
         ConfigPlan.Effect effect = new ConfigPlan.Effect(
                 subject,
@@ -124,6 +137,8 @@ final class TopicEffects {
                 from,
                 to,
                 risks.stream()
+                        // A topic config that Quorate does not know is assumed to risk data loss. The caller waives
+                        // that assumed risk, and no other, by setting the key with ConfigUpdate.setUnchecked.
                         .filter(risk -> !(risk.isAssumed() && change.isUnchecked(key)))
                         .toList());
         effects.add(effect);

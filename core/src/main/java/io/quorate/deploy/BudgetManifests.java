@@ -6,7 +6,10 @@ import io.quorate.topology.NodeRole;
 import io.quorate.topology.TopologyNode;
 import java.util.List;
 
-/** The PodDisruptionBudgets. Each pod has exactly one, because Kubernetes refuses to evict a pod that has two. */
+/**
+ * The PodDisruptionBudgets of {@link KubernetesManifests}. Each pod has exactly one, because Kubernetes refuses to evict a pod that has
+ * two.
+ */
 record BudgetManifests(ClusterTopology topology, String namespace, boolean forbidsEvictions) {
     List<YamlMap> budgets() {
         if (topology.controllers().stream().noneMatch(TopologyNode::isBroker)) {
@@ -14,7 +17,8 @@ record BudgetManifests(ClusterTopology topology, String namespace, boolean forbi
                     ofRole(NodeRole.BROKER, topology.brokers().size()),
                     ofRole(NodeRole.CONTROLLER, topology.controllers().size()));
         }
-        // It has the name of the brokers' budget, so that applying it replaces that one.
+        // A node with both roles would match both budgets, so one budget covers all pods. It has the name of the
+        // brokers' budget, so that applying it replaces that one.
         return List.of(budget(
                 NodeRole.BROKER,
                 evictionLimit(topology.nodes().size())

@@ -4,7 +4,10 @@ package io.quorate.deploy;
 import io.quorate.deploy.AlertRule.Text;
 import java.util.List;
 
-/** Alerts for consumer groups. They are based on a group's behavior, because no lag threshold suits all groups. */
+/**
+ * The alerts of {@link PrometheusRules} for consumer groups. They are based on a group's behavior, because no lag threshold suits all
+ * groups.
+ */
 final class GroupAlertRules {
     private static final String STATUS = "kafka_group_status";
     private static final String STALLED = "KafkaGroupStalled";

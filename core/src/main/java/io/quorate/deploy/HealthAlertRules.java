@@ -4,7 +4,10 @@ package io.quorate.deploy;
 import io.quorate.deploy.AlertRule.Text;
 import java.util.List;
 
-/** Alerts for missing, stale or truncated health metrics, and for an overall status that is unknown or critical. */
+/**
+ * The alerts of {@link PrometheusRules} for missing, stale or truncated health metrics, and for an overall status that is unknown or
+ * critical.
+ */
 final class HealthAlertRules {
     private static final String STATUS = "kafka_health_status";
 

@@ -5,7 +5,7 @@ import io.quorate.deploy.AlertRule.Text;
 import io.quorate.internal.remedy.DiskRemedies;
 import java.util.List;
 
-/** Alerts for controllers, brokers and log dirs. */
+/** The alerts of {@link PrometheusRules} for controllers, brokers and log dirs. */
 final class NodeAlertRules {
     private static final String RELIEVE =
             "Plan the goal that the finding log-dirs-filling names. " + DiskRemedies.FREE_SPACE;

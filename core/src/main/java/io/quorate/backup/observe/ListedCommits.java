@@ -60,6 +60,7 @@ final class ListedCommits {
                 .forEachValueCollectingGaps(
                         id -> id,
                         (id, offsets) -> groups.put(id, group(Objects.requireNonNull(listed.get(id)), offsets)));
+        // A commit in a topic that the state lacks also sends the caller to the slower path.
         boolean ofKnownTopics = groups.values().stream()
                 .flatMap(group -> group.offsets().orElse(Map.of()).keySet().stream())
                 .allMatch(partition -> state.topic(partition.topic()).isPresent());

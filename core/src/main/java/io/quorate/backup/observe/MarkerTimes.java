@@ -49,24 +49,24 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                         .toList())
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
-        Instant forgotten = windows.time().now().minus(PRODUCER_EXPIRY);
+        Instant producerExpiryCutoff = windows.time().now().minus(PRODUCER_EXPIRY);
         Set<Position> transactional = new HashSet<>();
-        Map<Position, PartitionTime> unknown = new HashMap<>();
+        Map<Position, PartitionTime> maybeTransactional = new HashMap<>();
         // A position needs a replacement if its partition has a transactional producer. If the producers were not
         // read, or the timestamp is so old that the leader may have forgotten them, the record at that time decides.
         saved.forEach((position, time) -> {
             var state = producers.get(position.partition());
             if (state != null && state.activeProducers().stream().anyMatch(MarkerTimes::isTransactional)) {
                 transactional.add(position);
-            } else if (readable.contains(position.partition().topic()) && (state == null || time.isBefore(forgotten))) {
-                unknown.put(position, new PartitionTime(position.partition(), time));
+            } else if (readable.contains(position.partition().topic()) && (state == null || time.isBefore(producerExpiryCutoff))) {
+                maybeTransactional.put(position, new PartitionTime(position.partition(), time));
             }
         });
         Set<Position> unchecked = new HashSet<>(transactional);
-        unchecked.addAll(unknown.keySet());
+        unchecked.addAll(maybeTransactional.keySet());
         var nearest = nearestTimes(transactional, logs, deadline);
-        nearest.putAll(nearestTimes(findTimesWithoutRecord(unknown, deadline, unchecked), logs, deadline));
-        String unread = windows.time().now().isBefore(deadline)
+        nearest.putAll(nearestTimes(findTimesWithoutRecord(maybeTransactional, deadline, unchecked), logs, deadline));
+        String unreadCause = windows.time().now().isBefore(deadline)
                 ? "the backup could not read the records there; check that Quorate.records() can, and back up again"
                 : "the backup ran out of time; back up closer to the cluster, or with ClusterExport.builder(admin).checkWith(quorate.records()) and a longer recordTimes";
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
@@ -74,10 +74,12 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
             String subject = GapSubjects.markerCheckSubject(at.partition(), at.offset());
             Optional<Instant> found = nearest.getOrDefault(at, Optional.empty());
             Optional<Instant> kept = Optional.ofNullable(saved.get(at));
+            // Three outcomes: a replacement was found; the records were not read (no entry); or they were read, and
+            // none is a committed record with a timestamp (an empty entry).
             if (found.isPresent()) {
                 times.put(at, Observed.present(found));
             } else if (!nearest.containsKey(at)) {
-                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Kind.UNREACHABLE, unread))));
+                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Kind.UNREACHABLE, unreadCause))));
             } else if (Objects.requireNonNull(logs.get(at.partition())).end() - at.offset() > 1) {
                 // More than a last marker is unread. The log has no better time to save, so the backup stays complete.
                 String cause = "the backup found no committed record near that offset";
@@ -96,7 +98,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
     private Set<Position> findTimesWithoutRecord(
             Map<Position, PartitionTime> saved, Instant deadline, Set<Position> unchecked) {
         var firsts = new LogOffsets(leaders).atTimes(saved.values());
-        Map<Position, Window> owners = new HashMap<>();
+        Map<Position, Window> firstRecordWindows = new HashMap<>();
         Set<Position> without = new HashSet<>();
         saved.forEach((position, time) -> Objects.requireNonNull(firsts.get(time))
                 .value()
@@ -104,10 +106,10 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                     if (first.offset() < 0) { // its record has been deleted
                         without.add(position);
                     } else {
-                        owners.put(position, new Window(time.partition(), first.offset(), first.offset() + 1));
+                        firstRecordWindows.put(position, new Window(time.partition(), first.offset(), first.offset() + 1));
                     }
                 }));
-        windows.read(owners, deadline, (position, times) -> {
+        windows.read(firstRecordWindows, deadline, (position, times) -> {
             if (times.isEmpty()) {
                 without.add(position);
             } else {
@@ -125,6 +127,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
         for (int reach : REACHES) {
             Map<Position, Window> open = new HashMap<>();
             for (Position at : positions) {
+                // Read only around the positions that have no result yet. Their entry stays removed if the read fails.
                 if (nearest.remove(at, Optional.<Instant>empty())) {
                     LogRange log = Objects.requireNonNull(logs.get(at.partition()));
                     long from = Math.max(log.start(), at.offset() - reach);
@@ -132,6 +135,8 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                 }
             }
             windows.read(open, deadline, (at, times) -> {
+                // Take the highest timestamp up to the group's next record. A negative timestamp means that a record
+                // has none.
                 long next = Objects.requireNonNullElse(times.ceilingKey(at.offset()), at.offset());
                 nearest.put(
                         at,

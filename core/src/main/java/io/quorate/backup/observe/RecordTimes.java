@@ -68,27 +68,28 @@ final class RecordTimes {
                 positions.stream().map(Position::partition).collect(Collectors.toSet()));
         Map<Position, TimeSearch> open = new LinkedHashMap<>();
         for (Position position : positions) {
-            Observed<LogOffsets.Found> last = Objects.requireNonNull(highest.get(position.partition()));
+            Observed<LogOffsets.Found> newest = Objects.requireNonNull(highest.get(position.partition()));
             LogRange range = ranges.get(position.partition());
             if (range == null || !range.contains(position.offset())) {
                 times.put(position, Observed.present(Optional.empty()));
-            } else if (last.value().isEmpty()) {
-                times.put(position, Observed.unavailable(last.gaps().get(0)));
-            } else if (last.value().get().timestamp() < 0
+            } else if (newest.value().isEmpty()) {
+                times.put(position, Observed.unavailable(newest.gaps().get(0)));
+            } else if (newest.value().get().timestamp() < 0
                     && range.start() < range.end()
                     && isTiered.test(position.partition().topic())) {
                 // Kafka's highest timestamp covers only local segments. These records have outlived local retention.
+                // Bound the search by the last offset and the present time instead.
                 var bound = new LogOffsets.Found(range.end() - 1, time.now().toEpochMilli());
                 open.put(position, new TimeSearch(Math.min(position.offset(), bound.offset()), bound));
-            } else if (last.value().get().timestamp() < 0) {
+            } else if (newest.value().get().timestamp() < 0) {
                 times.put(position, Observed.present(Optional.empty()));
-            } else if (position.offset() == range.end() && last.value().get().offset() < range.end()) {
+            } else if (position.offset() == range.end() && newest.value().get().offset() < range.end()) {
                 // At the log end, the highest timestamp is the answer, unless its record arrived after the end was
                 // read. A restore from that record's timestamp would skip the records before it.
-                times.put(position, found(OptionalLong.of(last.value().get().timestamp())));
+                times.put(position, found(OptionalLong.of(newest.value().get().timestamp())));
             } else {
                 open.put(
-                        position, new TimeSearch(position.offset(), last.value().get()));
+                        position, new TimeSearch(position.offset(), newest.value().get()));
             }
         }
         search(open, times, deadline);

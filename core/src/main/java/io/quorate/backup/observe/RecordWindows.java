@@ -78,13 +78,13 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
             try {
                 var scan = new WindowScan<>(consumer, stable, action);
                 long patience = ClientSettings.stallTimeout(calls.callTimeout()).toNanos();
-                long advanced = Time.system().nanos();
+                long lastProgressNanos = Time.system().nanos();
                 while (scan.dropFinishedAndHasMore()
                         && time.now().isBefore(deadline)
-                        && Time.system().nanos() - advanced < patience) {
+                        && Time.system().nanos() - lastProgressNanos < patience) {
                     source.requireOpen().run();
                     if (scan.poll(partitions -> offsets(OffsetQuery.START, partitions))) {
-                        advanced = Time.system().nanos();
+                        lastProgressNanos = Time.system().nanos();
                     }
                 }
             } catch (InterruptException e) {

@@ -86,17 +86,19 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
      */
     private Set<PartitionTime> findUnexplainedMismatches(
             Map<PartitionTime, Window> unmatched, Map<PartitionTime, Observed<Long>> answers) {
-        Set<PartitionTime> left = new HashSet<>(unmatched.keySet());
-        Set<String> readable = windows.readableTopics(left.stream().map(PartitionTime::partition));
+        Set<PartitionTime> unexplained = new HashSet<>(unmatched.keySet());
+        Set<String> readable = windows.readableTopics(unexplained.stream().map(PartitionTime::partition));
         unmatched.keySet().removeIf(at -> !readable.contains(at.partition().topic()));
         windows.read(unmatched, windows.time().now().plus(PATIENCE), (at, times) -> {
             Observed<Long> answer = Objects.requireNonNull(answers.get(at));
             if (times.containsValue(RecordTime.clampedMillis(at.time()))) {
-                left.remove(at);
+                unexplained.remove(at);
             } else if (isCompacted(at.partition().topic())
                     && !times.isEmpty()
+                    // The window starts one offset before the found record, so this means a hole right before that
+                    // record.
                     && times.firstKey() >= answer.orElseThrow()) {
-                left.remove(at);
+                unexplained.remove(at);
                 answers.put(
                         at,
                         withDoubtGap(
@@ -106,7 +108,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                                 "compaction has removed the records that could confirm it"));
             }
         });
-        return left;
+        return unexplained;
     }
 
     /**

@@ -50,6 +50,7 @@ final class TimeSearch {
         }
         // Aims between the record and the one before it, because the answer is the next record.
         double share = (offset - lowerOffset - 0.5) / Math.max(0.5, upperOffset - lowerOffset - 0.5);
+        // First ask for time 0, which finds the oldest record. Then interpolate GUESSES times, and then bisect.
         long step = answers == 0 ? 1 : answers <= GUESSES ? Math.round(share * (double) width) : width / 2;
         return OptionalLong.of(lowerTime + Math.max(1, Math.min(width - 1, step)));
     }
@@ -58,6 +59,7 @@ final class TimeSearch {
     void answered(long asked, LogOffsets.Found first) {
         answers++;
         if (first.offset() < 0 || first.offset() > offset) {
+            // The time was too late: no record is that new (a negative offset), or only one after the wanted offset.
             upperTime = asked;
             upperOffset = first.offset() < 0 ? upperOffset : first.offset();
         } else if (first.offset() == offset) {

@@ -77,7 +77,8 @@ final class WindowScan<K> {
         } catch (InterruptException e) {
             throw e;
         } catch (KafkaException e) {
-            // Only the text of the error names a damaged partition.
+            // Only the text of the error names a damaged partition. Give up on the partitions that it names. If it
+            // names none, give up on all of them, unless the error is transient.
             List<String> words = List.of(String.valueOf(e.getMessage()).split("\\.? ", -1));
             var named = open.keySet().stream()
                     .filter(one -> words.contains(one.toString()))

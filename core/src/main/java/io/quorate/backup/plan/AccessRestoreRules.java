@@ -48,17 +48,18 @@ final class AccessRestoreRules {
                 }
             });
             acls.stream().filter(there::contains).forEach(acl -> steps.keep(Phrases.acl(acl)));
-            List<ResourcePattern> closed = created.stream()
+            // A resource without ACLs may be open to everyone. Its first ACL then locks all other principals out.
+            List<ResourcePattern> gettingFirstAcl = created.stream()
                     .filter(new FirstAcls(acls)::wouldBeFirstAclOn)
                     .toList();
-            if (!closed.isEmpty() && FirstAcls.mayBeOpenWithoutAcls(cluster.state())) {
-                List<String> names = closed.stream()
+            if (!gettingFirstAcl.isEmpty() && FirstAcls.mayBeOpenWithoutAcls(cluster.state())) {
+                List<String> names = gettingFirstAcl.stream()
                         .map(one -> (one.patternType() + " " + one.resourceType() + " ").toLowerCase(Locale.ROOT)
                                 + Text.printable(one.name()))
                         .toList();
                 steps.warn(
                         new RestoreItem.Other(section, "acls"),
-                        "the first ACL on " + Text.list(names) + " " + FirstAcls.describeLockoutRisk(closed));
+                        "the first ACL on " + Text.list(names) + " " + FirstAcls.describeLockoutRisk(gettingFirstAcl));
             }
         });
     }

@@ -124,6 +124,7 @@ final class ConfigRestoreRules {
 
     /** Even an empty cluster can lose the connections that the rest of the restore, and any repair, would need. */
     private static boolean mayLockOut(String key, String value) {
+        // A connection limit locks clients out only if it is 0.
         return key.contains("max.connection")
                 ? parseLimit(value) == 0
                 : ConfigRisk.ofBroker(key, Optional.empty(), Optional.of(value)).stream()

@@ -262,6 +262,8 @@ final class OffsetRules {
         }
         Observed<LogRange> log = target.logs().get(partition);
         if (log == null || log.value().isEmpty()) {
+            // Without the log's range nothing is committed. That is no refusal if the group has already reached the
+            // saved offset, which can be compared only if it is not looked up by time.
             return !byTime && current != null && current.offset() >= offset
                     ? new Reached(current.offset() > offset)
                     : new Refusal(
@@ -288,6 +290,7 @@ final class OffsetRules {
                 || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
             return exact;
         }
+        // Only the topic without ids is left, and there is no consent. That is harmless if the offset would not change.
         return current != null && current.offset() == offset
                 ? new Reached(false)
                 : new Refusal(
@@ -351,6 +354,7 @@ final class OffsetRules {
                             + (found == null ? "" : ": " + found.gaps().get(0).describe()),
                     "plan again");
         }
+        // The lookup returns a negative offset if no record is at or after the timestamp.
         boolean allOlder = found.value().get() < 0;
         long offset = allOlder ? range.end() : found.value().get();
         // The saved leader epoch is dropped, because it belongs to another log.
@@ -376,13 +380,13 @@ final class OffsetRules {
                     ? new WithWarning(decision, reason, forward ? SKIPPING : List.of())
                     : notFound.apply(reason, Reasons.concat(Steps.consentRemedy(item, SKIPPING), "; or " + remedy));
         }
-        Gap unchecked = savedGaps.get(
+        Gap markerCheckGap = savedGaps.get(
                 GapSubjects.markerCheckSubject(partition, saved.commit().offset()));
         // Neither the backup nor the lookup doubts the timestamp, or there is no earlier record to skip.
-        if ((found.isComplete() && unchecked == null) || offset <= range.start()) {
+        if ((found.isComplete() && markerCheckGap == null) || offset <= range.start()) {
             return decision;
         }
-        Gap sign = unchecked != null ? unchecked : found.gaps().get(0);
+        Gap sign = markerCheckGap != null ? markerCheckGap : found.gaps().get(0);
         String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
                 + sign.cause();
         // A warning suffices if the group does not move forward, or if compaction explains the doubt.
@@ -394,7 +398,7 @@ final class OffsetRules {
                 : new Refusal(
                         doubt,
                         Reasons.concat(
-                                (unchecked != null
+                                (markerCheckGap != null
                                                 ? ""
                                                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ")
                                         + RESET + "; or, to risk the skip, ",
@@ -414,6 +418,7 @@ final class OffsetRules {
         if (range.contains(commit.offset())) {
             return commit.equals(current) ? new Reached(false) : new CommitAt(commit);
         }
+        // The offset is outside the log. If it has expired and the group still has it, there is nothing to restore.
         return current != null && current.offset() == commit.offset() && commit.offset() < range.start()
                 ? new Reached(false)
                 : new Inapplicable("offset " + commit.offset() + outside, RESET);

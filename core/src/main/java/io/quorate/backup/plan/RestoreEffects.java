@@ -48,7 +48,8 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                         topic, key, effectiveTopicConfigs(topic, topicDefaults(brokerConfigs(nodeId))), after));
             }
         } else if (name.equals(ConfigScope.EVERY_BROKER)) {
-            // Old clients do not list a broker that is down.
+            // kafka-clients before 4.0 do not list a broker that is down, but a cluster default reaches it too. So add
+            // every broker that has a replica. A broker with its own value for the key is not affected.
             state.topics()
                     .orElse(Map.of())
                     .values()
@@ -69,6 +70,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
     /** Adds the risks of setting a value on one broker: those for the broker itself, and those for each topic that inherits the value. */
     private void addBrokerRisks(int nodeId, String key, String value, List<ConfigRisk> risks) {
         Map<String, String> broker = brokerConfigs(nodeId);
+        // A key for one listener that is not set has the value of the key without the prefix.
         Optional<String> now = Optional.ofNullable(broker.get(key))
                 .or(() -> Optional.ofNullable(broker.get(key.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))));
         if (now.filter(value::equals).isEmpty()) {
@@ -77,21 +79,21 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         InheritedConfigs.topicKeyOf(key).ifPresent(topicKey -> {
             Map<String, String> defaults = topicDefaults(broker);
             Map<String, String> restored = restoredDefaults(nodeId);
-            Map<String, String> from = new HashMap<>(defaults);
-            from.keySet().retainAll(Set.of(topicKey));
-            Map<String, String> to = topicDefaults(Map.of(key, value));
+            Map<String, String> inheritedBefore = new HashMap<>(defaults);
+            inheritedBefore.keySet().retainAll(Set.of(topicKey));
+            Map<String, String> inheritedAfter = topicDefaults(Map.of(key, value));
             InheritedConfigs.gapThatMayHideTopics(target.state()).ifPresent(gap -> ConfigRisk.between(
-                            InheritedConfigs.UNOBSERVED_TOPIC, topicKey, from, to)
+                            InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter)
                     .forEach(risk -> risks.add(new ConfigRisk(risk.risk(), risk.reason() + "; " + gap.cause()))));
             for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
                 if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
                         && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {
                     Map<String, String> before = effectiveTopicConfigs(topic, defaults);
                     before.remove(topicKey); // another broker may have described the topic
-                    before.putAll(from);
+                    before.putAll(inheritedBefore);
                     Map<String, String> after = effectiveTopicConfigs(topic, restored);
                     after.putAll(plannedWrites(TOPIC, topic.name()));
-                    after.putAll(to);
+                    after.putAll(inheritedAfter);
                     risks.addAll(ConfigRisk.between(topic, topicKey, before, after));
                 }
             }
@@ -111,6 +113,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         return values;
     }
 
+    /** Returns what topics inherit from a broker after the restore. Its own values override the restored cluster defaults. */
     private Map<String, String> restoredDefaults(int nodeId) {
         Map<String, String> broker = brokerConfigs(nodeId);
         broker.putAll(plannedWrites(BROKER, ConfigScope.EVERY_BROKER));

@@ -29,6 +29,10 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings) {
         return new RestoreFacts(ids, warnings);
     }
 
+    /**
+     * Returns the facts of the plan's writes, and of the commits that must wait until their groups have stopped. The current offsets of
+     * those groups still move, so their facts accept any current value.
+     */
     static SortedMap<String, String> of(RestorePlan plan, List<RestoreStep.CommitOffsets> afterStop) {
         RestoreFacts basis =
                 PlannedSteps.basisOf(plan.steps(), RestoreFacts.class).orElse(new RestoreFacts(Map.of(), List.of()));

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The topics and groups to which a restore is limited. */
+/** The topics and groups to which a restore is limited. {@link RestorePlanner} uses it to cut the backup down before it plans. */
 record RestoreSelection(Set<String> topics, Set<String> groups) {
     static final Set<RestoreSection> SECTIONS =
             Set.of(RestoreSection.TOPICS, RestoreSection.CONFIGS, RestoreSection.OFFSETS);
@@ -36,6 +36,7 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
         return selected.topics(named(backup.topics(), topics)).build();
     }
 
+    /** Keeps all offsets of the selected groups, and of every other group its offsets in the selected topics. */
     private Map<String, GroupBackup> offsets(Map<String, GroupBackup> saved) {
         Map<String, GroupBackup> selected = new HashMap<>();
         saved.forEach((id, group) -> {
@@ -53,6 +54,7 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
         return names.isEmpty() ? Observed.present(Map.of()) : only(saved, names::contains);
     }
 
+    /** Keeps the wanted entries, and drops the gaps that concern a topic that is not selected. */
     private <K, V> Observed<Map<K, V>> only(Observed<Map<K, V>> saved, Predicate<K> wanted) {
         Map<K, V> values = new HashMap<>(saved.orElse(Map.of()));
         values.keySet().removeIf(wanted.negate());

@@ -86,9 +86,9 @@ final class TopicRestoreRules {
                 backup.configs(ConfigScope.TOPIC).orElse(Map.of()).get(name);
         Set<Integer> online = target.state().onlineBrokers();
         Set<Integer> factors = topic.replicas().stream().map(List::size).collect(Collectors.toCollection(TreeSet::new));
-        Set<Integer> missing = new TreeSet<>();
-        topic.replicas().forEach(missing::addAll);
-        missing.removeAll(online);
+        Set<Integer> unavailableBrokers = new TreeSet<>();
+        topic.replicas().forEach(unavailableBrokers::addAll);
+        unavailableBrokers.removeAll(online);
         if (configs == null) {
             steps.refuse(
                     item,
@@ -99,10 +99,10 @@ final class TopicRestoreRules {
                     item,
                     "its replication factor is unknown: the source cluster did not report replica lists",
                     "create the topic, and plan again");
-        } else if (options.placement() == Placement.AS_IN_BACKUP && !missing.isEmpty()) {
+        } else if (options.placement() == Placement.AS_IN_BACKUP && !unavailableBrokers.isEmpty()) {
             steps.refuse(
                     item,
-                    "it had replicas on brokers " + missing + ", but the online brokers are " + new TreeSet<>(online),
+                    "it had replicas on brokers " + unavailableBrokers + ", but the online brokers are " + new TreeSet<>(online),
                     "start these brokers, or let the brokers choose (Placement.BROKERS_CHOOSE)");
         } else if (factors.stream().anyMatch(factor -> factor > online.size())) {
             steps.refuse(
@@ -170,6 +170,8 @@ final class TopicRestoreRules {
         } else {
             steps.addSame(item);
         }
+        // An empty replica list in the backup, like a replication factor of 0 at the target, means that the cluster did
+        // not report the replicas. There is then nothing to compare.
         if (there.replicaGap().isPresent() && !topic.replicas().contains(List.of())) {
             steps.keep("the replication factor of " + item.subject() + ", which the cluster does not report");
         }
