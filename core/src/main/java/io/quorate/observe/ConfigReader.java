@@ -29,7 +29,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Reads the configs of topics and brokers, and keeps those that are set explicitly or affect safety; most of a broker's some 300 are
- * neither. Each {@code ask} method sends its requests at once, and returns a supplier that waits for the responses.
+ * neither. Each {@code ask} method sends its requests at once, and returns a supplier that waits for the responses. {@link Observation} is
+ * its main caller.
  */
 final class ConfigReader {
 

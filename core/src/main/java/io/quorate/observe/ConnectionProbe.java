@@ -97,6 +97,7 @@ final class ConnectionProbe {
                         .run(transport, login));
             }
         } catch (ConnectionFailure e) {
+            // The failure is definite if every address that was tested fails in a way that waiting will not resolve.
             boolean definite = outcomes.values().stream()
                     .map(Outcome::failure)
                     .allMatch(one -> one != null && !TRANSIENT_PROBLEMS.contains(one.problem));
@@ -146,16 +147,16 @@ final class ConnectionProbe {
                         .toList(),
                 probe);
         List<ConnectionFailure> failures = new ArrayList<>();
-        List<String> others = new ArrayList<>();
+        List<String> alsoFailing = new ArrayList<>();
         Map<Endpoint, Integer> owners = new HashMap<>();
         for (var broker : brokers) {
             Endpoint endpoint = new Endpoint(broker.host(), broker.port());
             String advertises = "Broker " + broker.nodeId() + " advertises " + name(endpoint);
-            Integer owner = owners.putIfAbsent(endpoint, broker.nodeId());
+            Integer earlierBrokerAtAddress = owners.putIfAbsent(endpoint, broker.nodeId());
             BrokerIdentity identity = outcome(endpoint).identity();
             addPassedSteps("broker " + broker.nodeId() + " at " + name(endpoint), outcome(endpoint));
             ConnectionFailure e = failure(endpoint, metadata).orElse(null);
-            int before = failures.size();
+            int earlierFailures = failures.size();
             if (e != null) {
                 boolean specific = BROKER_PROBLEMS.contains(e.problem);
                 failures.add(new ConnectionFailure(
@@ -165,15 +166,16 @@ final class ConnectionProbe {
             } else if (identity.id().orElse(broker.nodeId()) != broker.nodeId()) {
                 failures.add(misdirected(
                         advertises + ", which leads to broker " + identity.id().orElseThrow() + "."));
-            } else if (owner != null && identity.denied()) {
+            } else if (earlierBrokerAtAddress != null && identity.denied()) {
                 // Two brokers share the address, and the principal may not ask which of them answers there.
-                failures.add(misdirected(advertises + ", as does broker " + owner + "."));
-            } else if (owner != null) {
+                failures.add(misdirected(advertises + ", as does broker " + earlierBrokerAtAddress + "."));
+            } else if (earlierBrokerAtAddress != null) {
                 // Some services that speak Kafka's protocol serve every partition at one address.
-                warnings.add(advertises + ", as does broker " + owner + ". Each broker needs its own address.");
+                warnings.add(advertises + ", as does broker " + earlierBrokerAtAddress + ". Each broker needs its own address.");
             }
-            if (before > 0 && failures.size() > before) {
-                others.add("broker " + broker.nodeId() + " at " + name(endpoint));
+            // The first failure is thrown. Its text also names the brokers that failed after it.
+            if (earlierFailures > 0 && failures.size() > earlierFailures) {
+                alsoFailing.add("broker " + broker.nodeId() + " at " + name(endpoint));
             }
         }
         if (!failures.isEmpty()) {
@@ -181,7 +183,7 @@ final class ConnectionProbe {
             ConnectionFailure first = failures.get(0);
             throw new ConnectionFailure(
                     first.problem,
-                    first.symptom + (others.isEmpty() ? "" : " Also failing: " + Text.list(others, 10) + "."),
+                    first.symptom + (alsoFailing.isEmpty() ? "" : " Also failing: " + Text.list(alsoFailing, 10) + "."),
                     first.remedy);
         }
     }

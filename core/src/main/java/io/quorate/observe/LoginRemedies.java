@@ -4,7 +4,10 @@ package io.quorate.observe;
 import io.quorate.internal.admin.ClientFailures;
 import java.net.InetSocketAddress;
 
-/** What to change after a failed login, by its mechanism and by where its settings came from. */
+/**
+ * What to change after a failed login, by its mechanism and by where its settings came from. {@link AddressProbe} and {@link ProbeSettings}
+ * put these texts into a diagnosis.
+ */
 record LoginRemedies(ProbeSettings settings) {
     /** Returns the remedy if the client could not prepare its login or obtain a token or ticket, so that no broker was involved. */
     String notObtained(Exception error) {

@@ -28,8 +28,9 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection through Kafka's own channel, so that TLS and SASL behave as in a client. Unlike a client, it reports every error,
- * limits the size of responses, and has no metrics and no thread. Not thread-safe.
+ * One connection through Kafka's own channel, so that TLS and SASL behave as in a client. Unlike a client, it reports every error, limits
+ * the size of responses, and has no metrics and no thread. Not thread-safe. {@link AddressProbe} and {@link TransportFailures} use it for a
+ * diagnosis.
  */
 final class ProbeChannel implements AutoCloseable {
     /** The longest single wait on the selector, which does not know of decrypted bytes that TLS has buffered. */
@@ -119,6 +120,7 @@ final class ProbeChannel implements AutoCloseable {
         return response.payload();
     }
 
+    /** Waits for one tick at most. The timeout starts again after the connect, and whenever the previous wait found bytes to read. */
     private void await(Selector opened) throws IOException {
         if (progress) {
             limit = Limit.of(limit.timeout());

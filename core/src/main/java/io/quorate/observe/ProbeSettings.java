@@ -126,6 +126,7 @@ final class ProbeSettings {
         try {
             return channels(transportProtocol());
         } catch (RuntimeException e) {
+            // Find the setting at fault by elimination: try without the key store, and then without both stores.
             if (worksWithout("ssl.keystore.", "ssl.key.")) {
                 throw new ConnectionFailure(
                         ConnectionProblem.UNREADABLE_KEY_STORE,

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 
 /**
- * What a node says of itself in its {@code ApiVersions}.
+ * What a node says of itself in its {@code ApiVersions}. {@link KafkaVersionProbe} uses it.
  *
  * @param apis the requests that it answers, by API key
  * @param supported the feature levels that it could finalize

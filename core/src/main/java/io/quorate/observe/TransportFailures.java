@@ -48,6 +48,10 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
                 : undetermined("The connection failed", error);
     }
 
+    /**
+     * Explains a failure of the TLS handshake or of the first request. A {@link TlsGreeting} comes from a separate handshake; an empty
+     * chain means that the listener presented no certificate in it.
+     */
     ConnectionFailure ofFirstRequest(Exception error) {
         if (error instanceof SocketTimeoutException) {
             return silent();

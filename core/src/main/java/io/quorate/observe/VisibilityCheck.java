@@ -114,6 +114,7 @@ final class VisibilityCheck {
             for (AclBinding acl : calls.access().describeAcls(TOPIC_ACLS).get()) {
                 String name = acl.pattern().name();
                 if (acl.pattern().patternType() == PatternType.PREFIXED) {
+                    // Besides the prefix itself, probe a longer name that the pattern covers.
                     names.add(name + "._");
                 }
                 names.add(name);

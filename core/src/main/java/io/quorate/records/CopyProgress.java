@@ -12,20 +12,20 @@ import java.util.function.Consumer;
 final class CopyProgress {
     private long sent;
     private long acknowledged;
-    private long beforeFailure = Long.MAX_VALUE;
+    private long sentBeforeFirstFailure = Long.MAX_VALUE;
     private OptionalLong firstFailed = OptionalLong.empty();
 
     /** Returns the listener for the outcome of the next record. */
     synchronized Consumer<Delivery> sending(long offset) {
-        long before = sent++;
-        return delivery -> recordOutcome(before, offset, delivery);
+        long sentBefore = sent++;
+        return delivery -> recordOutcome(sentBefore, offset, delivery);
     }
 
-    private synchronized void recordOutcome(long before, long offset, Delivery delivery) {
+    private synchronized void recordOutcome(long sentBefore, long offset, Delivery delivery) {
         if (delivery.failure().isEmpty()) {
             acknowledged++;
-        } else if (before < beforeFailure) {
-            beforeFailure = before;
+        } else if (sentBefore < sentBeforeFirstFailure) {
+            sentBeforeFirstFailure = sentBefore;
             firstFailed = OptionalLong.of(offset);
         }
     }
@@ -36,6 +36,6 @@ final class CopyProgress {
 
     /** Once all outcomes are known, every record before the first failure is acknowledged, so the other acknowledged ones follow it. */
     synchronized long afterFailure() {
-        return Math.max(0, acknowledged - beforeFailure);
+        return Math.max(0, acknowledged - sentBeforeFirstFailure);
     }
 }

@@ -63,7 +63,7 @@ final class Copying<K, V> {
 
     // The producer's thread writes these.
     private final AtomicLong copied = new AtomicLong();
-    private final AtomicLong unknown = new AtomicLong();
+    private final AtomicLong unknownOutcomes = new AtomicLong();
     private final List<Gap> failures = new CopyOnWriteArrayList<>();
     private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
 
@@ -145,7 +145,7 @@ final class Copying<K, V> {
                 reading.selection.topic,
                 read,
                 copied.get(),
-                unknown.get(),
+                unknownOutcomes.get(),
                 failures,
                 notes(),
                 doubts,
@@ -198,6 +198,7 @@ final class Copying<K, V> {
      */
     private boolean trackKeyAndCheckSuperseded(
             ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
+        // There is no comparison (newest is null) if the source has one partition, whose offsets order the values.
         if (newest == null || record.key() == null) {
             return false;
         }
@@ -223,7 +224,7 @@ final class Copying<K, V> {
         Reading<byte[], byte[]> before =
                 new Reading<>(reading.cluster, from == null ? query : query.from(Instant.ofEpochMilli(from)));
         before.locate(Scan.Mode.BOUNDED);
-        new Streaming<>(before, (raw, same) -> {
+        new Streaming<>(before, (raw, decoded) -> {
                     copyOf(raw).ifPresent(record -> values.offer(raw, record, Use.EARLIER));
                     return true;
                 })
@@ -313,7 +314,7 @@ final class Copying<K, V> {
             return;
         }
         if (delivery.isOutcomeUnknown()) {
-            unknown.incrementAndGet();
+            unknownOutcomes.incrementAndGet();
         }
         Gap gap = failure.get();
         Refusal refusal = new Refusal(partition, gap);

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * Finds out with its own consumer what no Admin request reports: the log end of a new leader that cannot state it yet, and the end of a
- * corrupt batch. Not thread-safe.
+ * corrupt batch. {@link Reading} asks for the first, and {@link Scan} for the second. Not thread-safe.
  */
 final class FetchProbe implements AutoCloseable {
     /** The client has no error type for a wrong checksum. */
@@ -70,6 +70,8 @@ final class FetchProbe implements AutoCloseable {
                 long damaged = pollForDamagedBatch();
                 long position = consumer.position(partition, Duration.ZERO);
                 OptionalLong lag = consumer.currentLag(partition);
+                // The position plus the lag is the log end. Answer once the fetch has met a damaged batch, has
+                // advanced, or has nothing to read.
                 if (lag.isPresent() && (damaged >= 0 || position > offset || lag.getAsLong() <= 0)) {
                     return Optional.of(new Answer(position + lag.getAsLong(), damaged));
                 }

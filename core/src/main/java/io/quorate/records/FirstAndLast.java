@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Finds the first or last records of a topic: those of each partition by offset, merged by timestamp. A record counts as no older than
  * those before it in its partition, as in Kafka's time index. That gives all records one order, so only the best so far are kept.
+ * {@link Records} calls it.
  */
 final class FirstAndLast<K, V> {
     private static final long SCAN_LIMIT_OF_LAST = 1L << 30;
@@ -142,6 +143,7 @@ final class FirstAndLast<K, V> {
                 windows.put(span.partition, window);
                 starts.put(span.partition, start);
                 PartitionSearch progress = all.computeIfAbsent(span.partition, any -> new PartitionSearch());
+                // This window holds earlier offsets than the last one, so its highest timestamp starts afresh.
                 progress.time = -1;
                 progress.ceiling = progress.lowest;
             }

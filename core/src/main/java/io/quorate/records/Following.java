@@ -114,6 +114,8 @@ final class Following {
                 .forEach((partition, reply) -> {
                     Span span = requireNonNull(open.get(partition));
                     Optional<KafkaException> error = reply.error();
+                    // OffsetNotAvailableException comes from a new leader that cannot state its log end yet. It
+                    // responds, so the partition is not failing, and no record is known to be waiting.
                     if (error.isEmpty() || error.get() instanceof OffsetNotAvailableException) {
                         failingSince.remove(partition);
                         span.available = error.isEmpty() ? reply.get() : span.next;

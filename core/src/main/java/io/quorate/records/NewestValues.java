@@ -18,7 +18,7 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Tracks the newest source record of each key, so that a copy to a compacted topic does not overwrite a newer value with an older one.
  * Within a source partition the offset decides which record is newer, as in compaction; between partitions the timestamp does. Keys and
- * values are kept as hashes, as Kafka's log cleaner does with keys. Not thread-safe.
+ * values are kept as hashes, as Kafka's log cleaner does with keys. Not thread-safe. {@link Copying} calls it.
  */
 final class NewestValues {
     /** Whether an offered record belongs to this copy. */
@@ -74,7 +74,8 @@ final class NewestValues {
                         key, new Last(last.partition(), last.offset(), last.timestamp(), last.valueHash(), rival, use));
                 return false;
             } else {
-                // The order of equal values at the same time does not matter.
+                // The order of equal values at the same time does not matter. A rival at time - 1 counts as older, so
+                // that doubt() does not list the key because of this tie.
                 boolean same = time == last.timestamp() && value == last.valueHash();
                 rival = Math.max(rival, same ? time - 1 : last.timestamp());
             }

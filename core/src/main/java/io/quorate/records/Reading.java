@@ -100,30 +100,30 @@ final class Reading<K, V> {
             return;
         }
         topic = described;
-        List<TopicPartition> left = new ArrayList<>(selection.partitionsOf(described.partitionCount()));
+        List<TopicPartition> remaining = new ArrayList<>(selection.partitionsOf(described.partitionCount()));
         // Read the commits before the log ends, because a running group could otherwise commit beyond them.
-        commits = readCommits(left);
-        locate(cluster.calls().leaders(List.of(described)), left);
+        commits = readCommits(remaining);
+        locate(cluster.calls().leaders(List.of(described)), remaining);
         stopped |= selection.limit == 0;
     }
 
-    private void locate(LeaderCalls leaders, List<TopicPartition> left) {
+    private void locate(LeaderCalls leaders, List<TopicPartition> remaining) {
         // The order is high watermarks, last stable offsets, search by time. Records that arrive in between then
         // neither count as held back by a transaction nor are missed by the search.
-        Set<TopicPartition> endless = new HashSet<>();
-        Map<TopicPartition, Long> highWatermarks = readEnds(leaders, IsolationLevel.READ_UNCOMMITTED, left, endless);
+        Set<TopicPartition> withUnknownEnd = new HashSet<>();
+        Map<TopicPartition, Long> highWatermarks = readEnds(leaders, IsolationLevel.READ_UNCOMMITTED, remaining, withUnknownEnd);
         Map<TopicPartition, Long> ends = selection.isolation == IsolationLevel.READ_COMMITTED
-                ? readEnds(leaders, selection.isolation, left, endless)
+                ? readEnds(leaders, selection.isolation, remaining, withUnknownEnd)
                 : highWatermarks;
         Long time = selection.fromTime;
         // The search only saves reading: where it has no answer, the timestamp of each record decides.
         Map<TopicPartition, Observed<Long>> byTime = time == null
                 ? Map.of()
                 : leaders.findFirstOffsetsNotOlderThan(
-                        left.stream().filter(one -> !endless.contains(one)).toList(), any -> time);
-        Map<TopicPartition, Long> starts = readStarts(leaders, left);
-        left.retainAll(starts.keySet());
-        for (TopicPartition partition : left) {
+                        remaining.stream().filter(one -> !withUnknownEnd.contains(one)).toList(), any -> time);
+        Map<TopicPartition, Long> starts = readStarts(leaders, remaining);
+        remaining.retainAll(starts.keySet());
+        for (TopicPartition partition : remaining) {
             long end = requireNonNull(ends.get(partition));
             long highWatermark = Math.max(end, requireNonNull(highWatermarks.get(partition)));
             long until = selection.endOffset(partition.partition());
@@ -142,10 +142,11 @@ final class Reading<K, V> {
             }
             spans.add(span);
             first.ifPresent(offset -> startAt(span, offset, highWatermark));
+            // Skip the records that are older than the start time. A negative result means that all of them are.
             Optional.ofNullable(byTime.get(partition))
                     .flatMap(Observed::value)
                     .ifPresent(found -> span.next = Math.max(span.next, found < 0 ? end : Math.min(found, end)));
-            if (endless.contains(partition) && highWatermark < until) {
+            if (withUnknownEnd.contains(partition) && highWatermark < until) {
                 notes.add("The leader of " + partition + " cannot tell its log end and serves offsets before "
                         + highWatermark + ". More may become readable when enough replicas are in sync.");
             }
@@ -162,14 +163,16 @@ final class Reading<K, V> {
 
     /** Locates the awaited partitions that were offline at the start and answer now. Returns their spans. */
     List<Span> locateAwaited() {
-        List<TopicPartition> left = new ArrayList<>(awaited.keySet());
-        spans.forEach(span -> left.remove(span.partition));
+        List<TopicPartition> remaining = new ArrayList<>(awaited.keySet());
+        spans.forEach(span -> remaining.remove(span.partition));
         LeaderCalls leaders = cluster.calls().leaders(List.of());
-        left.retainAll(readStarts(leaders, left).keySet());
-        left.forEach(this::stopAwaiting);
+        remaining.retainAll(readStarts(leaders, remaining).keySet());
+        remaining.forEach(this::stopAwaiting);
         int known = spans.size();
-        locate(leaders, left);
+        locate(leaders, remaining);
         List<Span> added = List.copyOf(spans.subList(known, spans.size()));
+        // A follow without a start must deliver what was written since it began, but locate() put these spans at the
+        // present log end. Move them back by timestamp; -1 means that the lookup found none, or failed.
         for (Span span : selection.hasStart() ? List.<Span>of() : added) {
             long since = leaders.listOffsets(OffsetQuery.atTime(any -> startMillis), List.of(span.partition))
                     .only()
@@ -222,26 +225,26 @@ final class Reading<K, V> {
     }
 
     /**
-     * Reads the end offsets, and removes from {@code left} the partitions that do not answer, each with a gap. A new leader does not report
-     * its end until its high watermark has caught up, but serves fetches. Such partitions are added to {@code endless}, and a fetch finds
-     * their end.
+     * Reads the end offsets, and removes from {@code remaining} the partitions that do not answer, each with a gap. A new leader does not
+     * report its end until its high watermark has caught up, but serves fetches. Such partitions are added to {@code withUnknownEnd}, and a
+     * fetch finds their end.
      */
     private Map<TopicPartition, Long> readEnds(
-            LeaderCalls leaders, IsolationLevel isolation, List<TopicPartition> left, Set<TopicPartition> endless) {
+            LeaderCalls leaders, IsolationLevel isolation, List<TopicPartition> remaining, Set<TopicPartition> withUnknownEnd) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         leaders.listOffsets(
                         OffsetQuery.end(isolation),
-                        left.stream().filter(one -> !endless.contains(one)).toList())
+                        remaining.stream().filter(one -> !withUnknownEnd.contains(one)).toList())
                 .forEach((partition, reply) -> {
                     if (reply.error().orElse(null) instanceof OffsetNotAvailableException) {
-                        endless.add(partition);
+                        withUnknownEnd.add(partition);
                     } else {
                         putOffsetOrGiveUp(partition, reply, ends);
                     }
                 });
-        if (!endless.isEmpty()) {
+        if (!withUnknownEnd.isEmpty()) {
             try (FetchProbe probe = new FetchProbe(cluster, isolation)) {
-                readStarts(leaders, left.stream().filter(endless::contains).toList())
+                readStarts(leaders, remaining.stream().filter(withUnknownEnd::contains).toList())
                         .forEach((partition, start) -> putOffsetOrGiveUp(
                                 partition,
                                 () -> probe.fetch(partition, start)
@@ -253,7 +256,7 @@ final class Reading<K, V> {
                                 ends));
             }
         }
-        left.retainAll(ends.keySet());
+        remaining.retainAll(ends.keySet());
         return ends;
     }
 

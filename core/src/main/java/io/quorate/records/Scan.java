@@ -157,6 +157,7 @@ final class Scan implements AutoCloseable {
         ConsumerRecords<byte[], byte[]> records = fetch();
         // Time in the caller's code is no stall.
         stalledNanos += Time.system().nanos() - start;
+        // After an empty poll, check every open span: its position may have passed offsets without a record.
         for (TopicPartition partition : records.isEmpty() ? open.keySet() : records.partitions()) {
             Span span = requireNonNull(open.get(partition));
             long before = span.next;
@@ -307,6 +308,7 @@ final class Scan implements AutoCloseable {
                 Gap gap = ClusterAccess.gap(partition.topic(), failure.get());
                 reading.fail(span, gap.kind(), "the offset is no longer in the log; " + gap.cause());
             } else if (error instanceof LogTruncationException || reply.get() <= position) {
+                // The log start (the reply) has not passed the position, or the consumer saw the log diverge.
                 handleTruncation(span, error, leaders);
             } else {
                 reading.skipDeletedOffsets(span, reply.get());

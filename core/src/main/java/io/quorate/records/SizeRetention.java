@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Checks, at the end of a copy, whether the records copied to one topic fit its {@code retention.bytes}. Kafka deletes a segment if the
  * rest of the partition still reaches that limit. So older records do not endanger the copies, and a loss is certain once the copies alone
- * exceed the limit by a segment.
+ * exceed the limit by a segment. {@link Copying} keeps one instance for each target topic.
  */
 final class SizeRetention {
     /** The smallest segment of Kafka 4. Less is not worth a warning that the limit is unknown. */
@@ -127,10 +127,10 @@ final class SizeRetention {
         return copies.entrySet().stream().anyMatch(one -> {
             long first = one.getValue().first();
             long size = sizes.getOrDefault(one.getKey(), -1L);
-            boolean alone = ends.getOrDefault(one.getKey(), -1L)
+            boolean onlyCopiesFromFirst = ends.getOrDefault(one.getKey(), -1L)
                     == first + one.getValue().count();
-            boolean lost = starts.getOrDefault(one.getKey(), first) > first;
-            return alone && (lost ? size >= limit : first == 0 && size > limitPlusSegment);
+            boolean firstCopyDeleted = starts.getOrDefault(one.getKey(), first) > first;
+            return onlyCopiesFromFirst && (firstCopyDeleted ? size >= limit : first == 0 && size > limitPlusSegment);
         });
     }
 

@@ -28,6 +28,7 @@ final class Streaming<K, V> implements Scan.Sink {
 
     @Override
     public boolean accept(Span span, ConsumerRecord<byte[], byte[]> raw) {
+        // From the first record on, the deletion of unread records is a gap in every partition.
         if (!started) {
             started = true;
             reading.spans.forEach(any -> any.deletionIsGap = true);

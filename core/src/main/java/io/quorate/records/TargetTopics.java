@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Checks the target topics of one send or copy before the producer gets a record, because a producer would create a missing topic. It
- * caches each topic's description and configs, from which it also derives size limits.
+ * caches each topic's description and configs, from which it also derives size limits. {@link Writing} and {@link Copying} create it.
  */
 final class TargetTopics {
     /** About the default of {@code max.message.bytes}. */
@@ -102,6 +102,7 @@ final class TargetTopics {
      * the topic is known to accept larger ones.
      */
     void addTo(WriteSizes sizes, String name) {
+        // Both sizes are 0 if the configs cannot be read.
         long limit = WriteSizes.numberOrZero(config(name, "max.message.bytes").orElse(""));
         long segment = WriteSizes.numberOrZero(config(name, "segment.bytes").orElse(""));
         // The producer only estimates compressed sizes. It splits a batch above the limit, but not one above a segment.

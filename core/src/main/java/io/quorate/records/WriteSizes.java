@@ -55,8 +55,9 @@ final class WriteSizes {
     }
 
     /**
-     * Adapts the window to the time that a full one took to flush, because waiting records expire. It only doubles, since a quota
-     * admits a burst and then mutes the connection in proportion to the excess.
+     * Adapts the window to the time that a full one took to flush, because waiting records expire: the next one should take at most a third
+     * of the request timeout. Above {@code USUAL_WINDOW} it grows only by doubling, and only if the producer is not throttled, since a
+     * quota admits a burst and then mutes the connection in proportion to the excess.
      */
     void adaptWindow(long millis, boolean throttled) {
         long inTime = window() * numberOrZero(settings.get("request.timeout.ms")) / 3 / Math.max(1, millis);

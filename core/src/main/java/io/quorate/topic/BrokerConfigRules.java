@@ -54,6 +54,7 @@ final class BrokerConfigRules {
                             "connections beyond the limit wait or are closed; compare it with the brokers' metrics")
                     : risk(Risk.AVAILABILITY, "clients or other brokers may no longer be able to connect");
         }
+        // Long.MAX_VALUE passes the checks below. It stands for a value that does not fall, or is not a number.
         long lowered = rises ? Long.MAX_VALUE : wanted.orElse(Long.MAX_VALUE);
         if (key.endsWith(".replication.throttled.rate") && lowered < LEAST_THROTTLE) {
             return risk(Risk.AVAILABILITY, "the rate is in bytes per second: throttled replicas would not catch up");

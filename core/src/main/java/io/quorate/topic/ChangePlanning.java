@@ -34,7 +34,7 @@ final class ChangePlanning {
     private final DriftRisks risks;
     private final List<TopicDrift> configDrifts = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
-    private final Set<String> uncompacted = new TreeSet<>();
+    private final Set<String> assumedUncompacted = new TreeSet<>();
     private final Map<String, String> elrRisks = new TreeMap<>();
     private final Map<String, GrowthWarning> warnings = new TreeMap<>();
     private final Set<String> approvalTerms = new TreeSet<>();
@@ -77,11 +77,11 @@ final class ChangePlanning {
         leftOut.forEach(left -> Stream.of(Risk.values())
                 .filter(Risk::canBeConsentedTo)
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
-        ChangePlanning allowed = new ChangePlanning(report, mode, all);
+        ChangePlanning withAllConsents = new ChangePlanning(report, mode, all);
         Approval approval = new Approval()
                 .addTerms(approvalTerms)
-                .addPending(allowed.buildChanges().facts(), allowed.approvalTerms);
-        for (TopicStep step : allowed.steps) {
+                .addPending(withAllConsents.buildChanges().facts(), withAllConsents.approvalTerms);
+        for (TopicStep step : withAllConsents.steps) {
             if (step instanceof TopicStep.AlterConfigs alter) {
                 alter.set().forEach((key, value) -> {
                     Set<String> defaults = risks.effects(step.topic()).inheritedValues(key);
@@ -116,7 +116,7 @@ final class ChangePlanning {
         dropRepairedRules();
         return new TopicChanges(
                 report.state().clusterId(),
-                PlannedSteps.withTopicBasis(steps, uncompacted, elrRisks, warnings),
+                PlannedSteps.withTopicBasis(steps, assumedUncompacted, elrRisks, warnings),
                 leftOut);
     }
 
@@ -236,8 +236,9 @@ final class ChangePlanning {
             if (!warning.streams().isEmpty()) {
                 approvalTerms.add("risk to Kafka Streams of partitions of topic " + topic.name());
             }
+            // Without that consent, the step holds only while the topic is not compacted. The run checks that again.
             if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
-                uncompacted.add(topic.name());
+                assumedUncompacted.add(topic.name());
             }
         } else {
             configDrifts.add(drift);

@@ -12,7 +12,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Checks topics that must have equal partition counts. */
+/**
+ * Checks topics that must have equal partition counts. {@link TopicPolicies} uses it for declarations, and {@link TopicValidation} for the
+ * topics of a cluster.
+ */
 final class CoPartitioning {
     private CoPartitioning() {}
 
@@ -42,8 +45,8 @@ final class CoPartitioning {
     }
 
     /**
-     * The count for a new topic: that of an existing topic that it is linked to, or else the largest minimum that they declare.
-     * Partitions cannot be removed, so any other count would break the join for good.
+     * The partition count for a new topic: the highest among the existing topics that it is linked to, directly or through others. If none
+     * exists, the largest minimum that they declare. Partitions cannot be removed, so any other count would break the join for good.
      */
     static OptionalInt countFor(String topic, TopicPolicies policies, ClusterState state) {
         Set<String> group = new TreeSet<>(partners(topic, policies));

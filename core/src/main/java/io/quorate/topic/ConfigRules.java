@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The risks of going from one effective configuration of a topic to another, config by config. An unknown value counts as the worst.
+ * {@link ConfigRisk} is the public entry.
  *
  * <p>A limit has a risk only if it applies both before and after. If it only begins to apply, the risk belongs to the config that
  * enables it. A change without a likely victim is safe, at most with a warning.

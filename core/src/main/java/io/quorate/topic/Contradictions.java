@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds patterns that cannot both hold for a topic. Following one would violate the other, and the next run would change it back. */
+/**
+ * Finds patterns that cannot both hold for a topic. Following one would violate the other, and the next run would change it back.
+ * {@link TopicValidation} reports them, and {@link ChangePlanning} then leaves the disputed setting alone.
+ */
 final class Contradictions {
     private static final String PARTITIONS = "partitions";
     private static final String REPLICATION_FACTOR = "the replication factor";

@@ -34,6 +34,7 @@ final class DriftRisks {
         this.growthWarnings = PlannedSteps.basisOf(drifts, PlannedSteps.ReaderWarnings.class)
                 .map(PlannedSteps.ReaderWarnings::byTopic)
                 .orElse(Map.of());
+        // Judge without any consent, so that no edit counts as safe only because a risky one accompanies it.
         editsByTopic(drifts)
                 .forEach((topic, edits) -> configRisks.putAll(effects(topic).judge(edits, risk -> false)));
     }

@@ -23,8 +23,9 @@ final class JoinedPolicies {
                 all.exact();
             }
         }
-        Ownership everybodys = new Ownership(owned);
-        return all.owned(everybodys)
+        // The patterns of a declaration that owns no names must leave out the names that the others own.
+        Ownership ownedByAny = new Ownership(owned);
+        return all.owned(ownedByAny)
                 .build(declarations.stream()
                         .flatMap(one -> one.scopes().stream())
                         .filter(scope -> !scope.isEmpty())
@@ -32,7 +33,7 @@ final class JoinedPolicies {
                                 scope.patterns(),
                                 scope.rules(),
                                 scope.owned(),
-                                scope.owned().names().isEmpty() ? everybodys : Ownership.none()))
+                                scope.owned().names().isEmpty() ? ownedByAny : Ownership.none()))
                         .toList());
     }
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
  * Predicts, without asking a broker, whether Apache Kafka would reject a step. The config checks follow Kafka's {@code LogConfig}. A rule
- * of newer releases applies only if the cluster is known to be that new.
+ * of newer releases applies only if the cluster is known to be that new. {@link TopicReport} and {@link ChangePlanning} call it.
  */
 final class KafkaLimits {
     /** The first {@code metadata.version} of Kafka 4.1. */
@@ -161,6 +161,7 @@ final class KafkaLimits {
             return Optional.empty();
         }
         long number = Long.parseLong(value);
+        // The gzip level is -1 (the default) or 1 to 9, so 0 is invalid although it is within the range.
         if (number < minimum(key) || (number == 0 && key.equals("compression.gzip.level"))) {
             return Optional.of(key + " must be at least " + (number == 0 ? Math.max(1, minimum(key)) : minimum(key))
                     + ", not " + value);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
-/** Completes the policy of a missing topic, so that creating it does not break a rule or a co-partitioning. */
+/**
+ * Completes the policy of a missing topic, so that creating it does not break a rule or a co-partitioning. {@link TopicValidation} calls
+ * it.
+ */
 final class NewTopicPolicy {
     /** With {@link #USUAL_MIN_ISR}, what a new topic gets if its policy declares neither value and the cluster is large enough. */
     static final int USUAL_REPLICAS = 3;
@@ -21,6 +24,7 @@ final class NewTopicPolicy {
                 declared.partitions().isEmpty() && declared.coPartitionedWith().isEmpty()
                         ? OptionalInt.empty()
                         : CoPartitioning.countFor(name, policies, state);
+        // Write the rules' minimums (0 if there are none) into the policy only if they exceed the usual choice.
         int replicas = required(policies, name, TopicRules::minReplicationFactor);
         int minIsr = required(policies, name, TopicRules::minInSyncReplicas);
         boolean needsReplicas = declared.replicationFactor().isEmpty()

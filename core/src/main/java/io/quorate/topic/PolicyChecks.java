@@ -6,7 +6,7 @@ import static io.quorate.topic.TopicPolicy.MIN_INSYNC_REPLICAS;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the contradictions within one policy. */
+/** Finds the contradictions within one policy. {@link TopicPolicy} calls it. */
 final class PolicyChecks {
     private PolicyChecks() {}
 

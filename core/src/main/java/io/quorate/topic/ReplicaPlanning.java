@@ -60,6 +60,7 @@ final class ReplicaPlanning {
      */
     static Optional<String> waitsForReplicas(TopicDrift drift, Map<String, TopicStep.ChangeReplicationFactor> planned) {
         TopicStep.ChangeReplicationFactor change = planned.get(drift.topic());
+        // The keys of from() are the present replication factors of the topic's partitions, in ascending order.
         if (change != null && change.from().lastKey() > change.to() && mayLeaveNoSpare(drift, change.to())) {
             return Optional.of("its risk depends on the remaining replicas; apply again after the reassignment");
         }

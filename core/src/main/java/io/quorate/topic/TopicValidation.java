@@ -62,25 +62,29 @@ final class TopicValidation {
             return new TopicReport(state, List.copyOf(drifts), 0);
         }
         Map<String, TopicPolicy> byName = policies.byName();
-        Map<String, List<String>> byFoldedName =
+        // Metrics replace '.' with '_', so Kafka refuses to create a.b if a_b exists. Group the names by that form.
+        Map<String, List<String>> topicsByMetricName =
                 observedTopics.keySet().stream().collect(Collectors.groupingBy(TopicNames::folded));
         byName.forEach((name, policy) ->
-                addDriftsIfNotObserved(policy, name, byFoldedName.getOrDefault(TopicNames.folded(name), List.of())));
+                addDriftsIfNotObserved(policy, name, topicsByMetricName.getOrDefault(TopicNames.folded(name), List.of())));
         Map<PolicyScope, RuleCheck> rules = new LinkedHashMap<>();
         policies.scopes().forEach(scope -> rules.put(scope, new RuleCheck(scope.rules(), state)));
         for (Topic topic : observedTopics.values()) {
             compared++;
-            TopicPolicy own = byName.get(topic.name());
-            if (own != null) {
-                compare(own, topic);
+            TopicPolicy namedPolicy = byName.get(topic.name());
+            if (namedPolicy != null) {
+                compare(namedPolicy, topic);
             } else if (!topic.isInternal() && !InternalTopics.contains(topic.name())) {
                 compareWithPatterns(topic);
             }
             rules.forEach((scope, check) -> {
                 if (policies.hasRulesFor(scope, topic.name())) {
+                    // If patterns govern the topic, one of them may itself declare what these rules forbid;
+                    // withConflicts adds that to the remedy. A policy by name was checked against the rules when the
+                    // policies were built.
                     check.check(topic, configs(topic))
                             .forEach(drift -> drifts.add(
-                                    own == null && !topic.isInternal() ? check.withConflicts(drift, policies) : drift));
+                                    namedPolicy == null && !topic.isInternal() ? check.withConflicts(drift, policies) : drift));
                     if (scope.rules().needConfigs() && configs(topic).isEmpty()) {
                         drifts.add(new TopicDrift.NotReadable(topic.name(), configGap(topic.name())));
                     }
@@ -89,6 +93,7 @@ final class TopicValidation {
         }
         addRemainingTopicGaps();
         List<TopicDrift> distinct = List.copyOf(new LinkedHashSet<>(drifts));
+        // Judge the config drifts again, because the risk of one may depend on the topic's other drifts.
         DriftRisks risks = new DriftRisks(state, distinct);
         return new TopicReport(
                 state, distinct.stream().map(risks::withRiskInContext).toList(), compared);
@@ -111,7 +116,7 @@ final class TopicValidation {
     }
 
     /** Adds the drifts of a declared topic that was not observed. It is missing only if it is not known to be denied or unreadable. */
-    private void addDriftsIfNotObserved(TopicPolicy policy, String name, List<String> sameInMetrics) {
+    private void addDriftsIfNotObserved(TopicPolicy policy, String name, List<String> collidingTopics) {
         if (observedTopics.containsKey(name)) {
             return;
         }
@@ -130,7 +135,7 @@ final class TopicValidation {
         TopicPolicy toCreate = NewTopicPolicy.complete(policy, policies, state);
         drifts.add(new TopicDrift.Missing(toCreate));
         drifts.addAll(CoPartitioning.checkNew(toCreate, policies, state));
-        sameInMetrics.forEach(existing -> drifts.add(new TopicDrift.NameCollision(name, existing)));
+        collidingTopics.forEach(existing -> drifts.add(new TopicDrift.NameCollision(name, existing)));
     }
 
     /** Reports the gaps that remain after those of declared topics were taken out. A rule or a pattern may apply to their topics. */
@@ -165,6 +170,10 @@ final class TopicValidation {
         }
     }
 
+    /**
+     * The risk of adding partitions, which sends a key's new records to another partition. It counts as DATA_LOSS if the topic is declared
+     * as keyed, is compacted, or is co-partitioned.
+     */
     private Risk growthRisk(TopicPolicy policy, Topic topic) {
         if (StreamsApplications.isStreamsInternalTopic(topic.name())) {
             return Risk.IMPOSSIBLE;
@@ -173,42 +182,44 @@ final class TopicValidation {
                 .flatMap(configs -> configs.value("cleanup.policy"))
                 .filter(value -> value.contains("compact"))
                 .isPresent();
-        boolean joined = !CoPartitioning.partners(topic.name(), policies).isEmpty();
-        return policy.isKeyed() || compacted || joined ? Risk.DATA_LOSS : Risk.ORDERING;
+        boolean coPartitioned = !CoPartitioning.partners(topic.name(), policies).isEmpty();
+        return policy.isKeyed() || compacted || coPartitioned ? Risk.DATA_LOSS : Risk.ORDERING;
     }
 
     private void compareReplicationFactor(int declared, Topic topic) {
-        Optional<Gap> unreported = topic.replicaGap();
-        if (unreported.isPresent()) {
-            drifts.add(new TopicDrift.NotReadable(topic.name(), unreported.get()));
+        Optional<Gap> replicaListsGap = topic.replicaGap();
+        if (replicaListsGap.isPresent()) {
+            drifts.add(new TopicDrift.NotReadable(topic.name(), replicaListsGap.get()));
             return;
         }
-        // Without the list of reassignments, a replica that is being added looks like one too many.
-        Optional<Gap> unlisted = state.reassignments().gaps().stream()
+        // During a reassignment, a partition lists its old and new replicas together. If the reassignments could not be
+        // read, that looks like too high a factor. So if one would explain every difference, report the factor as
+        // unreadable instead of wrong.
+        Optional<Gap> reassignmentsGap = state.reassignments().gaps().stream()
                 .filter(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNREACHABLE)
                 .findFirst();
-        boolean mayBeMoving = unlisted.isPresent();
-        TreeMap<Integer, Integer> counts = new TreeMap<>();
+        boolean reassignmentMayExplain = reassignmentsGap.isPresent();
+        TreeMap<Integer, Integer> partitionCountByFactor = new TreeMap<>();
         for (int index = 0; index < topic.partitionCount(); index++) {
             int factor = topic.targetReplicationFactor(index);
-            counts.merge(factor, 1, Integer::sum);
+            partitionCountByFactor.merge(factor, 1, Integer::sum);
             // A reassignment can explain only extra replicas, and only while the partition is not fully in sync.
-            mayBeMoving &= factor == declared || (factor > declared && topic.inSyncCount(index) < factor);
+            reassignmentMayExplain &= factor == declared || (factor > declared && topic.inSyncCount(index) < factor);
         }
-        if (counts.size() == 1 && counts.containsKey(declared)) {
+        if (partitionCountByFactor.size() == 1 && partitionCountByFactor.containsKey(declared)) {
             return;
         }
         drifts.add(
-                mayBeMoving
+                reassignmentMayExplain
                         ? new TopicDrift.NotReadable(
                                 topic.name(),
                                 new Gap(
                                         REASSIGNMENTS,
-                                        unlisted.orElseThrow().kind(),
-                                        "expected replication factor " + declared + ", found " + counts.lastKey()
+                                        reassignmentsGap.orElseThrow().kind(),
+                                        "expected replication factor " + declared + ", found " + partitionCountByFactor.lastKey()
                                                 + " replicas, which a reassignment would explain; "
-                                                + unlisted.orElseThrow().cause()))
-                        : new TopicDrift.ReplicationFactor(topic.name(), declared, counts));
+                                                + reassignmentsGap.orElseThrow().cause()))
+                        : new TopicDrift.ReplicationFactor(topic.name(), declared, partitionCountByFactor));
     }
 
     private void compareConfig(TopicPolicy policy, Topic topic, String key, @Nullable ConfigValue value) {
@@ -230,13 +241,15 @@ final class TopicValidation {
         }
         boolean differs = !ConfigType.same(key, declared, value.value());
         boolean inherited = value.source() != ConfigValue.Source.DYNAMIC_TOPIC;
-        // Pinning an inherited value is also a write, so it can be a risk to the eligible leader replicas (ELR)
-        // although the value stays the same.
-        Optional<ConfigRisk> elr = differs || (inherited && policy.pinsDefaults())
+        // The fix writes the config if it differs, or if it is inherited and the policy wants it set on the topic
+        // (pinsDefaults). Writing min.insync.replicas makes the controller clear the topic's eligible leader replicas
+        // (ELR), even if the effective value stays the same. If that is a risk now, report a Config drift that carries
+        // it.
+        Optional<ConfigRisk> elrRisk = differs || (inherited && policy.pinsDefaults())
                 ? ConfigEffects.eligibleLeadersRisk(state, topic.name(), key)
                 : Optional.empty();
-        if (differs || elr.isPresent()) {
-            ConfigRisk risk = elr.orElseGet(() -> ConfigRisk.of(topic, key, value.value(), declared));
+        if (differs || elrRisk.isPresent()) {
+            ConfigRisk risk = elrRisk.orElseGet(() -> ConfigRisk.of(topic, key, value.value(), declared));
             drifts.add(new TopicDrift.Config(topic.name(), key, declared, value, risk.risk(), risk.reason()));
         } else if (inherited) {
             drifts.add(new TopicDrift.Inherited(topic.name(), key, value, severity(policy.pinsDefaults())));
@@ -251,14 +264,17 @@ final class TopicValidation {
         configs.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
                 .filter(entry -> !declared.contains(entry.getKey()) && !THROTTLE_CONFIGS.contains(entry.getKey()))
-                .filter(entry -> !isChosenAtCreation(topic, entry.getKey(), entry.getValue()))
+                .filter(entry -> !isUsualMinIsrOfNewTopic(topic, entry.getKey(), entry.getValue()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(entry -> drifts.add(new TopicDrift.UndeclaredOverride(
                         topic.name(), entry.getKey(), entry.getValue().value(), severity(policy.isExact()))));
     }
 
-    /** Quorate sets this itself when it creates a topic, so it is no drift, and must not be removed as one. */
-    private static boolean isChosenAtCreation(Topic topic, String key, ConfigValue value) {
+    /**
+     * Whether this is {@code min.insync.replicas=2} on a topic with at least three replicas, which Quorate may set undeclared when it
+     * creates a topic. Such an override is no drift, whoever set it: otherwise a later run would report or remove Quorate's own choice.
+     */
+    private static boolean isUsualMinIsrOfNewTopic(Topic topic, String key, ConfigValue value) {
         return key.equals(TopicPolicy.MIN_INSYNC_REPLICAS)
                 && ConfigType.same(key, value.value(), String.valueOf(NewTopicPolicy.USUAL_MIN_ISR))
                 && topic.targetReplicationFactor(0) >= NewTopicPolicy.USUAL_REPLICAS;

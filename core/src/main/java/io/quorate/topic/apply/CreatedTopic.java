@@ -19,7 +19,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 
 /**
  * Compares an existing topic with a request to create it whose outcome is unknown, so that the caller can tell whether that request created
- * the topic. Values that the request left to the brokers are not compared.
+ * the topic. Values that the request left to the brokers are not compared. {@link TopicChangeRun} and {@link TopicEdits} use it.
  *
  * @param differences the signs that another client created the topic
  * @param unverified the requested values that could not be read from the cluster

@@ -21,7 +21,7 @@ import org.apache.kafka.common.errors.NotEnoughReplicasException;
 /**
  * Finds the replication factor and {@code min.insync.replicas} that a cluster gives a new topic by default, and counts its brokers. It uses
  * previews, which are {@code validateOnly} requests to create a topic, and so need only the ACL to create one. If the principal may read
- * the configs of a broker, they add to what the preview shows.
+ * the configs of a broker, they add to what the preview shows. {@link TopicCreation} and {@link TopicInspector} use it.
  */
 final class DefaultsReader {
     private static final String DEFAULT_FACTOR = "default.replication.factor";
@@ -58,6 +58,7 @@ final class DefaultsReader {
         // If there are too few brokers for the default factor, all that is known is that it exceeds their number.
         OptionalInt factor = preview.hasTooFewBrokers() ? OptionalInt.of(brokers + 1) : preview.replicationFactor();
         OptionalInt minIsr = intConfig(preview.configs(), ReplicaChoice.MIN_ISR);
+        // With a default min ISR of 2 or more, ReplicaChoice sets none, so no broker's configs are read.
         if (factor.isPresent() && minIsr.orElse(0) >= ReplicaChoice.IN_SYNC) {
             return new Defaults(factor, minIsr, brokers);
         }

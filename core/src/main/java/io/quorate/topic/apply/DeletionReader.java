@@ -48,10 +48,14 @@ final class DeletionReader {
     private final List<String> problems = new ArrayList<>();
     private final LeaderCalls leaders;
 
+    /** For deleting records, which Kafka refuses for a topic that is only compacted. */
     DeletionReader(AdminCalls calls, Set<String> names) {
         this(calls, names, DeletionRules::compactionObjection);
     }
 
+    /**
+     * Describes the topics. One that is internal, missing or unreadable, or for which {@code objection} gives a reason, becomes a problem.
+     */
     DeletionReader(AdminCalls calls, Set<String> names, BiFunction<ClusterState, String, Optional<String>> objection) {
         this.calls = calls;
         this.state = new TopicLookup(calls).readByName(names);
@@ -72,12 +76,12 @@ final class DeletionReader {
                 .toList();
         Map<TopicPartition, Long> lastStableOffsets =
                 readOffsetsOrAddProblems(OffsetQuery.end(IsolationLevel.READ_COMMITTED), partitions);
-        Map<TopicPartition, Long> before = new HashMap<>();
-        lastStableOffsets.forEach((partition, end) -> {
+        Map<TopicPartition, Long> deleteBefore = new HashMap<>();
+        lastStableOffsets.forEach((partition, lastStable) -> {
             long offset = Objects.requireNonNull(offsets.get(partition));
-            before.put(partition, offset == ALL ? end : offset);
+            deleteBefore.put(partition, offset == ALL ? lastStable : offset);
         });
-        return plan(before, lastStableOffsets);
+        return plan(deleteBefore, lastStableOffsets);
     }
 
     RecordDeletionPlan planAllRecords() {
@@ -94,6 +98,12 @@ final class DeletionReader {
         return plan(lastStableOffsets, lastStableOffsets).withNotes(notes);
     }
 
+    /**
+     * Plans to delete, in each partition, the records before the first one that is not known to be older than {@code time}.
+     *
+     * <p>Kafka's lookup by time skips records without a timestamp as if they were old. So {@code preceding} reads the record just before
+     * each offset that Kafka finds: if that record is old, so are all that arrived before it.
+     */
     RecordDeletionPlan planBeforeTime(Instant time, Instant now, PrecedingRecords preceding) {
         if (time.isAfter(now)) {
             problems.add("the time " + time
@@ -104,26 +114,32 @@ final class DeletionReader {
         // the records that existed before the lookup.
         Map<TopicPartition, Long> lastStableOffsets = readOffsetsOrAddProblems(
                 OffsetQuery.end(IsolationLevel.READ_COMMITTED), LeaderCalls.allPartitionsOf(topics));
-        Map<TopicPartition, Long> before = new HashMap<>();
+        Map<TopicPartition, Long> deleteBefore = new HashMap<>();
         Set<String> notes = new TreeSet<>();
         leaders.findFirstOffsetsNotOlderThan(
                         lastStableOffsets.keySet(), partition -> RecordTime.clampedMillis(time), preceding::timestamps)
-                .forEach((partition, found) -> {
-                    long end = Objects.requireNonNull(lastStableOffsets.get(partition));
-                    found.value().ifPresent(first -> before.put(partition, first < 0 ? end : Math.min(first, end)));
-                    for (Gap gap : found.gaps()) {
-                        if (found.value().isEmpty()) {
+                .forEach((partition, lookup) -> {
+                    long lastStable = Objects.requireNonNull(lastStableOffsets.get(partition));
+                    // A negative result means that all records are older. In either case, delete no further than the
+                    // last stable offset, so as not to cut through an open transaction.
+                    lookup.value().ifPresent(firstKept -> deleteBefore.put(partition, firstKept < 0 ? lastStable : Math.min(firstKept, lastStable)));
+                    for (Gap gap : lookup.gaps()) {
+                        if (lookup.value().isEmpty()) {
+                            // The lookup gave no offset, which blocks the plan.
                             addProblem(gap);
                         } else if (gap.kind() == Gap.Kind.NOT_ASKED) {
+                            // The preceding record could not be read (no consumer, or no READ on the topic), and was
+                            // assumed to be old.
                             notes.add("could not check for records without a timestamp after the old ones, which would"
                                     + " be deleted too; if there may be any, plan by offsets: " + gap.describe());
                         } else {
+                            // The lookup stopped before records that may have no timestamp.
                             notes.add("records of unknown age are kept; to delete them, plan by offsets: "
                                     + gap.describe());
                         }
                     }
                 });
-        return plan(before, lastStableOffsets).withNotes(List.copyOf(notes));
+        return plan(deleteBefore, lastStableOffsets).withNotes(List.copyOf(notes));
     }
 
     /** A log that cannot be read is a gap, not a problem: deleting the topic may be the only way to get rid of it. */
@@ -137,34 +153,36 @@ final class DeletionReader {
                         partition -> "log of " + partition,
                         (partition, end) ->
                                 cuts.add(new Cut(partition, end, Objects.requireNonNull(starts.get(partition)), end))));
-        List<TopicPartition> filled = cuts.stream()
+        List<TopicPartition> nonEmptyPartitions = cuts.stream()
                 .filter(cut -> cut.deleted() > 0)
                 .map(Cut::partition)
                 .toList();
-        List<Long> times = new ArrayList<>();
-        gaps.addAll(leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, filled, ListOffsetsResultInfo::timestamp)
+        List<Long> highestTimestamps = new ArrayList<>();
+        gaps.addAll(leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
                 .forEachValueCollectingGaps(
-                        partition -> "last write to " + partition, (partition, time) -> times.add(time)));
+                        partition -> "last write to " + partition, (partition, time) -> highestTimestamps.add(time)));
         Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
-        List<AffectedGroup> behind = affected.orElse(List.of()).stream()
+        List<AffectedGroup> groupsWithUnreadRecords = affected.orElse(List.of()).stream()
                 .filter(group -> group.unread() > 0)
                 .toList();
-        List<String> active =
+        List<String> activeGroupIds =
                 DeletionRules.activeGroups(topic, groups.orElse(Map.of()).values());
         TopicReaders readers = new TopicReaders(groups, TopicReaders.topics(calls));
-        var losing = behind.stream().map(AffectedGroup::groupId).collect(Collectors.toSet());
-        List<String> others = readers.groupsReading(topic).stream()
-                .filter(id -> !active.contains(id) && !losing.contains(id))
+        // The plan lists the active groups and those with unread records. Each other reader of the topic gets a note.
+        var idsWithUnreadRecords = groupsWithUnreadRecords.stream().map(AffectedGroup::groupId).collect(Collectors.toSet());
+        List<String> notesOnOtherGroups = readers.groupsReading(topic).stream()
+                .filter(id -> !activeGroupIds.contains(id) && !idsWithUnreadRecords.contains(id))
                 .map(id -> "group " + id + " has committed offsets in it, and may be running or run later")
                 .toList();
         return new TopicDeletionPlan(
                 topic,
-                plan(cuts, Observed.of(behind, gaps)).withNotes(others),
-                active,
+                plan(cuts, Observed.of(groupsWithUnreadRecords, gaps)).withNotes(notesOnOtherGroups),
+                activeGroupIds,
                 readers.deletionWarnings(topic),
-                times.stream().filter(time -> time >= 0).max(Long::compare).map(Instant::ofEpochMilli),
+                // The time of the last write. Kafka reports -1 where there is no timestamp.
+                highestTimestamps.stream().filter(time -> time >= 0).max(Long::compare).map(Instant::ofEpochMilli),
                 now);
     }
 
@@ -175,13 +193,14 @@ final class DeletionReader {
                 gap.cause()));
     }
 
-    private RecordDeletionPlan plan(Map<TopicPartition, Long> before, Map<TopicPartition, Long> lastStableOffsets) {
-        Map<TopicPartition, Long> starts = readOffsetsOrAddProblems(OffsetQuery.START, before.keySet());
+    /** Builds the plan that deletes the records before the given offset of each partition. An offset that is not allowed adds a problem. */
+    private RecordDeletionPlan plan(Map<TopicPartition, Long> deleteBefore, Map<TopicPartition, Long> lastStableOffsets) {
+        Map<TopicPartition, Long> starts = readOffsetsOrAddProblems(OffsetQuery.START, deleteBefore.keySet());
         List<Cut> cuts = new ArrayList<>();
         readOffsetsOrAddProblems(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {
             Cut cut = new Cut(
                     partition,
-                    Objects.requireNonNull(before.get(partition)),
+                    Objects.requireNonNull(deleteBefore.get(partition)),
                     Objects.requireNonNull(starts.get(partition)),
                     end);
             DeletionRules.objection(cut, Objects.requireNonNull(lastStableOffsets.get(partition)))
@@ -202,7 +221,7 @@ final class DeletionReader {
                 cuts,
                 affected,
                 problems,
-                false);
+                /* movesGroups= */ false);
     }
 
     /** Returns the offsets that could be read, and adds a problem for each of the others. */

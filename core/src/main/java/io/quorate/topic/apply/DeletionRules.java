@@ -30,7 +30,10 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
-/** Decides what a deletion of records or of a topic costs, and whether its plan still holds. Pure. */
+/**
+ * Decides what a deletion of records or of a topic costs, and whether its plan still holds. Pure. {@link DeletionReader} asks while it
+ * plans, and it is asked again before a plan is applied.
+ */
 final class DeletionRules {
     static final String NO_TOPIC_IDS = "the cluster reports no topic ids (Kafka 2.8 added them), so a recreated topic"
             + " cannot be detected. Delete it by name with Admin.deleteTopics";
@@ -164,10 +167,10 @@ final class DeletionRules {
                 .forEach(group -> problems.add(
                         "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
                                 + " of " + group.partition() + ", more than the plan says; plan again"));
-        Set<String> unreadInPlan =
+        Set<String> gapSubjectsInPlan =
                 plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         replanned.groups().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unreadInPlan.contains(gap.subject()))
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !gapSubjectsInPlan.contains(gap.subject()))
                 .forEach(gap ->
                         problems.add(Reasons.from("could not check the groups again: " + gap.describe(), gap.cause())));
         return problems;

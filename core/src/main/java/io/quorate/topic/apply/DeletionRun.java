@@ -96,12 +96,14 @@ final class DeletionRun {
                         .deleteRecords(some.stream()
                                 .collect(
                                         Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
+                // After an unknown outcome, repeat the request without reading the log first.
                 some -> partition -> Recheck.NOT_APPLIED);
         Observed<Map<TopicPartition, Long>> starts = readLogStarts(plan.cuts());
         failures.values().forEach(error -> reasons.add(AdminErrors.reason(error)));
         starts.gaps().forEach(gap -> reasons.add(gap.cause()));
         Map<TopicPartition, Long> reached = new HashMap<>();
         for (Cut cut : plan.cuts()) {
+            // The start is -1 if it could not be read back.
             long start = starts.orElse(Map.of()).getOrDefault(cut.partition(), -1L);
             KafkaException error = failures.get(cut.partition());
             if (start >= cut.before() && error == null) {

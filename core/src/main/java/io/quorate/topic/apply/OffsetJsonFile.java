@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the {@code --offset-json-file} of {@code kafka-delete-records.sh}. */
+/** Reads the {@code --offset-json-file} of {@code kafka-delete-records.sh}. {@link RecordDeletion} calls it. */
 final class OffsetJsonFile {
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();
 
