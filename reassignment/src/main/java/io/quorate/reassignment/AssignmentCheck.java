@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Compares a cluster with the replicas that its partitions should have. */
+/**
+ * Compares a cluster with the replicas that its partitions should have, for {@link Reassignments}. {@link Cancellation} shares its reads.
+ */
 final class AssignmentCheck {
     private AssignmentCheck() {}
 

@@ -56,6 +56,7 @@ final class Cancellation {
     private final Map<TopicPartition, Gap> unresolved = new TreeMap<>(ByPartition.ORDER);
 
     private final Set<TopicPartition> sent = new HashSet<>();
+    /** The partitions of {@code sent} whose cancellation the controller answered without an error. */
     private final Set<TopicPartition> accepted = new HashSet<>();
     private final Map<TopicPartition, Integer> unchangedPolls = new HashMap<>();
     private final Set<TopicPartition> cancelled = new TreeSet<>(ByPartition.ORDER);
@@ -124,6 +125,7 @@ final class Cancellation {
                     fail(name, AssignmentCheck.failure(name, objection.get()));
                 } else {
                     observedMoves.put(name, move.get());
+                    // An empty target is how Kafka is asked to cancel a reassignment.
                     due.put(name, Optional.empty());
                     unresolved.put(
                             name,
@@ -137,6 +139,7 @@ final class Cancellation {
                 .reassign(due, AlterPartitionReassignmentsOptions::new);
         due.keySet().stream().filter(name -> !errors.containsKey(name)).forEach(accepted::add);
         errors.forEach((name, error) -> {
+            // ALREADY_DONE means that the reassignment has ended meanwhile. The next poll finds out how.
             if (AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
                 retryOrFail(name, AdminErrors.gap(name.toString(), error));
             }

@@ -14,9 +14,15 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.KafkaException;
 
-/** Creates or validates the topics of one plan, with the replicas that {@link ReplicaChoice} gives them. */
+/**
+ * Creates the topics of one plan for {@link TopicChangeRun}, or validates them for {@link ValidatedPlan}, with the replicas that {@link
+ * ReplicaChoice} gives them.
+ */
 final class TopicCreation {
-    /** Limits the previews of a validation, because a read-only principal is denied each of them, and each costs a request. */
+    /**
+     * Limits the previews of a validation: the validate-only creations from which {@link DefaultsReader} learns the defaults. A read-only
+     * principal is denied each of them, and each costs a request.
+     */
     private static final int PREVIEWS_TO_VALIDATE = 3;
 
     private final AdminCalls calls;

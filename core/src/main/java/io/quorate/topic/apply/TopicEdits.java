@@ -129,6 +129,7 @@ final class TopicEdits {
                         CreatedTopic found = CreatedTopic.compare(topic, now);
                         doubts.addAll(found.differences());
                         doubts.addAll(found.unverified());
+                        // A topic that differs from the request, or cannot be verified, may be another client's.
                         return doubts.isEmpty() ? Recheck.APPLIED : Recheck.UNKNOWN;
                     });
             return Creation.DONE;
@@ -141,6 +142,7 @@ final class TopicEdits {
                         e));
             }
             return switch (AdminErrors.classify(e)) {
+                // The controller says that the topic exists, although the read above did not find it.
                 case ALREADY_DONE -> Creation.SAID_TO_EXIST;
                 case OUTCOME_UNKNOWN ->
                     throw new TopicOperationException(
@@ -190,16 +192,16 @@ final class TopicEdits {
         List<String> warnings = TopicReaders.ifStreamsIsUsed(calls, Set.of(topic))
                 .map(readers -> readers.growthWarnings(topic))
                 .orElse(List.of());
-        Topic seen = requireExisting("add partitions to", topic);
-        if (seen.partitionCount() != from) {
+        Topic observed = requireExisting("add partitions to", topic);
+        if (observed.partitionCount() != from) {
             throw new TopicOperationException(
                     Reasons.typed(
                             "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition")
-                                    + ", found " + seen.partitionCount() + ". Check the topic before you retry.",
+                                    + ", found " + observed.partitionCount() + ". Check the topic before you retry.",
                             OutdatedPlanException::new),
                     null);
         }
-        PartitionGrowth.objection(seen, calls.replicas().observeReassignments(List.of(seen)))
+        PartitionGrowth.objection(observed, calls.replicas().observeReassignments(List.of(observed)))
                 .ifPresent(reason -> {
                     throw new TopicOperationException(
                             Reasons.from("Did not add partitions to topic " + topic + ": " + reason + ".", reason),
@@ -210,7 +212,7 @@ final class TopicEdits {
                 () -> AdminErrors.throwFirst(
                         calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
                 () -> lookup.find(topic)
-                        .filter(now -> now.id().equals(seen.id()))
+                        .filter(now -> now.id().equals(observed.id()))
                         .map(now -> Recheck.fromAppliedOrUnchanged(
                                 now.partitionCount() == to, now.partitionCount() == from))
                         .orElse(Recheck.UNKNOWN));
@@ -220,15 +222,15 @@ final class TopicEdits {
 
     void delete(String topic, Uuid id) {
         refuseInternal("delete", topic, "the state of every client would be lost");
-        Topic seen = requireExisting("delete", topic);
-        if (seen.id().equals(Uuid.ZERO_UUID)) {
+        Topic observed = requireExisting("delete", topic);
+        if (observed.id().equals(Uuid.ZERO_UUID)) {
             throw new TopicOperationException(
                     "Did not delete topic " + topic + ": " + DeletionRules.NO_TOPIC_IDS + ".", null);
         }
-        if (!seen.id().equals(id)) {
+        if (!observed.id().equals(id)) {
             throw new TopicOperationException(
                     Reasons.typed(
-                            "Did not delete topic " + topic + ": expected topic id " + id + ", found " + seen.id()
+                            "Did not delete topic " + topic + ": expected topic id " + id + ", found " + observed.id()
                                     + ". It is a different topic with the same name; check it before you delete it.",
                             OutdatedPlanException::new),
                     null);
@@ -242,6 +244,7 @@ final class TopicEdits {
 
     void alter(String topic, List<AlterConfigOp> operations) {
         for (AlterConfigOp operation : operations) {
+            // Empty unless the operation sets a value.
             Optional<String> value = Optional.ofNullable(operation.configEntry().value())
                     .filter(any -> operation.opType() == AlterConfigOp.OpType.SET);
             InternalTopics.objectionToConfigChange(

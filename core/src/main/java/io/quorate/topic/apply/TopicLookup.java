@@ -84,6 +84,7 @@ final class TopicLookup {
         return offsets;
     }
 
+    /** Returns for each partition the first offset whose record is not known to be older than the time; -1 if all records are older. */
     SortedMap<Integer, Long> firstNotOlder(String topic, long millis) {
         List<Topic> seen = List.of(find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic)));
         SortedMap<Integer, Long> offsets = new TreeMap<>();

@@ -69,6 +69,7 @@ final class TopicReaders {
         return orUnchecked(streams.warningsForDeletion(topic, groupsReading(topic)));
     }
 
+    /** Returns the warnings, or, if the topics could not be listed, one warning that Kafka Streams applications were not checked. */
     private List<String> orUnchecked(List<String> warnings) {
         return topics.value().isPresent()
                 ? warnings

@@ -118,6 +118,7 @@ final class TopicReads {
                 .filter(TopicReads::needsMoreToJudgeTheRisk)
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
+        // A start-up check has read only what was declared, so it reads again if a risk depends on more.
         TopicReport full = !declaredOnly || risky.isEmpty() ? report : validate(policies, state(policies, risky));
         return withReaders(
                 full.violations().stream().anyMatch(drift -> needsBrokerDefaults(drift, mode))
@@ -190,11 +191,11 @@ final class TopicReads {
      * are read again for up to {@link #METADATA_LAG}.
      */
     TopicReport validate(TopicPolicies policies, ClusterState state) {
-        List<Topic> unsettled = topicsWithOutOfSyncReplicas(state);
-        if (unsettled.isEmpty() || !declaresReplicas(policies)) {
+        List<Topic> outOfSync = topicsWithOutOfSyncReplicas(state);
+        if (outOfSync.isEmpty() || !declaresReplicas(policies)) {
             return policies.validate(state);
         }
-        Observed<List<OngoingReassignment>> before = calls().replicas().observeReassignments(unsettled);
+        Observed<List<OngoingReassignment>> before = calls().replicas().observeReassignments(outOfSync);
         TopicReport report =
                 policies.validate(state.toBuilder().reassignments(before).build());
         if (before.value().isEmpty() || report.drifts().stream().noneMatch(TopicReads::isAboutReplicas)) {
@@ -227,7 +228,7 @@ final class TopicReads {
                 .build();
     }
 
-    /** Whether a partition with too many replicas looks like the last moment of a reassignment. */
+    /** Whether a partition may show too many replicas only because its reassignment has just ended, and the description is older. */
     private static boolean mayBeStale(TopicPolicies policies, ClusterState state) {
         for (TopicDrift drift : policies.validate(state).drifts()) {
             Topic topic = state.topic(drift.topic()).orElse(null);
@@ -291,6 +292,7 @@ final class TopicReads {
         Set<String> keys = new HashSet<>();
         Set<String> withConfigs = new HashSet<>();
         for (TopicStep step : steps) {
+            // The configs that matter to the step. Adding partitions is worse for a compacted topic.
             Set<String> own = step instanceof TopicStep.Create creation
                     ? creation.configs().keySet()
                     : step instanceof TopicStep.AlterConfigs alteration

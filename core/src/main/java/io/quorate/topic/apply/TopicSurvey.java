@@ -82,6 +82,7 @@ final class TopicSurvey {
                             new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Kind.FAILED, problem)));
             dir.sizes().forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
         }));
+        // Collect the brokers of all replicas; the online ones are removed below.
         Set<Integer> offline = new TreeSet<>();
         Set<String> unreported = new TreeSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
@@ -108,6 +109,7 @@ final class TopicSurvey {
         state.topicVisibility().gap().ifPresent(gaps::add);
         boolean needsMinIsr =
                 condition == PartitionCondition.UNDER_MIN_ISR || condition == PartitionCondition.AT_MIN_ISR;
+        // These conditions need the replica lists, and either the min ISR or the replicas that are being added.
         if (condition != PartitionCondition.UNAVAILABLE) {
             if (state.replicaGap().isPresent()) {
                 return Observed.unavailable(state.replicaGap().get());
@@ -129,6 +131,7 @@ final class TopicSurvey {
             for (Partition partition : topic.partitions()) {
                 TopicPartition name = topic.topicPartition(partition.index());
                 int inSync = partition.isr().size();
+                // An unknown min ISR is -1, which no ISR size equals or falls below.
                 int minIsr = state.minIsr().of(topic.name(), partition.leader()).orElse(-1);
                 boolean matches =
                         switch (condition) {

@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Turns the steps of a topic plan into writes. */
+/** Turns the steps of a topic plan into writes, for {@link TopicChangeRun} and {@link ValidatedPlan}. */
 final class TopicWrites {
     private TopicWrites() {}
 

@@ -99,6 +99,7 @@ final class Usability {
     }
 
     private static Optional<String> reasonNotWritable(ClusterState state, Topic topic) {
+        // An empty replica list means that the service reports none, so only the leader is checked then.
         int minIsr = state.minInSyncReplicas(topic.name()).orElse(1);
         return topic.partitions().stream()
                 .filter(partition -> partition.isOffline()

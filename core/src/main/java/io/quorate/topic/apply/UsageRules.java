@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Finds probable mistakes around the topics that an application uses. */
+/** Finds probable mistakes around the topics that an application uses, for {@link TopicInspector}. */
 record UsageRules(TopicUsage usage, ClusterState state) {
     private static final Pattern RETRY = Pattern.compile("(?i)(.+?)[-._](retry([-._].*)?|dlt|dlq)");
 
@@ -38,6 +38,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
         return names;
     }
 
+    /** Returns the topic whose failed records this retry or dead-letter topic holds, as declared or as its name suggests. */
     private static Optional<String> mainTopic(String topic, TopicUsage usage) {
         Matcher name = RETRY.matcher(topic);
         return Optional.ofNullable(usage.mainTopics().get(topic))
@@ -78,6 +79,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
         if (factor(retry) < factor(main)) {
             less.add("replication factor " + factor(retry) + " instead of " + factor(main));
         }
+        // The two fallbacks differ so that an unknown value on either side gives no warning.
         int minIsr = state.minInSyncReplicas(retry.name()).orElse(Integer.MAX_VALUE);
         int ofMain = state.minInSyncReplicas(main.name()).orElse(0);
         if (minIsr < ofMain) {
@@ -104,6 +106,7 @@ record UsageRules(TopicUsage usage, ClusterState state) {
         if (brokers < 2 || configured > 1) {
             return Optional.empty();
         }
+        // A configured factor below 1 leaves the choice to the cluster's default.
         OptionalInt factor = configured == 1 ? OptionalInt.of(1) : clusterDefault.get();
         if (factor.orElse(1) > 1) {
             return Optional.empty();

@@ -26,7 +26,8 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.LoggerFactory;
 
 /**
- * A plan without the steps that brokers would reject. Applying does not validate first: the write itself gets the same answer.
+ * Removes the steps that brokers would reject from a plan of {@link TopicReconciler}. Applying does not validate first: the write itself
+ * gets the same answer.
  *
  * <p>The controller charges each partition of a {@code validateOnly} request to the mutation quota. So unless the cluster is known to
  * have no such quota, one topic with one partition stands for all with the same replication factor and configs. Added partitions are

@@ -175,6 +175,7 @@ final class AccessSections {
 
     private void readQuota(Declared at, Map<String, Declared> entries) {
         reportUnknownKeys(entries, QUOTA_KEYS, "an entry of quotas");
+        // An empty name stands for the default of all users, client ids or addresses, which no file owns.
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
         new TreeMap<>(ENTITIES).forEach((word, type) -> text(

@@ -71,10 +71,11 @@ final class AclEntryFormat {
                 .flatMap(host -> values.text(host, "host", AclHosts::likelyMistake))
                 .map(Set::of)
                 .orElse(hosts);
-        String kind = text(entries, "pattern").orElse("");
+        // Without the key 'pattern', the name decides: a trailing star makes it a prefix.
+        String patternType = text(entries, "pattern").orElse("");
         List<ResourcePattern> patterns = new ArrayList<>();
-        values.text(named, type, name -> likelyMistake(type, name, kind))
-                .ifPresent(name -> values.applyOrReport(named, name, n -> patterns.add(pattern(type, n, kind))));
+        values.text(named, type, name -> likelyMistake(type, name, patternType))
+                .ifPresent(name -> values.applyOrReport(named, name, n -> patterns.add(pattern(type, n, patternType))));
         Declared operations = allowed != null ? allowed : denied;
         AclPermissionType permission = allowed != null ? AclPermissionType.ALLOW : AclPermissionType.DENY;
         if (operations != null && operations.items().filter(List::isEmpty).isPresent()) {
@@ -115,21 +116,21 @@ final class AclEntryFormat {
         }
     }
 
-    private static Optional<String> likelyMistake(String word, String name, String kind) {
+    private static Optional<String> likelyMistake(String word, String name, String patternType) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER || (type == ResourceType.USER && !name.isBlank())) {
             return LikelyMistakes.mistakeInAnyName(name);
         }
-        if (kind.equals("prefixed")) {
+        if (patternType.equals("prefixed")) {
             return LikelyMistakes.mistakeInPrefix(type, name);
         }
         // 'pattern: literal' is how a file says that a name really ends with a star.
-        return kind.equals("literal") && name.endsWith("*")
+        return patternType.equals("literal") && name.endsWith("*")
                 ? LikelyMistakes.mistakeInAnyName(name)
                 : LikelyMistakes.mistakeInResourceName(type, name);
     }
 
-    private static ResourcePattern pattern(String word, String name, String kind) {
+    private static ResourcePattern pattern(String word, String name, String patternType) {
         ResourceType type = RESOURCES.getOrDefault(word, ResourceType.UNKNOWN);
         if (type == ResourceType.CLUSTER) {
             if (NEGATIVE_VALUES.contains(name.toLowerCase(Locale.ROOT))) {
@@ -137,13 +138,13 @@ final class AclEntryFormat {
                         + "' names no resource; write 'cluster: true', name a topic or group, or remove the ACL");
             }
             return new ResourcePattern(
-                    type, Resource.CLUSTER_NAME, kind.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
+                    type, Resource.CLUSTER_NAME, patternType.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
         }
-        return switch (kind) {
+        return switch (patternType) {
             case "" -> AclText.pattern(type, name);
             case "literal" -> new ResourcePattern(type, name, PatternType.LITERAL);
             case "prefixed" -> new ResourcePattern(type, name, PatternType.PREFIXED);
-            default -> throw new IllegalArgumentException("pattern must be literal or prefixed, not '" + kind + "'");
+            default -> throw new IllegalArgumentException("pattern must be literal or prefixed, not '" + patternType + "'");
         };
     }
 
@@ -168,6 +169,7 @@ final class AclEntryFormat {
                                 : AclText.name(pattern).orElse(pattern.name()));
             }
         });
+        // Write 'pattern' only if the name alone would not be read back as the same pattern.
         if (pattern.resourceType() == ResourceType.CLUSTER
                 ? pattern.patternType() == PatternType.PREFIXED
                 : AclText.name(pattern).isEmpty()) {

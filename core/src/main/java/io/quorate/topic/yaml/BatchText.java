@@ -47,6 +47,7 @@ final class BatchText {
                 .replaceAll("(?i)(?<![^\\s@&|(])goto\\b", ";goto")
                 .replaceAll("(^|[&|(])[\\s@;]++", "$1")
                 .strip();
+        // The parentheses of a block that spans lines become braces.
         String closed = line.startsWith(")") ? "}; " : "";
         boolean opens = line.endsWith("(");
         line = line.replaceAll("^\\)\\s*+|\\($", "");

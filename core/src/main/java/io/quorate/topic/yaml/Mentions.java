@@ -20,6 +20,7 @@ final class Mentions {
 
     Mentions(String file, String text) {
         this.file = file;
+        // The array starts with the offset of each mention, and the loop replaces each offset with its line number.
         this.lines = offsets(text);
         int line = 1;
         int offset = 0;

@@ -11,7 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Turns the text of a file into policy documents, whether it is a policy file, Kubernetes or Compose YAML, or a shell script. */
+/**
+ * Turns the text of a file into policy documents for {@link TopicPolicyFile}, whether it is a policy file, Kubernetes or Compose YAML, or a
+ * shell script.
+ */
 final class PolicyDocuments {
     /** The name may be a description, such as {@code class path resource [topics.yaml]}. */
     private static final Pattern YAML_NAME = Pattern.compile("(?i)\\.(ya?ml|json)]?$");

@@ -84,7 +84,8 @@ final class PolicyReader {
         List<String> likelyMistakes = values.verbatim().problems().stream()
                 .map(slip -> slip + ". If it is meant as written, list it under '" + Verbatim.KEY + "'")
                 .toList();
-        // An export of a release without verbatim must still open, so likely mistakes are accepted in such a file.
+        // Releases before the section 'verbatim' exported such values without listing them. Those files must still
+        // open, so their likely mistakes are accepted.
         if (!likelyMistakes.isEmpty() && values.problems().isEmpty()) {
             PolicyFileMerge.ParsedFile part = reader.build(source, List.of());
             if (PolicyWriter.isEarlierExport(text, part.policy())) {
@@ -238,19 +239,20 @@ final class PolicyReader {
             values.addProblem(value, "a topic needs either 'name' or 'matching'");
             return;
         }
-        List<TopicPolicy.Builder> opened = new ArrayList<>();
+        // Holds one builder, or none if the name or the pattern is invalid.
+        List<TopicPolicy.Builder> builders = new ArrayList<>();
         if (pattern != null) {
             values.text(pattern, "matching", LikelyMistakes::mistakeInTopicRegex)
-                    .ifPresent(text -> values.applyOrReport(pattern, text, t -> opened.add(TopicPolicy.matching(t))));
+                    .ifPresent(text -> values.applyOrReport(pattern, text, t -> builders.add(TopicPolicy.matching(t))));
         } else {
             Declared at = name == null ? value : name;
             (name == null ? mappingKey : values.text(name, "name"))
                     .ifPresent(text -> values.applyOrReport(at, text, t -> {
-                        opened.add(TopicPolicy.named(t));
+                        builders.add(TopicPolicy.named(t));
                         inventory.addUniqueDeclaration("topic " + t, at, owned -> owned.owns(t));
                     }));
         }
-        for (TopicPolicy.Builder policy : opened) {
+        for (TopicPolicy.Builder policy : builders) {
             entries.forEach((key, word) -> readTopicKey(policy, key, word));
             if (pattern == null) {
                 defaults.missingIn(entries).forEach((key, word) -> readTopicKey(policy, key, word));

@@ -94,6 +94,7 @@ final class PolicyWriter {
     /** A file has one rule set, which must not accept a topic that another one rejects. */
     private static TopicRules strictest(TopicPolicies policies) {
         List<TopicRules> sets = policies.ruleSets();
+        // The empty rule set is a candidate for the case that there is no other.
         return Stream.concat(sets.stream(), Stream.of(TopicRules.none()))
                 .filter(one -> sets.stream().allMatch(other -> implies(one, other)))
                 .findFirst()
@@ -103,10 +104,12 @@ final class PolicyWriter {
                                 + ". Give one declaration all the rules, or write each separately."));
     }
 
+    /** Whether {@code one} is at least as strict as {@code other} in every rule. */
     private static boolean implies(TopicRules one, TopicRules other) {
         PartitionRange any = new PartitionRange(1, Integer.MAX_VALUE);
         PartitionRange inner = one.partitions().orElse(any);
         PartitionRange outer = other.partitions().orElse(any);
+        // The rules that are not numbers have no order of strictness, so both sets must have the same value.
         Map<String, Object> unordered = rules(other);
         unordered.keySet().removeAll(List.of("minReplicationFactor", "minInSyncReplicas", "partitions"));
         return one.minReplicationFactor().orElse(1)

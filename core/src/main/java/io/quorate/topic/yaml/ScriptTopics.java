@@ -155,6 +155,7 @@ final class ScriptTopics {
             } else {
                 rest.add(words.get(index));
             }
+            // Further options may stand between -c and its script.
             runsNext = RUNS_NEXT.matcher(text).matches() || (runsNext && text.startsWith("-"));
         }
         documents.forEach(hasShell ? this::readScript : this::reportIndirectTopicChange);

@@ -245,10 +245,12 @@ final class ShellConditions {
      */
     private void handleExit(List<String> texts, Link link) {
         String program = texts.get(0);
-        // Without a status argument, exit and return pass on the status of the previous command.
+        // Without a status argument, exit and return pass on the status of the previous command. After ||, that is a
+        // failure. A failed test, as in '[ -n "$X" ] || exit', counts as a condition instead.
         boolean isFailure = (texts.size() > 1 && !program.equals("goto"))
                 ? FAILURE.matcher(texts.get(1)).matches()
                 : link == Link.OR && lastStatusGuard != Guard.TEST;
+        // An unconditional exit at the top level ends the script, whatever its status.
         boolean isCertain = openBlocks.size() == 1 && link == Link.NONE;
         if (isCertain || !(isFailure || currentGuard() == Guard.PROBE || openBlocks.element().isHelp)) {
             for (Block block : openBlocks) {
@@ -266,6 +268,7 @@ final class ShellConditions {
     private Guard followCall(ShellFunctions.Body body) {
         List<Object> key = List.of(body, currentGuard(), whyMayNotRun().isPresent(), openBlocks.element().isHelp);
         Guard known = calls.putIfAbsent(key, Guard.NONE);
+        // Do not follow a call that was followed before or is in progress, nor a nested one beyond the depth limit.
         if (known != null || (isTooDeep && !openBlocks.element().opener.isEmpty())) {
             return known == null ? Guard.NONE : known;
         }
@@ -284,6 +287,7 @@ final class ShellConditions {
         while (openBlocks.size() > depth) {
             openBlocks.pop();
         }
+        // A function that contains a probe counts as a probe, even if it also has tests.
         Guard kind = guardsInFunction.contains(Guard.PROBE)
                 ? Guard.PROBE
                 : guardsInFunction.contains(Guard.TEST) ? Guard.TEST : Guard.NONE;

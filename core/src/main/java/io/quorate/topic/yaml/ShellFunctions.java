@@ -43,6 +43,7 @@ final class ShellFunctions {
             if (opener.isEmpty()) {
                 opener = words.get(0).text().equals("(") ? "(" : "{";
             }
+            // The definition ends when the brace or parenthesis that opened its body is closed.
             String closer = opener.equals("(") ? ")" : "}";
             for (Word word : words) {
                 depth += word.text().equals(opener) ? 1 : 0;

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Splits a script into commands and words as a POSIX shell does. Nothing is expanded: variables and substitutions stay in their word. */
+/**
+ * Splits a script into commands and words for {@link ScriptTopics}, by the common rules of shell syntax. Nothing is expanded: variables and
+ * substitutions stay in their word.
+ */
 final class ShellText {
     /** A word without its quotes, and how many {@link Mentions} precede it in the file. */
     record Word(String text, int mentions) {}
@@ -94,6 +97,7 @@ final class ShellText {
             link = next == '|' ? Link.PIPE : link;
         } else {
             Word word = readWord();
+            // The 2 of 2>file belongs to the redirection, and is no argument.
             boolean isDescriptor = word.text().matches("\\d") && text.startsWith(">", position);
             if (!isDescriptor) {
                 words.add(word);
@@ -107,9 +111,11 @@ final class ShellText {
         if (text.startsWith("((", position)) {
             position++;
             skipPastClosingBracket('(', ')');
+            // Arithmetic: the word (( stands as the program, so that ShellConditions recognises a test.
             words.add(new Word("((", before));
             words.add(new Word(text.substring(start, position), before));
         } else if (skip("()") || skip("( )")) {
+            // name() defines a function, but name=() assigns an empty array.
             int name = words.size() - 1;
             boolean hasKeyword = name > 0 && words.get(name - 1).text().equals("function");
             if (name >= 0 && !hasKeyword && !words.get(name).text().endsWith("=")) {

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Translates Strimzi's {@code KafkaTopic} resources into the topics of a policy document. */
+/** Translates Strimzi's {@code KafkaTopic} resources into the topics of a policy document, for {@link PolicyDocuments}. */
 final class StrimziTopics {
     private static final Set<String> SPEC = Set.of("topicName", "partitions", "replicas", "config");
     private static final Set<String> NOTHING = Set.of("", "null", "~");

@@ -34,6 +34,7 @@ record TopicDefaults(Map<String, Declared> words) {
                 .flatMap(Declared::members)
                 .ifPresent(
                         configs -> configs.forEach(config -> config.key().text().ifPresent(taken::add)));
+        // 'retention: forever' also lifts the size limit, so a default for that must not apply.
         if (Optional.ofNullable(topic.get("retention"))
                 .flatMap(Declared::text)
                 .filter("forever"::equals)

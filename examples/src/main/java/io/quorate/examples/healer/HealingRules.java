@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Decides which brokers are dead, and when to leave the cluster to a person. It sends no request. */
+/** Decides for {@link Healer} which brokers are dead, and when to leave the cluster to a person. It sends no request. */
 final class HealingRules {
     private final Map<Integer, Instant> downSince = new TreeMap<>();
     private final Duration grace;
@@ -25,7 +25,10 @@ final class HealingRules {
         this.grace = grace;
     }
 
-    /** Brokers that fail together usually return together, and copying their data would overload the rest. */
+    /**
+     * Returns why no broker may be treated as dead now; empty if nothing speaks against it. Brokers that fail together usually return
+     * together, and copying their data would overload the rest.
+     */
     static Optional<String> reasonToWait(ClusterState now) {
         if (!now.brokers().isComplete()
                 || !now.topics().isComplete()
@@ -53,10 +56,10 @@ final class HealingRules {
                 .filter(id -> now.claims().orElse(List.of()).stream().noneMatch(claim -> claim.covers(id)))
                 .toList();
         downSince.keySet().retainAll(unclaimed);
-        Instant limit = now.observedAt().minus(grace);
+        Instant graceStart = now.observedAt().minus(grace);
         return unclaimed.stream()
                 .filter(id ->
-                        downSince.computeIfAbsent(id, any -> now.observedAt()).isBefore(limit))
+                        downSince.computeIfAbsent(id, any -> now.observedAt()).isBefore(graceStart))
                 .toList();
     }
 
@@ -81,12 +84,16 @@ final class HealingRules {
         return Optional.empty();
     }
 
-    /** The bytes that fit below 85 % of each disk, or else 1 % of its free space. Unknown sizes set no limit. */
+    /**
+     * Returns the bytes that a broker may receive. Each log dir adds what fits until it is 85 % full, or 1 % of its free space if that is
+     * more. A log dir that is cordoned, or whose free space is unknown, adds nothing. If all log dirs are like that, there is no limit.
+     */
     private static long room(PlacementBroker broker) {
         return broker.logDirs().stream()
                 .filter(dir -> !dir.cordoned() && dir.usableBytes().isPresent())
                 .mapToLong(dir -> {
                     long free = dir.usableBytes().getAsLong();
+                    // If the size of the disk is unknown, its free space stands in for it.
                     return Math.max(free - dir.totalBytes().orElse(free) / 100 * 15, free / 100);
                 })
                 .reduce(Long::sum)
@@ -104,7 +111,7 @@ final class HealingRules {
                 .count();
     }
 
-    /** A broker without replicas only waits to be unregistered. */
+    /** Returns the fenced brokers that hold replicas. One without replicas only waits to be unregistered. */
     private static List<Broker> down(ClusterState now) {
         Set<Integer> inUse = now.topics().orElse(Map.of()).values().stream()
                 .flatMap(topic -> topic.partitions().stream())

@@ -50,6 +50,7 @@ final class FaultStory {
 
     private boolean await(String what, Predicate<ClusterHealth> condition) throws InterruptedException {
         long begin = time.nanos();
+        // Only a snapshot that is taken after this call counts.
         long first = monitor.latest().map(HealthSnapshot::number).orElse(0L);
         while (time.nanos() - begin < PATIENCE.toNanos()) {
             boolean seen = monitor.latest()

@@ -54,6 +54,7 @@ final class HealthAnswers {
                 .isPresent();
     }
 
+    /** Whether there is no snapshot, or the latest is older than five poll intervals plus five seconds. */
     private boolean isTooOld() {
         Duration limit = monitor.pollInterval().multipliedBy(MAX_AGE_IN_POLLS).plusSeconds(MAX_AGE_IN_POLLS);
         return monitor.age().filter(age -> age.compareTo(limit) <= 0).isEmpty();

@@ -102,12 +102,12 @@ final class GoalOptions {
         }
         parseKnownBrokers("--replace", matcher.group(1), cluster);
         parseKnownBrokers("--replace", matcher.group(2), cluster);
-        int goes = Integer.parseInt(matcher.group(1));
-        int comes = Integer.parseInt(matcher.group(2));
-        if (goes == comes) {
+        int oldBroker = Integer.parseInt(matcher.group(1));
+        int newBroker = Integer.parseInt(matcher.group(2));
+        if (oldBroker == newBroker) {
             throw new BadInput("--replace " + text + ": a broker cannot replace itself");
         }
-        return new ReassignmentGoal.ReplaceBroker(goes, comes);
+        return new ReassignmentGoal.ReplaceBroker(oldBroker, newBroker);
     }
 
     private static Set<Integer> parseKnownBrokers(String option, String text, ReplicaMap cluster) {

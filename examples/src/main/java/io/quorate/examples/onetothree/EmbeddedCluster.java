@@ -130,6 +130,7 @@ final class EmbeddedCluster {
         DurabilityJob.check(list, settled);
         list.add(
                 "lag back to normal",
+                // -1 means that the lag could not be read.
                 behind >= 0 && behind <= NORMAL_LAG,
                 behind + " records, normal is up to " + NORMAL_LAG);
         WorkloadReport report = workload.stop(PATIENCE);
@@ -182,7 +183,7 @@ final class EmbeddedCluster {
                 .orElse(1);
     }
 
-    /** Another node leads the quorum, the dead broker is fenced, and every partition has a leader. */
+    /** Waits until the killed node is no longer reported as the quorum leader or as online, and every partition has another leader. */
     private static void awaitAnotherController(TestCluster cluster, int victim) {
         ClusterObserver observer = ClusterObserver.builder(cluster.admin())
                 .callTimeout(Duration.ofSeconds(3))
@@ -192,7 +193,7 @@ final class EmbeddedCluster {
     }
 
     private static List<String> stillMissing(ClusterState state, int victim) {
-        boolean led = state.quorum()
+        boolean victimLeadsNoMore = state.quorum()
                         .value()
                         .map(quorum -> quorum.leadership().leaderId())
                         .orElse(-1)
@@ -202,7 +203,7 @@ final class EmbeddedCluster {
                 && state.topics().value().orElseThrow().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .noneMatch(partition -> partition.isOffline() || partition.leader() == victim);
-        return led && fenced && online ? List.of() : List.of("the others have not taken over yet");
+        return victimLeadsNoMore && fenced && online ? List.of() : List.of("the others have not taken over yet");
     }
 
     private static void awaitFullIsr(TestCluster cluster) {

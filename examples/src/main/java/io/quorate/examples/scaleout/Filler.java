@@ -15,13 +15,13 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Writes filler records to topics, so that moving their replicas takes a noticeable time. */
 final class Filler {
-    private static final int RECORD = 100_000;
+    private static final int RECORD_BYTES = 100_000;
 
     private Filler() {}
 
     static void fill(Map<String, Object> clientConfig, List<String> topics, int partitions, int megabytesEach)
             throws ExecutionException, InterruptedException {
-        byte[] value = new byte[RECORD];
+        byte[] value = new byte[RECORD_BYTES];
         new SplittableRandom(1).nextBytes(value);
         Map<String, Object> config = new HashMap<>(clientConfig);
         config.put("acks", "all");
@@ -31,7 +31,7 @@ final class Filler {
                 new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (String topic : topics) {
-                for (int record = 0; record < megabytesEach * 1_000_000 / RECORD; record++) {
+                for (int record = 0; record < megabytesEach * 1_000_000 / RECORD_BYTES; record++) {
                     sent.add(producer.send(new ProducerRecord<>(topic, record % partitions, null, value)));
                 }
             }

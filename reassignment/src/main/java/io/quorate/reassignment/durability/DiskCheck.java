@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Checks that the new replicas of a durability plan fit on the disks, with the reserve that the run keeps.
+ * Checks for {@link DurabilityPlanner} that the new replicas of a plan fit on the disks, with the reserve that the run keeps.
  *
  * <p>A broker puts a new replica into the log dir that has the fewest replicas, and the run copies in order of size. So the log dirs take
  * turns, and each must have room for the largest replica of every turn.
@@ -29,6 +29,7 @@ final class DiskCheck {
                 for (int node : move.adding()) {
                     long missing = ReplicaGrowth.bytesLeftToCopy(state, move.partition(), node);
                     incoming.computeIfAbsent(node, id -> new ArrayList<>()).add(missing);
+                    // Nothing of this replica is on the broker yet. Only such replicas count for the reserve.
                     if (missing == state.sizeOf(move.partition()).orElse(0)) {
                         largestNew.merge(node, missing, Math::max);
                     }
@@ -44,11 +45,14 @@ final class DiskCheck {
             replicas.sort(Collections.reverseOrder());
             for (LogDir dir : dirs) {
                 int count = maxReplicasLandingIn(dir, dirs, replicas.size());
-                long all = LongStream.range(0, count)
+                // Split the replicas, largest first, into one turn for each that lands here, and add up each turn's
+                // first.
+                long incomingBytes = LongStream.range(0, count)
                         .map(turn -> replicas.get((int) (turn * replicas.size() / count)))
                         .sum();
-                long one = count == 0 ? 0 : largestNew.getOrDefault(node, 0L);
-                long needed = DiskSpace.of(dir).needed(all, one);
+                long largestReplicaBytes = count == 0 ? 0 : largestNew.getOrDefault(node, 0L);
+                long needed = DiskSpace.of(dir).needed(incomingBytes, largestReplicaBytes);
+                // Unknown free space is -1, and therefore never enough.
                 long usable = dir.space().map(LogDir.Space::usableBytes).orElse(-1L);
                 if (usable < needed) {
                     problems.add(new DurabilityProblem.NotEnoughDisk(node, dir.path(), needed, usable));
@@ -60,10 +64,10 @@ final class DiskCheck {
 
     /** How many of a broker's new replicas can land in one log dir, if that log dir wins every tie. */
     private static int maxReplicasLandingIn(LogDir dir, List<LogDir> dirs, int replicas) {
-        int come = 0;
-        while (DiskSpace.placedBefore(dir.sizes().size() + come, dirs) < replicas) {
-            come++;
+        int landed = 0;
+        while (DiskSpace.placedBefore(dir.sizes().size() + landed, dirs) < replicas) {
+            landed++;
         }
-        return come;
+        return landed;
     }
 }

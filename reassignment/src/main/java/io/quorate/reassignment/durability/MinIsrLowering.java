@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Plans the steps that lower {@code min.insync.replicas} on topics where it is above the value of an exact policy. */
+/**
+ * Plans the steps that lower {@code min.insync.replicas} where it is above the value of an exact policy (one whose values are also upper
+ * limits), for {@link DurabilityPlanner}.
+ */
 final class MinIsrLowering {
 
     private MinIsrLowering() {}

@@ -42,6 +42,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                 harmed.add(topic.name());
             }
         }
+        // A broker's own dynamic value overrides the cluster's default.
         state.minIsr().ownValues().forEach((nodeId, value) -> {
             if (value < wanted) {
                 advice.add(new DurabilityAdvice.OwnMinIsr(nodeId, value, wanted));
@@ -94,10 +95,10 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                         .map(features -> features.level("metadata.version").orElse(0))
                         .orElse(0)
                 >= METADATA_VERSION_3_7;
-        int harmless = capped ? 1 : 0;
+        int maxUnaffectedFactor = capped ? 1 : 0;
         return inherited
                 && topic.partitions().stream()
-                        .anyMatch(partition -> partition.targetReplicationFactor() > harmless
+                        .anyMatch(partition -> partition.targetReplicationFactor() > maxUnaffectedFactor
                                 && partition.targetReplicationFactor() <= policy.minInSyncReplicas());
     }
 }

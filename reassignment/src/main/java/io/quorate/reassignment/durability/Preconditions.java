@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the problems that refuse any durability plan, whatever its steps: unread state, too few or dead brokers, offline partitions and
+ * Finds for {@link DurabilityPlanner} the problems that refuse any plan: unread state, too few or dead brokers, offline partitions and
  * failed log dirs.
  */
 final class Preconditions {
@@ -25,6 +25,7 @@ final class Preconditions {
 
     static List<DurabilityProblem> check(DurabilityPolicy policy, ClusterState state) {
         List<DurabilityProblem> problems = new ArrayList<>();
+        // A section whose gaps do not matter is replaced with an empty one that has none.
         List<Observed<?>> needed = List.of(
                 areOnlineBrokersKnown(state) ? Observed.present(List.of()) : state.brokers(),
                 state.topics(),

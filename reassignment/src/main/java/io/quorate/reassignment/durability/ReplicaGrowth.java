@@ -54,12 +54,12 @@ record ReplicaGrowth(
         Set<Integer> online = state.onlineBrokers();
         for (PartitionMove move : placed.moves()) {
             List<Integer> chosen = stored.getOrDefault(move.partition(), move.to());
-            PartitionMove earlier = new PartitionMove(move.partition(), move.from(), chosen);
+            PartitionMove storedMove = new PartitionMove(move.partition(), move.from(), chosen);
             // A stored plan keeps its target if that changes as many replicas as the new one, and its receivers are
             // online.
-            boolean fits = earlier.adding().size() == move.adding().size()
-                    && earlier.removing().size() == move.removing().size()
-                    && online.containsAll(earlier.adding());
+            boolean fits = storedMove.adding().size() == move.adding().size()
+                    && storedMove.removing().size() == move.removing().size()
+                    && online.containsAll(storedMove.adding());
             targets.put(move.partition(), fits ? chosen : move.to());
         }
         // Preconditions reports a shortage of online brokers once, so it is not repeated for each topic.
@@ -71,7 +71,7 @@ record ReplicaGrowth(
         List<DurabilityStep.ShrinkReplicas> shrinks = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             List<PartitionMove> moves = new ArrayList<>();
-            List<PartitionMove> fewer = new ArrayList<>();
+            List<PartitionMove> shrinkingMoves = new ArrayList<>();
             for (Partition partition : topic.partitions()) {
                 TopicPartition name = topic.topicPartition(partition.index());
                 Optional<OngoingReassignment> found = Optional.ofNullable(ongoing.get(name));
@@ -79,27 +79,31 @@ record ReplicaGrowth(
                     problems.add(new DurabilityProblem.ForeignReassignment(
                             name, found.get().target()));
                 } else if (policy.covers(topic.name())) {
+                    // A reassignment in flight that the plan adopts becomes a move from its original replicas to its
+                    // target.
                     List<Integer> from = found.map(ReplicaGrowth::original).orElse(partition.replicas());
                     List<Integer> to = found.map(OngoingReassignment::target)
                             .orElseGet(() -> targets.getOrDefault(name, partition.replicas()));
                     if (to.size() > from.size()) {
                         moves.add(new PartitionMove(name, from, to));
                     } else if (to.size() < from.size()) {
-                        fewer.add(new PartitionMove(name, from, to));
+                        shrinkingMoves.add(new PartitionMove(name, from, to));
                     }
                 }
             }
             if (!moves.isEmpty()) {
                 steps.add(new DurabilityStep.GrowReplicas(topic.name(), topic.id(), moves, bytes(state, moves)));
             }
-            if (!fewer.isEmpty()) {
-                shrinks.add(new DurabilityStep.ShrinkReplicas(topic.name(), topic.id(), fewer));
+            if (!shrinkingMoves.isEmpty()) {
+                shrinks.add(new DurabilityStep.ShrinkReplicas(topic.name(), topic.id(), shrinkingMoves));
             }
         }
         return new ReplicaGrowth(steps, shrinks, problems, Optional.of(placed.after()));
     }
 
-    /** How long the rest of the copies takes, including those in flight; empty if it is small. */
+    /**
+     * Describes how long the rest of the copies takes, including those in flight; empty if little is left. Write rates are not known here.
+     */
     Optional<String> throttleAdvice(ClusterState state) {
         ThrottleAdvice advice = new ThrottleAdvice(false);
         for (DurabilityStep.GrowReplicas step : steps) {

@@ -31,6 +31,7 @@ record StoredDurability(
         Set<String> subjects) {
     static final String KIND = "durability";
 
+    /** Whether the stored plan adds, replaces or removes this voter. {@code subjects} holds the keys of its {@link #facts}. */
     boolean changesVoter(int nodeId) {
         return subjects.contains("voter " + nodeId);
     }

@@ -49,14 +49,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a durability plan on the run's thread, and reads the result back. Consecutive replica changes of one kind, or min ISR
- * changes, run as one group. {@link ReplicaSteps} turns replica changes into ordinary reassignment plans, which a {@link ReassignmentRun}
- * carries out. {@link ClusterSteps} does the steps that change neither replicas nor leaders.
+ * Carries out a durability plan for {@link DurabilityExecutor} on the run's thread, and reads the result back. Consecutive replica changes
+ * of one kind, or min ISR changes, run as one group. {@link ReplicaSteps} turns replica changes into ordinary reassignment plans, which a
+ * {@link ReassignmentRun} carries out. {@link ClusterSteps} does the steps that change neither replicas nor leaders.
  */
 final class DurabilityRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityRun.class);
 
-    /** How often the cluster is read at the end until it meets the policy. */
+    /** The most reads of the cluster at the end, while the run waits for it to meet the policy. */
     private static final int MAX_READ_BACK_POLLS = 50;
 
     private final DurabilityPlan plan;
@@ -200,6 +200,7 @@ final class DurabilityRun {
         return done;
     }
 
+    /** Waits until the time window is open and the run holds the claim that the step needs, or until the run is asked to stop. */
     private void awaitWindowAndClaim(Position position) {
         // A replica change waits in its own loop, which also slows down the copies that it adopts.
         // The wait for its receivers, which comes before it, changes nothing.
@@ -265,9 +266,9 @@ final class DurabilityRun {
                 }
             }
         } else {
-            var look = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps);
+            var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps);
             return control.until(
-                    ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), look);
+                    ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
         }
         return control.requested() == null;
     }

@@ -4,7 +4,10 @@ package io.quorate.reassignment.execute;
 import java.util.AbstractList;
 import java.util.List;
 
-/** The immutable cleanup list of a result. It knows which items are the run's own, because the released record cannot gain a component. */
+/**
+ * The immutable list of pending cleanup in a {@link ReassignmentResult}: the run's own items, then those of earlier runs. Only its own keep
+ * a run from being a success. The list tells them apart, because the released record cannot gain a component.
+ */
 final class PendingCleanup extends AbstractList<String> {
     final List<String> own;
     private final List<String> earlier;
