@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Refuses to generate deployment files that would restart a running node with an empty volume, or start a second quorum in a running
  * cluster. The generators in {@code io.quorate.deploy} reach these checks through {@link ClusterTopology} before they produce files. The
- * evidence is each node's {@link Origin}.
+ * evidence is each node's {@link Origin}: it is only declared, it runs (perhaps from generated files), or it runs from the user's own files.
  */
 final class GeneratedFileGuard {
     private static final String OWN_MANIFEST_REMEDY =
@@ -19,8 +19,8 @@ final class GeneratedFileGuard {
     private GeneratedFileGuard() {}
 
     /**
-     * Returns the origin that counts for a node in this topology. In a topology that declares a new cluster, every node counts as declared,
-     * because a node that was copied from a running cluster only serves as a template there.
+     * Returns the origin that counts for a node in this topology. In a topology that declares a new cluster, and was not itself read from
+     * a running one, every node counts as declared, because a node that was copied from a running cluster only serves as a template there.
      */
     static Origin effectiveOrigin(ClusterTopology topology, TopologyNode node) {
         return topology.isReadFromCluster || !topology.isForNewCluster() ? node.origin : Origin.DECLARED;

@@ -24,7 +24,10 @@ record NodeEdits(SortedMap<String, String> set, SortedSet<String> unset) {
         return edits;
     }
 
-    /** Returns the edits of each node that needs a restart. */
+    /**
+     * Returns the edits of each node that needs a restart. A node whose old file is unknown, such as a dedicated controller, is assumed to be
+     * as outdated as the others, so each node is told which keys change on any of them.
+     */
     static Map<Integer, NodeEdits> byNode(Map<Integer, RemainingNode> remaining) {
         Set<String> changedOnAnyNode = new TreeSet<>();
         remaining.values().forEach(node -> changedOnAnyNode.addAll(node.changedKeys()));

@@ -60,8 +60,8 @@ public final class Replies<K, V> {
     private final List<Slot> slots = new ArrayList<>();
     private boolean complete;
     /**
-     * Set when a future has outlasted {@link #maxFutureWait} or the overall deadline. The remaining futures then get no time, and no key is
-     * retried.
+     * Set when a future has outlasted {@link #maxFutureWait} or the overall deadline. The remaining futures then get no time, and
+     * {@link ReadRetry} repeats no key.
      */
     private boolean waitHasRunOut;
 
