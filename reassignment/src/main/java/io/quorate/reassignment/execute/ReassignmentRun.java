@@ -60,7 +60,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out a plan, from its beginning or from where another process left it. The phases are: journal the plan, cordon the brokers that
  * leave, move the replicas ({@link MoveLoop}), elect leaders, move replicas between log dirs, check the goal, and clean up. A cancellation
- * rolls the moves back instead.
+ * rolls the moves back instead. {@code ReassignmentExecutor} prepares it. It runs on a thread of its own, or as a step of a
+ * {@code DurabilityRun}.
  */
 final class ReassignmentRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentRun.class);
@@ -76,10 +77,10 @@ final class ReassignmentRun {
     private final Instant begunAt;
 
     /** The journal as this process found it. */
-    private final JournalState before;
+    private final JournalState journalAtStart;
 
     /** What the journal keeps beside the plan: the rates, and the durability run that this one is a step of. */
-    private final Map<String, String> fields;
+    private final Map<String, String> storedPlanFields;
 
     private final BrokerWatch brokers;
     private final BrokerDrain drain;
@@ -99,6 +100,7 @@ final class ReassignmentRun {
 
     private Optional<ReassignmentProgress> lastProgress = Optional.empty();
 
+    /** {@code owed} describes the cleanup that is still to be done. */
     private record Ending(Outcome outcome, List<String> owed, Optional<KafkaOperationException> failure) {}
 
     /** Prepares a run that owns the journal and has changed nothing yet. */
@@ -108,19 +110,21 @@ final class ReassignmentRun {
                 .filter(begun -> before.isResumable())
                 .map(JournalRecord.PlanBegun::begunAt)
                 .orElseGet(context::now);
-        this.before = before;
-        this.fields = fields;
+        this.journalAtStart = before;
+        this.storedPlanFields = fields;
         this.context = context;
         this.takeover = takeover;
         this.drain = new BrokerDrain(
                 context, ReplacementBrokers.leaving(context.plan().request().goal()));
         this.cordons = new Cordons(context, drain.leaving(), before);
-        boolean exact = context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget
+        // An explicit target is kept as it is, unless rerouting was allowed: no broker may replace one of its
+        // receivers.
+        boolean forbidsReroutes = context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget
                 && !context.limits().reroutesExplicitTargets();
         this.replacements = new ReplacementBrokers(
                 context.plan(),
                 table,
-                exact ? Set.of() : ReplacementBrokers.allowedBy(context.plan()),
+                forbidsReroutes ? Set.of() : ReplacementBrokers.allowedBy(context.plan()),
                 context.receivers()::accepts);
         this.logDirs = new LogDirPlacement(context);
         logDirs.adopt(before.isInterrupted() ? context.plan().logDirMoves() : takeover.logDirCopies());
@@ -157,6 +161,7 @@ final class ReassignmentRun {
                 end = runAndCleanUp();
                 Leftovers.forgetIfSettled(journal);
             }
+            // If the pending cleanup of earlier runs has advanced, a rate that this run left in place may be gone.
             if (end.outcome() != Outcome.DETACHED && end.outcome() != Outcome.FAILED && takeover.retryCleanup()) {
                 context.throttle().recheckKeptRates();
             }
@@ -212,8 +217,9 @@ final class ReassignmentRun {
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
                 }
                 context.control().setCopying(false);
-                boolean clean = cancelInFlightAfterFailure();
-                outcome = clean && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
+                boolean allCancelled = cancelInFlightAfterFailure();
+                // A deliberate halt that leaves nothing in flight is INCOMPLETE. Everything else is FAILED.
+                outcome = allCancelled && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
             }
             List<String> owed = cleanUp(outcome);
             if (outcome == Outcome.INCOMPLETE) {
@@ -255,13 +261,13 @@ final class ReassignmentRun {
     }
 
     private Outcome carryOut() {
-        boolean resumed = before.isResumable();
+        boolean resumed = journalAtStart.isResumable();
         context.control().setCopying(resumed || !table.adopted().isEmpty());
         if (resumed) {
-            context.throttle().resume(before);
+            context.throttle().resume(journalAtStart);
         } else {
             PlanRecords.write(
-                    context.journal(), context.plan(), begunAt, StoredPlan.forJournal(context.plan(), fields));
+                    context.journal(), context.plan(), begunAt, StoredPlan.forJournal(context.plan(), storedPlanFields));
         }
         RunHistory.amend(
                 context.journal(), table, table.adopted().stream().mapToInt(step -> table.find(step.partition())));
@@ -269,13 +275,14 @@ final class ReassignmentRun {
         int moves =
                 table.size() > 0 ? table.size() : context.plan().logDirMoves().size();
         context.reporter().report(new ReassignmentEvent.Started(moves, resumed));
+        // Passes what the takeover found to the listener as Holding events. The empty list then clears the reasons.
         context.reporter().reportHolding(takeover.facts());
         context.reporter()
                 .reportHolding(takeover.pending().stream()
                         .map(item -> "cleanup of an earlier run is pending: " + item)
                         .toList());
         context.reporter().reportHolding(List.of());
-        if (resumed && before.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
+        if (resumed && journalAtStart.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
             return rollBack();
         }
         enter(ReassignmentPhase.MOVING);
@@ -284,8 +291,8 @@ final class ReassignmentRun {
             goal.checkVisibility(table);
         }
         cordonLeavingBrokers();
-        boolean moved = move(ReassignmentPhase.MOVING, new ProgressMeter(table));
-        if (!moved && context.control().requested() == Stop.DRAIN) {
+        boolean allSettled = move(ReassignmentPhase.MOVING, new ProgressMeter(table));
+        if (!allSettled && context.control().requested() == Stop.DRAIN) {
             goal.electMoved(table);
             return Outcome.DRAINED;
         }
@@ -316,33 +323,38 @@ final class ReassignmentRun {
                 : requested == Stop.CANCEL ? Optional.of(rollBack()) : Optional.empty();
     }
 
-    /** Runs the phases after the moves between brokers, and decides the outcome. */
+    /**
+     * Runs the phases after the moves between brokers, and decides the outcome. Two things are called a drain here: {@code drain} empties
+     * brokers, while {@code Stop.DRAIN} and {@code Outcome.DRAINED} are the caller's request to stop once nothing is in flight.
+     */
     private Outcome finish() {
         context.control().setCopying(logDirs.isCopying());
         boolean leadersMeetGoal = goal.electLeaders(table);
         context.reporter().enter(ReassignmentPhase.MOVING_LOG_DIRS);
-        Optional<List<String>> refused = logDirs.run();
-        if (refused.isEmpty()) {
+        Optional<List<String>> logDirRefusals = logDirs.run();
+        // No list at all means that the run was stopped. An empty list means that no log dir move was refused.
+        if (logDirRefusals.isEmpty()) {
             return carryOutStopRequest().orElse(Outcome.DRAINED);
         }
-        facts.addAll(refused.get());
+        facts.addAll(logDirRefusals.get());
         context.reporter().enter(ReassignmentPhase.CHECKING);
-        Optional<BrokerDrain.Remainder> remainder = emptyBrokers();
+        Optional<BrokerDrain.Remainder> remainder = moveRemainingReplicas();
         boolean allVisible = goal.checkVisibility(table);
         remainder.ifPresent(found -> facts.addAll(found.facts()));
         remainder
                 .filter(found -> allVisible)
                 .ifPresent(found -> emptied.addAll(Route.without(drain.leaving(), found.inUse())));
         // A recreated topic exists without the planned replicas. A drain has checked the new topic as well.
-        boolean stale =
+        boolean hasUncheckedRecreatedTopic =
                 table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
-        boolean empty = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
-        boolean moved =
-                noMoveFailed() && leadersMeetGoal && !stale && refused.get().isEmpty();
-        boolean goalMet = moved && empty && emptyLogDir() && checkPlacement();
-        boolean drained = moved && context.control().requested() == Stop.DRAIN;
+        // Without a remainder, either the goal forbids no broker, which is fine, or the check was aborted.
+        boolean noReplicaMisplaced = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
+        boolean movesSucceeded =
+                noMoveFailed() && leadersMeetGoal && !hasUncheckedRecreatedTopic && logDirRefusals.get().isEmpty();
+        boolean goalMet = movesSucceeded && noReplicaMisplaced && emptyLogDir() && checkPlacement();
+        boolean endsOnDrainRequest = movesSucceeded && context.control().requested() == Stop.DRAIN;
         return carryOutStopRequest()
-                .orElse(goalMet ? Outcome.COMPLETED : drained ? Outcome.DRAINED : Outcome.INCOMPLETE);
+                .orElse(goalMet ? Outcome.COMPLETED : endsOnDrainRequest ? Outcome.DRAINED : Outcome.INCOMPLETE);
     }
 
     private boolean emptyLogDir() {
@@ -372,14 +384,15 @@ final class ReassignmentRun {
      * Checks that no replica is left on a broker where the goal forbids it, and moves those that have landed there since the plan was made.
      * Empty if the goal forbids no broker, or the run was aborted.
      */
-    private Optional<BrokerDrain.Remainder> emptyBrokers() {
+    private Optional<BrokerDrain.Remainder> moveRemainingReplicas() {
         if (!drain.applies()) {
             return Optional.empty();
         }
         // A leaving broker that was offline at the start may have come back since.
         cordonLeavingBrokers();
         drain.awaitOtherReassignments();
-        // A broker's metadata may be slightly outdated, so the check is repeated.
+        // A broker's metadata may be slightly outdated, so the check is repeated. Each round that finds replicas moves
+        // those that it can. The rounds end early when none is left, or the run is stopped.
         return context.control()
                 .retry(
                         MAX_DRAIN_ROUNDS,
@@ -390,10 +403,11 @@ final class ReassignmentRun {
                                 .orElse(true));
     }
 
+    /** Moves partitions that the plan did not list. Returns false if the run was stopped before all of these moves were settled. */
     private boolean moveLatecomers(MoveTable moves) {
         latecomers.add(moves);
         RunHistory.amend(context.journal(), moves, IntStream.range(0, moves.size()));
-        boolean ended = moves.isSettled()
+        boolean allSettled = moves.isSettled()
                 || loop(moves, ReassignmentPhase.MOVING, new ProgressMeter(moves))
                         .run();
         List<TopicPartition> moved = IntStream.range(0, moves.size())
@@ -404,7 +418,7 @@ final class ReassignmentRun {
             facts.add("To reach the goal, the run also moved partitions that the plan did not list: "
                     + Leftovers.names(moved));
         }
-        return ended;
+        return allSettled;
     }
 
     /** Returns every partition to its original replicas and order: cancels the moves in flight, then reverses the completed ones. */
@@ -477,6 +491,7 @@ final class ReassignmentRun {
                     case DETACHED -> List.of();
                     case COMPLETED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.FINISHED));
                     case CANCELLED, DRAINED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.CANCELLED));
+                    // No end is recorded in the journal, so that the same plan can resume the run.
                     case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
                 };
         cordons.all().stream()

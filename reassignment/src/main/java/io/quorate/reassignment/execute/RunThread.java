@@ -11,7 +11,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** Starts the daemon thread of a reassignment or durability run, and waits for its result. */
+/**
+ * Starts the daemon thread of a reassignment or durability run, and waits for its result. The executors start it, and the executions that
+ * they return wait for it.
+ */
 final class RunThread {
     private static final Duration DETACH_LIMIT = Duration.ofMinutes(2);
 

@@ -25,7 +25,9 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
-/** Checks a plan against the cluster before anything is changed. */
+/**
+ * Checks a plan against the cluster before anything is changed. {@code ReassignmentExecutor} calls it.
+ */
 record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean throttled) {
     /** The moves to make, the problems that refuse a new run but not one that is resumed, and throttles that no journal knows. */
     record Result(
@@ -87,6 +89,7 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
             Preflight.conflict(table, others)
                     .ifPresent(conflict -> problems.add(Reasons.typed(conflict, ReassignmentInProgressException::new)));
         }
+        // Reassignments of partitions that the run does not move can still conflict with its throttle.
         var unrelated = others.stream()
                 .filter(found -> table.find(found.partition()) < 0)
                 .toList();

@@ -30,7 +30,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Takes over from unfinished runs of other plans before a run begins. Not thread-safe.
+ * Takes over from unfinished runs of other plans before a run begins. {@code ReassignmentExecutor} creates it, and {@code ReassignmentRun}
+ * uses what it found. Not thread-safe.
  *
  * <p>If copies continue, their throttle stays set, and the duty to restore it passes to the journal of the new plan. It is written there
  * before it is removed from the old journal; after a crash in between both restore the same values. The throttles of offline brokers
@@ -109,6 +110,7 @@ final class Takeover {
                 noteMoved(session, ongoing);
                 Leftovers.dropUnregistered(session, state);
                 logDirCopies.addAll(Leftovers.logDirCopies(JournalState.of(session)));
+                // Whether the new run carries on with any copy that may be in flight, between brokers or log dirs.
                 boolean continues = !table.adopted().isEmpty()
                         || ongoing.all().stream().anyMatch(table::continues)
                         || plan.logDirMoves().stream().anyMatch(logDirCopies::contains);
@@ -172,6 +174,8 @@ final class Takeover {
         });
         JournalState run = JournalState.of(session);
         Set<Integer> leaving = ReplacementBrokers.leaving(plan.request().goal());
+        // An online broker's rate is inherited only if the throttle stays. An offline broker's cannot be restored now,
+        // so it is inherited from an interrupted run, which has not reported it.
         IntPredicate inheritsRate =
                 broker -> online.contains(broker) ? keepsThrottle : run.isInterrupted() && !leaving.contains(broker);
         return new Inheritance(
@@ -194,6 +198,7 @@ final class Takeover {
             // throttle would be mistaken for another client's.
             ReassignmentRequests.journalIntents(session, JournalRecord.Intent.Action.REASSIGN, table.adopted());
             List<JournalRecord> records = new ArrayList<>(inheritance.values());
+            // A ThrottleRestored record serves as the key here: it has the resource and the config name, but no value.
             Set<JournalRecord> known =
                     new HashSet<>(asRestored(JournalState.of(session).throttlesOwed()));
             inheritance.images().stream()

@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** A throttle gateway that waits and repeats a call after a failed login. */
+/**
+ * A throttle gateway that waits and repeats a call after a failed login. {@code ReassignmentExecutor} gives it to a run's
+ * {@code ThrottleKeeper}.
+ */
 record WaitingThrottles(ThrottleGateway gateway, LoginWait logins) implements ThrottleGateway {
     @Override
     public Reading read(Collection<ConfigResource> resources) {

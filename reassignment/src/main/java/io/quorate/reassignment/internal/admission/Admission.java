@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses which moves start now. Pure: the same candidates and traffic give the same choice.
+ * Chooses which moves start now. Pure: the same candidates and traffic give the same choice. {@code StartDecision} calls it.
  *
  * <ol>
  *   <li>By {@link Urgency}: repairs first, and under-replicated partitions last.

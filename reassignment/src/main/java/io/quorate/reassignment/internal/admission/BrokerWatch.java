@@ -61,6 +61,7 @@ public final class BrokerWatch {
     @CanIgnoreReturnValue
     public long recordPoll(Set<Integer> brokers, long nanos) {
         long gap = hasPolled ? Math.max(0, nanos - now - MAX_GAP.toNanos()) : 0;
+        // Shifts the recorded times, so that the excess does not count as time online or offline.
         changedAt.replaceAll((node, time) -> time + gap);
         now = nanos;
         Set<Integer> changed = new HashSet<>(brokers);

@@ -16,19 +16,21 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Adds up the bytes that are still to come to each log dir, and asks {@link DiskSpace} whether one more copy fits. A broker chooses the log
  * dir of a new replica by count, not by space, so until it has chosen, each one whose turn may come must have the room. It passes over
- * those that are cordoned, unless all are ({@code LogManager.nextLogDirs} of 4.3.1). Not thread-safe.
+ * those that are cordoned, unless all are ({@code LogManager.nextLogDirs} of 4.3.1). {@code DiskWatch} builds ledgers for copies between
+ * brokers, and {@code LogDirAdmission} for copies between log dirs. Not thread-safe.
  */
 public final class DiskLedger {
     /** What to do about a copy that does not fit. */
     public static final String REMEDY = "free space there, or plan again";
 
     /** A plan leaves a tenth of its bytes free. Its run keeps half of that, or many small copies would fill a disk one by one. */
-    private static final int PART_OF_PLAN = 20;
+    private static final int PLANNED_BYTES_RESERVE_DIVISOR = 20;
 
     private final Map<Integer, List<LogDir>> dirs;
     private final Map<Place, Long> planned;
     private final Function<LogDir, DiskSpace> spaceOf;
     private final Map<Place, Long> toCome = new HashMap<>();
+    /** The size of the largest copy to each place. */
     private final Map<Place, Long> largest = new HashMap<>();
     /** The number of copies on each broker that have written nothing yet. */
     private final Map<Integer, Integer> uncreated = new HashMap<>();
@@ -92,6 +94,7 @@ public final class DiskLedger {
      */
     Optional<Copy> inLogDirWithRoom(Copy copy, Optional<String> preferred) {
         int broker = copy.place().broker();
+        // The given copy has no log dir yet, so its place stands for all copies that the broker has yet to place.
         if (toCome.getOrDefault(copy.place(), 0L) > 0) {
             return Optional.empty();
         }
@@ -143,35 +146,39 @@ public final class DiskLedger {
             return Optional.empty();
         }
         int broker = copy.place().broker();
-        Place anywhere = new Place(broker, Optional.empty());
-        List<LogDir> own = dirs.getOrDefault(broker, List.of());
-        boolean allCordoned = own.stream().allMatch(LogDir::cordoned);
-        List<LogDir> open = own.stream()
+        // The place of the copies whose log dir the broker has yet to choose.
+        Place unchosen = new Place(broker, Optional.empty());
+        List<LogDir> brokerDirs = dirs.getOrDefault(broker, List.of());
+        boolean allCordoned = brokerDirs.stream().allMatch(LogDir::cordoned);
+        List<LogDir> choosableDirs = brokerDirs.stream()
                 .filter(dir -> dir.problem().isEmpty() && (allCordoned || !dir.cordoned()))
                 .toList();
-        for (LogDir dir : own) {
+        for (LogDir dir : brokerDirs) {
             Place here = new Place(broker, Optional.of(dir.path()));
             // The broker takes the log dir with the fewest replicas, so this one's turn comes only if the pending
             // copies are enough to bring the others up to its count.
             boolean mayBeChosen = (allCordoned || !dir.cordoned())
-                    && DiskSpace.placedBefore(dir.sizes().size(), open) <= uncreated.getOrDefault(broker, 0);
-            List<Place> places = mayBeChosen ? List.of(here, anywhere) : List.of(here);
+                    && DiskSpace.placedBefore(dir.sizes().size(), choosableDirs) <= uncreated.getOrDefault(broker, 0);
+            List<Place> places = mayBeChosen ? List.of(here, unchosen) : List.of(here);
+            // Skips a log dir that has failed, or in which this copy cannot end up.
             if (dir.problem().isPresent() || !places.contains(copy.place())) {
                 continue;
             }
-            long bytes = copy.remaining();
-            long share = planned.getOrDefault(here, 0L) + planned.getOrDefault(anywhere, 0L) / own.size();
-            long reserveFor = Math.max(copy.size(), share / PART_OF_PLAN);
+            // The reserve is based on the largest of: this copy, any other that may come here, a twentieth of all that
+            // the run plans for this log dir, and the minimum. Planned bytes without a log dir are split evenly.
+            long bytesToCome = copy.remaining();
+            long plannedHere = planned.getOrDefault(here, 0L) + planned.getOrDefault(unchosen, 0L) / brokerDirs.size();
+            long reserveFor = Math.max(copy.size(), plannedHere / PLANNED_BYTES_RESERVE_DIVISOR);
             for (Place place : places) {
-                bytes += toCome.getOrDefault(place, 0L);
+                bytesToCome += toCome.getOrDefault(place, 0L);
                 reserveFor = Math.max(reserveFor, largest.getOrDefault(place, 0L));
             }
             DiskSpace space = spaceOf.apply(dir);
             reserveFor = Math.max(reserveFor, space.minReserve());
-            if (!rule.holds(space, bytes, reserveFor)) {
+            if (!rule.holds(space, bytesToCome, reserveFor)) {
                 return Optional.of("log dir " + dir.path() + " of broker " + broker + " has " + Text.bytes(space.free())
-                        + " free, but needs " + Text.bytes(space.needed(bytes, reserveFor)) + " for "
-                        + Text.bytes(bytes)
+                        + " free, but needs " + Text.bytes(space.needed(bytesToCome, reserveFor)) + " for "
+                        + Text.bytes(bytesToCome)
                         + " still to copy and a reserve");
             }
         }

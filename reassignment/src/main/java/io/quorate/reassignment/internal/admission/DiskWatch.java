@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Decides which copies between brokers fit, before and while they run. It needs only the log dirs of their leaders and receivers, and not at
- * every poll. Not thread-safe.
+ * Decides which copies between brokers fit, before and while they run. It needs only the log dirs of their leaders and receivers, and not
+ * at every poll. {@code MoveLoop} gives it each poll, and {@code StartDecision} asks it about new copies. Not thread-safe.
  */
 public final class DiskWatch {
 
@@ -86,6 +86,7 @@ public final class DiskWatch {
     public List<Overflow> poll(PolledCluster view, List<ObservedMove> inFlight, long nanos) {
         now = nanos;
         dirs = view.logDirs();
+        // This poll has no reading of the log dirs, so there is no new free space to judge by.
         if (view.state().logDirs().value().isEmpty()) {
             return List.of();
         }
@@ -117,6 +118,7 @@ public final class DiskWatch {
             Map<Replica, Copy> own = new LinkedHashMap<>();
             for (int broker :
                     Route.without(move.reassignment().adding(), move.partition().isr())) {
+                // Takes the copy out of the map, so that the ledger below starts without the copies to be judged.
                 own.computeIfAbsent(new Replica(move.name(), broker), copies::remove);
             }
             all.add(new Running(move, mayBeCancelled.test(move), own));
@@ -223,6 +225,7 @@ public final class DiskWatch {
                 : copy;
     }
 
+    /** Whether no usable log dir is planned, the broker lacks the replica (a negative size), and its requests do not keep failing. */
     private boolean mayChooseLogDir(TopicPartition name, int broker) {
         return plannedDir(name, broker).isEmpty()
                 && ProgressMeter.replicaSize(dirs, broker, name) < 0

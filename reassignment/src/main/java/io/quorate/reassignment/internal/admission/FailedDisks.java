@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds the replicas and copies that are lost with a log dir while their broker stays online. A failed log dir does not list its replicas:
- * they are those that the broker's other log dirs lack. Not thread-safe.
+ * they are those that the broker's other log dirs lack. {@code MoveLoop} updates it, and {@code BrokerWatch} holds it. Not thread-safe.
  */
 public final class FailedDisks {
     /** A new copy is in no log dir either, until its broker has created it. */

@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Limits the start of new moves while partitions that the run does not move are at or under their min ISR. It never stops a move in flight.
  * It closes at once, but opens only after the polls have been better for a second. Immutable: each poll makes the next gate.
+ * {@code MoveLoop} holds the current gate.
  *
  * @param opening how far the gate is open
  * @param betterSince since when polls have found something better than {@code opening}, in nanoseconds

@@ -22,7 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Lets few large copies share a broker's throttle. Each copy must also fetch what producers write meanwhile, so many at once waste the
- * throttle, and none ends if its share is below its write rate. An instance serves one poll. Not thread-safe.
+ * throttle, and none ends if its share is below its write rate. An instance serves one poll. {@code MoveLoop} adds the running copies, and
+ * {@code StartDecision} asks it about new ones. Not thread-safe.
  */
 public final class LargeCopies {
     private static final int PER_BROKER = 3;
@@ -68,6 +69,7 @@ public final class LargeCopies {
         this.rate = throttle.map(limit -> (double) limit.bytesPerSecond()).orElse(Double.POSITIVE_INFINITY);
         this.minBytes = Math.max(Slots.ONE_FETCH + 1.0, rate * Math.max(LARGE.toSeconds(), pollInterval.toSeconds()));
         int most = Math.max(PER_BROKER, (int) (rate / RATE_PER_COPY));
+        // Only the copies per broker are limited. The -1 makes each copy take a whole slot, whatever its size.
         this.slots = new Slots(most, most, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, -1);
         this.traffic = new Traffic(slots);
     }

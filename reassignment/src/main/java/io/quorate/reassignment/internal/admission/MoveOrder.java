@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The order in which moves take their turns, repairs first, and the topics of those that come next. Not thread-safe.
+ * The order in which moves take their turns, repairs first, and the topics of those that come next. {@code MoveLoop} polls those topics,
+ * and {@code StartDecision} follows the order. Not thread-safe.
  */
 public final class MoveOrder {
     /** The number of pending moves whose topics one poll reads. */

@@ -32,8 +32,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses receivers during a run, under the constraints of its plan: the brokers that may receive, racks, replica limits, disk space and retention. It
- * prefers the same rack, and there the broker with the fewest replicas. Not thread-safe.
+ * Chooses receivers during a run, under the constraints of its plan: the brokers that may receive, racks, replica limits, disk space and
+ * retention. It prefers the same rack, and there the broker with the fewest replicas. {@code StartDecision} uses it to reroute a move, and
+ * {@code BrokerDrain} to place a partition that the plan does not list. Not thread-safe.
  */
 public final class ReplacementBrokers {
     private final ReassignmentPlan plan;
@@ -88,6 +89,7 @@ public final class ReplacementBrokers {
     /** Books and returns a target without the lost brokers that is spread over racks as well as the planned one; empty if there is none. */
     Optional<List<Integer>> reroute(
             ObservedMove move, Set<Integer> lost, long bytes, ClusterState state, Predicate<Integer> receivesNow) {
+        // The goal ReplaceBroker names this receiver, so no other broker can stand in for it.
         if (lost.stream().anyMatch(this::isReplacement)) {
             return Optional.empty();
         }

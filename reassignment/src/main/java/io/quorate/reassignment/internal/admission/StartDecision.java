@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Decides at a poll which pending moves take their next step, and why others do not. It sends no request. If a
- * receiver is lost or full, it redirects the move to another broker in the table.
+ * Decides at a poll which pending moves take their next step, and why others do not. It sends no request. If a receiver is lost or full, it
+ * redirects the move to another broker in the table. {@code MoveLoop} calls it.
  *
  * @param rollbackPatience present only in a rollback, which never redirects a move: how long it waits for an offline original broker
  */
@@ -98,6 +98,7 @@ public record StartDecision(
         Traffic traffic = new Traffic(slots);
         for (OngoingReassignment found : ongoing.all()) {
             int move = table.find(found.partition());
+            // A reassignment does not name its leader, so the first of the replicas that are not being added stands in.
             List<Integer> sources = Route.without(found.replicas(), found.adding());
             traffic.add(
                     sources.isEmpty() ? found.replicas().get(0) : sources.get(0),
@@ -181,6 +182,8 @@ public record StartDecision(
 
     private Optional<String> reasonImpossible(ObservedMove observed, List<Integer> adding, List<Integer> failed) {
         Partition partition = observed.partition();
+        // A rollback cannot choose another receiver, so a failed disk or a broker that stays away makes its move
+        // impossible. Any move is impossible if every replica is in a failed log dir or was offline at planning.
         List<Integer> lostCopies = brokers.failedDisks().lostCopies(observed.name(), adding);
         if (rollbackPatience.isPresent() && !lostCopies.isEmpty()) {
             return Optional.of(FailedDisks.describe(observed.name(), lostCopies));
@@ -243,14 +246,14 @@ public record StartDecision(
     private Route reroute(ObservedMove observed, long bytes, PolledCluster view, DiskLedger ledger, Decision found) {
         Route route = observed.route();
         List<Integer> receivers = Route.without(route.to(), observed.partition().replicas());
-        Set<Integer> lost = brokers.lost(receivers);
-        lost.addAll(brokers.failedDisks().lostCopies(observed.name(), receivers));
-        receivers.stream().filter(node -> disks.isFull(ledger, observed, node)).forEach(lost::add);
-        Optional<List<Integer>> other = lost.isEmpty() || rollbackPatience.isPresent()
+        Set<Integer> toReplace = brokers.lost(receivers);
+        toReplace.addAll(brokers.failedDisks().lostCopies(observed.name(), receivers));
+        receivers.stream().filter(node -> disks.isFull(ledger, observed, node)).forEach(toReplace::add);
+        Optional<List<Integer>> other = toReplace.isEmpty() || rollbackPatience.isPresent()
                 ? Optional.empty()
                 : replacements.reroute(
                         observed,
-                        lost,
+                        toReplace,
                         bytes,
                         view.state(),
                         node -> brokers.usable().contains(node)

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
-/** A token bucket that limits how many reassignments start per second. Not thread-safe. */
+/**
+ * A token bucket that limits how many reassignments start per second. {@code MoveLoop} uses it. Not thread-safe.
+ */
 public final class StartRate {
     private final int perSecond;
     private double allowance;

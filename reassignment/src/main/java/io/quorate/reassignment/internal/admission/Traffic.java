@@ -5,7 +5,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What is being copied into and out of each broker, and whether there is room for more. Not thread-safe. */
+/**
+ * What is being copied into and out of each broker, and whether there is room for more. {@code StartDecision} fills one from the
+ * reassignments in flight, for {@code Admission}; {@code LargeCopies} keeps its own. Not thread-safe.
+ */
 final class Traffic {
     private final Slots slots;
     private final Map<Integer, Double> in = new HashMap<>();

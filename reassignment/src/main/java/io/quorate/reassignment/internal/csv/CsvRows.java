@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a CSV file as editors and spreadsheets save it: with commas, semicolons or tabs, with or without quotes. The header is
- * optional. It may have other columns and another order, and the lines above it are skipped. Invalid content causes an {@link
- * IllegalArgumentException} that names the file and the line. Not thread-safe.
+ * optional. It may have other columns and another order, and the lines above it are skipped. Invalid content causes an
+ * {@link IllegalArgumentException} that names the file and the line. {@code TrafficCsv} uses it. Not thread-safe.
  */
 public final class CsvRows {
     private static final int MAX_QUOTED = 80;

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Whether copies fit on a disk, from the free space that its broker reports and the bytes still to come. Immutable.
+ * Whether copies fit on a disk, from the free space that its broker reports and the bytes still to come. The planner and a run's
+ * {@code DiskLedger} share this rule. Immutable.
  *
  * <p>Producers go on writing, so a reserve must stay free: a tenth of what is to come, and at least the size of the largest replica,
  * up to a tenth of the disk. That is enough, because a run cancels a copy that stops fitting.
@@ -119,6 +120,7 @@ public final class DiskSpace {
 
     /** The most bytes that fit, in replicas of up to {@code largest} bytes; negative if even the reserve is missing. */
     public long room(long largest) {
+        // The second term is the reserve of a tenth: if x + x / 10 fills the free space, x / 10 is an eleventh of it.
         return free - Math.max(needed(0, largest), Math.floorDiv(free - 10, 11) + 1);
     }
 

@@ -22,7 +22,10 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Finds the replicas that are still on brokers which the goal forbids, such as those of topics that were created during the run. */
+/**
+ * Finds the replicas that are still on brokers which the goal forbids, such as those of topics that were created during the run.
+ * {@code ReassignmentRun} calls it after the planned moves.
+ */
 public record BrokerDrain(RunContext context, Set<Integer> leaving) {
 
     private static final int MAX_FACTS = 3;

@@ -19,11 +19,14 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/** Restores the throttles and cordons of a run that has ended, and records the end in the journal. {@code emptied} brokers stay
- * cordoned: they are about to go. */
+/**
+ * Restores the throttles and cordons of a run that has ended, and records the end in the journal. {@code emptied} brokers stay cordoned:
+ * they are about to go. {@code ReassignmentRun} calls it.
+ */
 public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Integer> emptied) {
     private static final int MAX_ATTEMPTS = 20;
 
+    /** {@code refused} means that another attempt cannot help. */
     private record Attempt(List<String> pending, boolean refused) {}
 
     /** Returns a sentence for each thing that could not be cleaned up. Without an {@code end} the same plan can resume the run. */

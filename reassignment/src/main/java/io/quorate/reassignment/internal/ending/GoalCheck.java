@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The last steps of a run: checks that no hidden topic puts the goal in doubt, elects preferred leaders, and checks goals about leaders
- * against the cluster. Adds what it finds to {@code facts}.
+ * against the cluster. Adds what it finds to {@code facts}. {@code ReassignmentRun} calls it.
  */
 public record GoalCheck(RunContext context, List<String> facts) {
     private static final int MAX_POLLS = 15;
@@ -50,6 +50,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         TopicVisibility visibility = context.control()
                 .retryUntilAnswered("checking for hidden topics", context.gateway()::topicVisibility)
                 .orElse(null);
+        // Null means that the run was aborted. Without a gap, no topic is known to be hidden.
         if (visibility == null || visibility.gap().isEmpty()) {
             return visibility != null;
         }
@@ -57,17 +58,17 @@ public record GoalCheck(RunContext context, List<String> facts) {
         boolean plannedIsHidden = anyMissing
                 && table.topics().stream()
                         .anyMatch(topic -> visibility.hiddenTopics().contains(topic.name()));
-        boolean wholeBrokers = request.goal().requiresAllTopicsVisible();
-        boolean omits = request.omittedTopics(visibility).isPresent();
+        boolean needsAllTopics = request.goal().requiresAllTopicsVisible();
+        boolean omitsTopics = request.omittedTopics(visibility).isPresent();
         boolean namedIsHidden = request.goal() instanceof ReassignmentGoal.MoveTopics move
                 && move.topics().stream().anyMatch(visibility.hiddenTopics()::contains);
-        if (plannedIsHidden || namedIsHidden || (wholeBrokers && omits)) {
+        if (plannedIsHidden || namedIsHidden || (needsAllTopics && omitsTopics)) {
             throw new HaltException(
                     "checking for hidden topics", List.of(visibility.gap().get().cause()));
         }
         String fact = "This result is partial, and covers visible topics only: "
                 + visibility.gap().get().cause();
-        if ((omits || wholeBrokers) && !facts.contains(fact)) {
+        if ((omitsTopics || needsAllTopics) && !facts.contains(fact)) {
             facts.add(fact);
         }
         return visibility.hiddenTopics().isEmpty();

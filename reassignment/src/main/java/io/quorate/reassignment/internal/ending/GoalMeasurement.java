@@ -25,7 +25,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Measures the goals that state a condition for the whole cluster: racks, failed log dirs, and limits of bytes. Pure. */
+/**
+ * Measures the goals that state a condition for the whole cluster: racks, failed log dirs, and limits of bytes. {@code PlacementCheck}
+ * calls it. Pure.
+ */
 record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
     static boolean appliesTo(ReassignmentGoal goal) {
         return goal instanceof ReassignmentGoal.RepairRacks
@@ -109,6 +112,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
                 .orElse(Map.of())
                 .forEach((broker, dirs) -> dirs.forEach(dir -> {
                     DiskSpace disk = DiskSpace.of(dir);
+                    // The negated room is the number of bytes above the limit.
                     if (-disk.roomUpTo(limit)
                             > Math.min(tolerance(limit * disk.total()), (1 - limit) * disk.total() / 2)) {
                         long replicas = bytes(List.of(dir));

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Runs a check, which may throw, before each change of a throttle. */
+/**
+ * Runs a check, which may throw, before each change of a throttle. {@code Leftovers.guarded} creates it.
+ */
 record GuardedThrottles(ThrottleGateway gateway, Runnable beforeWrite) implements ThrottleGateway {
     @Override
     public Reading read(Collection<ConfigResource> resources) {

@@ -24,7 +24,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Cancels the reassignments that a run has in flight, and waits until Kafka no longer lists them.
+ * Cancels the reassignments that a run has in flight, and waits until Kafka no longer lists them. {@code ReassignmentRun} uses it for its
+ * own moves, and {@code Leftovers} for those of an earlier run.
  *
  * <p>A partition with too few of its original replicas in sync is left alone: a cancellation would leave it without a leader, or its
  * producers waiting (KAFKA-14424).
@@ -53,6 +54,7 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
             if (topicId != null && mine.test(ongoing)) {
                 String what = ongoing.partition() + " is still being reassigned to " + ongoing.target();
                 if (mayBeCancelled(state, topicId, ongoing)) {
+                    // An empty target cancels. The partition is awaited until a poll no longer lists it.
                     cancel.put(ongoing.partition(), Optional.empty());
                     missing.add(what);
                 } else {

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Cleans up after earlier runs, from their journals. It restores their throttles and cordons, and cancels the reassignments of unfinished
- * runs, unless the new plan wants the same ones.
+ * runs, unless the new plan wants the same ones. Its main users are {@code ReassignmentExecutor}, {@code StartCheck} and {@code Takeover}.
  */
 public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, ReassignmentJournal journal, Time time) {
     private static final Logger LOGGER = LoggerFactory.getLogger(Leftovers.class);

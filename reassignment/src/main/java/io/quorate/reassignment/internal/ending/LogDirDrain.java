@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads back that a log dir is empty, and moves the replicas that were created in it during the run. It sets no cordon: Kafka refuses to
- * cancel a copy out of a cordoned log dir, and one that stayed would keep a replaced disk empty.
+ * cancel a copy out of a cordoned log dir, and one that stayed would keep a replaced disk empty. {@code ReassignmentRun} calls it for the
+ * goal {@code EmptyLogDir}.
  */
 public record LogDirDrain(
         RunContext context,
@@ -38,6 +39,7 @@ public record LogDirDrain(
 
     private static final String ACTIVITY = "checking that the log dir is empty";
 
+    /** {@code isEmpty} says that the log dir counts as empty, and {@code isLast} that no further round is needed or can help. */
     private record Round(boolean isEmpty, boolean isLast, List<String> facts) {}
 
     /** Returns whether no replica in scope is left, and adds what it found to {@code facts}. */

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Waits for reassignments of other clients on which the goal depends, for as long as their replicas grow. Not thread-safe. */
+/**
+ * Waits for reassignments of other clients on which the goal depends, for as long as their replicas grow. {@code BrokerDrain},
+ * {@code LogDirDrain} and {@code PlacementCheck} use it. Not thread-safe.
+ */
 final class OtherReassignments {
     /** Sizes cost the brokers more than the list of reassignments. */
     private static final Duration SIZES_EVERY = Duration.ofSeconds(2);
@@ -59,6 +62,7 @@ final class OtherReassignments {
         if (!missing.isEmpty()) {
             context.claims().hold(List.of(), state.onlineBrokers(), context);
         }
+        // The bytes are part of the progress mark, so that growing replicas keep the stall timeout from running out.
         return new RunControl.PollResult(missing, List.of(missing, bytes), Optional.empty());
     }
 }

@@ -35,6 +35,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Compares the replicas on the cluster with the goal. Finished moves do not prove it: a plan counts other clients' reassignments as done,
  * copies can be rerouted, and partitions without a move can change. {@link BrokerDrain} checks the goals that forbid brokers.
+ * {@code ReassignmentRun} calls both before it decides its outcome.
  */
 public final class PlacementCheck {
     /** About 15 s: busy brokers show old replicas for seconds. */
@@ -136,6 +137,7 @@ public final class PlacementCheck {
     public List<String> run() {
         Set<String> named = new HashSet<>(topicIds.keySet());
         targets.keySet().forEach(name -> named.add(name.topic()));
+        // Chooses the topics to read. If the goal depends on none, there is nothing to check.
         Predicate<String> topics;
         if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             topics = topic -> request.inScope(topic) && change.factorOf(topic) > 0;

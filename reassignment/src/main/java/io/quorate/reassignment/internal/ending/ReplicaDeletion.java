@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Waits until disks show the space that a {@code RelieveDisks} run has freed. Kafka deletes a moved replica late, and until then it cannot be told from other
- * files: the goal check would fail, and the next plan would move as much again.
+ * Waits until disks show the space that a {@code RelieveDisks} run has freed. Kafka deletes a moved replica late, and until then it cannot
+ * be told from other files: the goal check would fail, and the next plan would move as much again. {@code PlacementCheck} calls it.
  */
 record ReplicaDeletion(RunContext context, double maxUsage) {
     private static final String ACTIVITY = "waiting for Kafka to delete moved replicas";

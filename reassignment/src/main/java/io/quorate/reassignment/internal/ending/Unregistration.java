@@ -17,7 +17,10 @@ import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Unregisters a broker, after checking that it is stopped and hosts no replica, and that no topic is hidden. */
+/**
+ * Unregisters a broker, after checking that it is stopped and hosts no replica, and that no topic is hidden. {@code ReassignmentExecutor}
+ * and {@code ClusterSteps} call it.
+ */
 public final class Unregistration {
     private Unregistration() {}
 

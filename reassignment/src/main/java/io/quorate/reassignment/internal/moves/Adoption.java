@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Adds to a run's table the reassignments that an earlier process left in flight. A plan counts them as finished, so its run must take them
- * over. Pure.
+ * over. {@code StartCheck} calls it. Pure.
  */
 public final class Adoption {
     private Adoption() {}
@@ -47,6 +47,8 @@ public final class Adoption {
             if (move >= 0 && resumed) {
                 routes.put(name, table.route(move).via(found.replicas()));
             } else if (topic != null && name.partition() < topic.partitionCount() && covered.test(name)) {
+                // The plan took the target of a reassignment in flight for the partition's replicas. If that is still
+                // the target, the move starts from the real originals and passes through it.
                 List<Integer> assumed = plan.before().replicas(topic.firstPartition() + name.partition());
                 if (Route.same(assumed, found.target())) {
                     topicIds.putIfAbsent(topic.name(), topic.id());

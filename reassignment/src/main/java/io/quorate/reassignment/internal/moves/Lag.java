@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
- * Determines whether a copy gains on its leader. It counts only appended bytes, because retention shrinks the logs at different times.
- * A copy gains when its lag is the lowest yet, or when it recovers: its mean lag is below that of the period before. Two polls
- * cannot tell, because a throttled copy comes in bursts. Not thread-safe.
+ * Determines whether a copy gains on its leader. It counts only appended bytes, because retention shrinks the logs at different times. A
+ * copy gains when its lag is the lowest yet, or when it recovers: its mean lag is below that of the period before. Two polls cannot tell,
+ * because a throttled copy comes in bursts. {@code ProgressMeter} and {@code LogDirMeter} keep one per copy. Not thread-safe.
  */
 final class Lag {
     /** Longer than the time between two bursts, which is Kafka's quota window of 11 s. */
@@ -52,6 +52,8 @@ final class Lag {
             sum = 0;
             samples = 0;
         }
+        // A gain is a new lowest lag, or, while the copy recovers, a poll at which it grew and its lag is at most the
+        // mean of the last period.
         boolean gained = lag < lowest || (recovering && lag > lowest && lag <= mean && byReplicas > 0);
         lowest = Math.min(lowest, lag);
         gainedAt = gained ? nanos : gainedAt;

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Measures the progress of copies between log dirs, by comparing each future replica with its source. Kafka queues these copies, so the lag
- * of one is tracked only once it grows. Not thread-safe.
+ * of one is tracked only once it grows. {@code LogDirPlacement} updates it. Not thread-safe.
  */
 public final class LogDirMeter {
     private final TransferRate rate = new TransferRate();
@@ -118,6 +118,7 @@ public final class LogDirMeter {
         Map<Integer, Long> left = new HashMap<>();
         copies.forEach((move, copy) ->
                 left.merge(move.broker(), complete.contains(move) ? 0 : copy.bytesTotal() - copy.bytes(), Long::sum));
+        // NaN stands for a broker without an estimate. It wins Math.max and fails the filter, so there is no ETA.
         Optional<Duration> eta = left.entrySet().stream()
                 .map(of -> net.getOrDefault(of.getKey(), new TransferRate())
                         .seconds(of.getValue())

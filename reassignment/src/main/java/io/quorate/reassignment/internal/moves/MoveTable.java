@@ -52,7 +52,8 @@ public final class MoveTable {
     private final BitSet repairs;
     private final Map<TopicPartitionReplica, String> logDirs = new HashMap<>();
     private final Map<Integer, PartitionMove> adopted = new TreeMap<>();
-    private final Map<Integer, Route> redirected = new HashMap<>();
+    /** The routes that replace those derived from {@code moves}: after a reroute, an adoption, a resumption, or for a rollback. */
+    private final Map<Integer, Route> routeOverrides = new HashMap<>();
     private final Map<Integer, String> details = new HashMap<>();
     private final Map<MoveState, Integer> counts = new EnumMap<>(MoveState.class);
 
@@ -97,12 +98,13 @@ public final class MoveTable {
         for (int move = 0; move < table.size(); move++) {
             int before = find(table.partition(move));
             Route route = routes.get(table.partition(move));
+            // A move without a new route is taken over from this table, with its state and any changed route.
             if (route == null) {
                 table.settle(move, state(before), detail(before));
-                route = redirected.get(before);
+                route = routeOverrides.get(before);
             }
             if (route != null) {
-                table.redirected.put(move, route);
+                table.routeOverrides.put(move, route);
             }
         }
         return table;
@@ -188,7 +190,7 @@ public final class MoveTable {
         }
         MoveTable back = new MoveTable(reversed, topics, sizes, repairs);
         for (int i = 0; i < states.length; i++) {
-            back.redirected.put(i, route(i).reversed());
+            back.routeOverrides.put(i, route(i).reversed());
             if (states[i] == MoveState.SKIPPED_DELETED
                     || states[i] == MoveState.SKIPPED_RECREATED
                     || states[i] == MoveState.DRIFTED) {
@@ -227,7 +229,7 @@ public final class MoveTable {
     }
 
     public Route route(int move) {
-        Route other = redirected.get(move);
+        Route other = routeOverrides.get(move);
         if (other != null) {
             return other;
         }
@@ -241,7 +243,7 @@ public final class MoveTable {
     }
 
     public void redirect(int move, List<Integer> target) {
-        redirected.put(move, route(move).redirected(target));
+        routeOverrides.put(move, route(move).redirected(target));
     }
 
     public MoveState state(int move) {

@@ -19,7 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Updates the state of each move from what a poll shows. The cluster decides, and not what the process remembers, with one exception: a
- * broker's metadata may be older than the last request, so an unexpected observation counts only once it is stable.
+ * broker's metadata may be older than the last request, so an unexpected observation counts only once it is stable. {@code MoveLoop} gives
+ * it each poll.
  *
  * <p>Not thread-safe.
  */

@@ -27,18 +27,19 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Measures the progress of copies between brokers from the sizes in their log dirs: bytes, rates, the ETA, and which copies fall behind. A
  * new replica counts with at most its leader's size. {@code offsetLag} is not used, because it is always 0 for a replica that catches up
- * (seen on 4.3.1).
+ * (seen on 4.3.1). {@code ReassignmentRun} creates one for each {@code MoveLoop}, which updates it.
  *
  * <p>Not thread-safe.
  */
 public final class ProgressMeter {
     private final MoveTable table;
+    /** The bytes that each move has copied, over all its new replicas. */
     private final long[] copied;
 
     private final Map<Integer, Flows> brokers = new TreeMap<>();
     private final Flow all = new Flow();
     private final Map<Integer, Copy> copies = new HashMap<>();
-    /** In a rollback, the brokers that were seen to lack each partition. The others never lost it. */
+    /** In a rollback, the brokers that were seen to lack each partition. The others never lost it. Empty outside a rollback. */
     private final Optional<Map<Integer, Set<Integer>>> lacking;
 
     private long growth;
@@ -56,6 +57,7 @@ public final class ProgressMeter {
 
         private long done;
         private long total;
+        /** The part of the total that producers have added during the copies. */
         private long written;
 
         void carry(long bytes) {
@@ -113,6 +115,7 @@ public final class ProgressMeter {
     public void recordReplicasToCopyBack(ObservedMove observed) {
         lacking.ifPresent(all -> {
             int move = observed.number();
+            // Takes the move's bytes out of the totals, and adds them again below for the updated set of brokers.
             addExpectedBytes(move, observed.route(), -partitionSize(move));
             Set<Integer> nodes = all.computeIfAbsent(move, any -> new HashSet<>());
             nodes.addAll(
@@ -157,11 +160,11 @@ public final class ProgressMeter {
     /** Updates the progress and the lag of one copy from the sizes of a poll. It also records the leader's size in the table. */
     public void measure(ObservedMove observed, Map<Integer, List<LogDir>> dirs, long nanos) {
         int move = observed.number();
-        long known = partitionSize(move);
+        long previousMaxSize = partitionSize(move);
         long leaderSize = replicaSize(dirs, observed.partition().leader(), observed.name());
         table.recordSize(move, leaderSize);
-        long whole = partitionSize(move);
-        addExpectedBytes(move, observed.route(), whole - known);
+        long maxSize = partitionSize(move);
+        addExpectedBytes(move, observed.route(), maxSize - previousMaxSize);
         List<Integer> copying = observed.reassignment().adding();
         Copy before = copies.get(move);
         Map<Integer, Long> sizes = new HashMap<>();
@@ -169,31 +172,37 @@ public final class ProgressMeter {
         for (int node : copying) {
             long last = before == null ? 0 : before.sizes.getOrDefault(node, 0L);
             long size = replicaSize(dirs, node, observed.name());
+            // A negative size was not reported, so the last one is kept.
             sizes.put(node, size < 0 ? last : size);
             grown += Math.max(0, size - last);
         }
-        long written = 0;
+        long appendedByLeader = 0;
         if (before != null) {
-            flows(move, observed.route()).forEach(flow -> flow.written += whole - known);
-            // The logs of two leaders differ in size.
-            boolean same =
+            flows(move, observed.route()).forEach(flow -> flow.written += maxSize - previousMaxSize);
+            // The flows above follow the largest size so far, as their totals do. The lag instead needs what the leader
+            // has appended since the last reading. That is unknown after a leader change, because the logs of two
+            // leaders differ in size, and if the last size was not reported (negative).
+            boolean sameLeader =
                     before.seen.partition().leader() == observed.partition().leader();
-            written = same && before.leaderSize >= 0 ? Math.max(0, leaderSize - before.leaderSize) : 0;
+            appendedByLeader = sameLeader && before.leaderSize >= 0 ? Math.max(0, leaderSize - before.leaderSize) : 0;
         }
+        // A step with other receivers starts a new measurement of the lag.
         Lag lag = before != null && copying.equals(before.progress.adding()) ? before.lag : new Lag(nanos);
-        lag.recordAppends(written, copying.size(), grown, nanos);
+        lag.recordAppends(appendedByLeader, copying.size(), grown, nanos);
         growth += grown;
         fastestCopy = Math.max(fastestCopy, lag.meanGain());
-        long step = 0;
-        long done = 0;
+        // Sums the bytes of the step in flight, and those of the whole move, which include the complete replicas of
+        // earlier steps.
+        long stepBytes = 0;
+        long moveBytes = 0;
         for (int node : observed.reassignment().replicas()) {
-            long has = copying.contains(node) ? Math.min(sizes.getOrDefault(node, 0L), whole) : whole;
-            step += copying.contains(node) ? has : 0;
-            done += adding(move, observed.route()).contains(node) ? has : 0;
+            long replicaBytes = copying.contains(node) ? Math.min(sizes.getOrDefault(node, 0L), maxSize) : maxSize;
+            stepBytes += copying.contains(node) ? replicaBytes : 0;
+            moveBytes += adding(move, observed.route()).contains(node) ? replicaBytes : 0;
         }
-        advance(move, done);
+        advance(move, moveBytes);
         var progress =
-                new PartitionProgress(observed.name(), copying, step, whole * copying.size(), lag.sinceGain(nanos));
+                new PartitionProgress(observed.name(), copying, stepBytes, maxSize * copying.size(), lag.sinceGain(nanos));
         copies.put(move, new Copy(progress, observed, leaderSize, sizes, lag, lag.fallsBehind(nanos)));
     }
 
@@ -365,15 +374,16 @@ public final class ProgressMeter {
      * whole is not expected to speed up. While its rate is unknown, or a copy falls behind, there is no estimate.
      */
     private Optional<Duration> eta() {
-        List<Flow> each = flows().filter(flow -> flow != all).toList();
-        long most = each.stream().mapToLong(flow -> flow.total - flow.copied()).reduce(0, Math::max);
+        List<Flow> brokerFlows = flows().filter(flow -> flow != all).toList();
+        long mostBytesLeft = brokerFlows.stream().mapToLong(flow -> flow.total - flow.copied()).reduce(0, Math::max);
         double seconds = Math.max(
                 all.secondsLeft().orElse(0),
-                each.stream()
-                        .flatMapToDouble(flow -> flow.net.seconds(most).stream())
+                brokerFlows.stream()
+                        .flatMapToDouble(flow -> flow.net.seconds(mostBytesLeft).stream())
                         .min()
                         .orElse(0));
-        if (fastestCopy >= 1 && each.stream().allMatch(flow -> flow.net.bytesPerSecond() < throttle * 2 / 3)) {
+        // No broker is near its throttle, so the speed of a single copy may be the limit: see bytesInSequence.
+        if (fastestCopy >= 1 && brokerFlows.stream().allMatch(flow -> flow.net.bytesPerSecond() < throttle * 2 / 3)) {
             seconds = Math.max(seconds, bytesInSequence() / fastestCopy);
         }
         // Around a write peak the net rate passes through zero, where it predicts nothing.
@@ -398,12 +408,14 @@ public final class ProgressMeter {
                 .mapToLong(move -> adding(move, table.route(move)).size() * partitionSize(move) - copied[move])
                 .sorted()
                 .toArray();
+        // A round is as many moves as run at once, counted from the largest, and lasts as long as its largest move.
         return IntStream.range(0, left.length)
                 .filter(i -> (left.length - 1 - i) % atOnce == 0)
                 .mapToLong(i -> left[i])
                 .sum();
     }
 
+    /** Returns the size of a replica on a broker, or {@link MoveTable#UNKNOWN_SIZE}, which is negative, if no log dir lists it. */
     public static long replicaSize(Map<Integer, List<LogDir>> dirs, int node, TopicPartition partition) {
         for (LogDir dir : dirs.getOrDefault(node, List.of())) {
             if (dir.size(partition).isPresent()) {

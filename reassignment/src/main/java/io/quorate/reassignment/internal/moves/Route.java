@@ -15,6 +15,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * The original and the target replicas of one partition. It classifies what a poll shows of the partition, and chooses its next step.
+ * {@code MoveTracker} uses the classification, and {@code StartDecision} the step.
  *
  * @param from the replicas before the run, in order
  * @param to the replicas that it should have, in order
@@ -107,7 +108,8 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
     /**
      * Returns the replicas to ask for next. One new replica is added, or as many as replace those on brokers that are not {@code usable}: up
      * to Kafka 4.2 nothing completes while a replica that stays is out of sync (KAFKA-15665), and Kafka 4.4 rejects a target that keeps a
-     * cordoned broker. The leader is dropped last, unless that would cost a rack, because a run may end after any step.
+     * cordoned broker. The original preferred leader is dropped last, unless it is not usable or that would cost a rack, because a run may
+     * end after any step.
      *
      * @param racks counts the racks of some brokers
      */
@@ -117,10 +119,13 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         if (pace == Pace.ALL_AT_ONCE || missing.size() <= 1) {
             return to;
         }
+        // Usable brokers are added first.
         missing.sort(Comparator.comparing((Integer node) -> !usable.contains(node)));
         List<Integer> leaving = new ArrayList<>(without(current, to));
-        List<Integer> gone = without(leaving, usable);
-        leaving.removeAll(gone);
+        // Leaving replicas on unusable brokers are all dropped in this step. Of the others at most one is: preferably
+        // one that is not original, and then the last in the original order.
+        List<Integer> leavingUnusable = without(leaving, usable);
+        leaving.removeAll(leavingUnusable);
         leaving.sort(Comparator.comparing((Integer node) -> from.contains(node) ? from.indexOf(node) : from.size())
                 .reversed());
 
@@ -128,19 +133,21 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         List<List<Integer>> steps = new ArrayList<>();
         for (int drop = 0; drop < Math.max(1, leaving.size()); drop++) {
             for (int add = 0; add < missing.size(); add++) {
-                List<Integer> step = new ArrayList<>(without(current, gone));
-                missing.stream().limit(Math.max(1, gone.size())).forEach(step::add);
+                List<Integer> step = new ArrayList<>(without(current, leavingUnusable));
+                missing.stream().limit(Math.max(1, leavingUnusable.size())).forEach(step::add);
+                // Nothing more is dropped while the step only raises the replication factor towards the target.
                 boolean tooMany = step.size() > Math.max(current.size(), to.size());
                 steps.add(without(step, leaving.stream().limit(tooMany ? 1 : 0).toList()));
                 Collections.rotate(missing, -1);
             }
             Collections.rotate(leaving, -1);
         }
-        // The first step that loses the fewest racks wins; among those, the one with the fewest unusable brokers.
-        int enough = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
+        // The step that loses the fewest racks wins, then the one with the fewest unusable brokers, then the first.
+        // More racks than the current replicas or the target have give no advantage.
+        int racksToKeep = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
         return Collections.min(
                 steps,
-                Comparator.comparing((List<Integer> step) -> -Math.min(enough, racks.applyAsInt(step)))
+                Comparator.comparing((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
                         .thenComparing(step -> without(step, usable).size()));
     }
 

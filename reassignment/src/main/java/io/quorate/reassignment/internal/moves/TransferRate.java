@@ -6,7 +6,7 @@ import java.util.OptionalDouble;
 
 /**
  * An exponentially weighted average of bytes per second, with a half-life of at least 20 s. The first reading weighs no more than any
- * other. Not thread-safe.
+ * other. {@code Lag}, {@code ProgressMeter} and {@code LogDirMeter} use it. Not thread-safe.
  */
 final class TransferRate {
     private static final double HALF_LIFE_SECONDS = 20;

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Writes the advice for copies that fall behind their producers. It recommends about 1.5 times the rate at which they just keep up, which
- * leaves a third to catch up with. Not thread-safe.
+ * leaves a third to catch up with. {@code StallWatch} and {@code LogDirPlacement} use it. Not thread-safe.
  */
 final class CatchUpAdvice {
     private long advised;

@@ -87,6 +87,7 @@ final class ClusterView {
         Set<Section> sections = dueSections(fullyReadAt, SIZES_EVERY, nanos);
         ClusterState state = gateway.observe(sections, topics.or(this::isOnPage));
         sections.forEach(section -> fullyReadAt.put(section, nanos));
+        // A poll with log dirs sets a new baseline. One without keeps the old baseline only if nothing has changed.
         baseline = state.logDirs()
                 .value()
                 .map(dirs -> Copying.in(state))
@@ -148,6 +149,7 @@ final class ClusterView {
                 .map(node -> "broker " + node + " has not reported the sizes of its copies");
     }
 
+    /** Whether the hash of a topic puts it on the current page, or on one that the cheap polls have skipped. */
     private boolean isOnPage(String topic) {
         return Math.floorMod((long) page - topic.hashCode(), pages) <= skippedPages;
     }

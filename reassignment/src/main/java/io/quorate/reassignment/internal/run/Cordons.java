@@ -21,7 +21,8 @@ import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 
 /**
  * The cordons of a run (KIP-1066), which need Kafka 4.3 and its {@code metadata.version}. They keep new partitions off brokers that are
- * being emptied. Kafka 4.4 also rejects every reassignment whose target includes a cordoned broker. Not thread-safe.
+ * being emptied. Kafka 4.4 also rejects every reassignment whose target includes a cordoned broker. {@code ReassignmentRun} sets them;
+ * {@code MoveLoop}, {@code Cleanup} and {@code Leftovers} lift them. Not thread-safe.
  */
 public final class Cordons {
     /** All log dirs of a broker. */

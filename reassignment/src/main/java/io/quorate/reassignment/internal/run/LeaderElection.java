@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Elects the preferred leaders that are in sync, and polls until they lead. A partition whose replicas or their order were changed keeps
- * its leader until an election (seen on 4.3.1).
+ * its leader until an election (seen on 4.3.1). {@code GoalCheck} and {@code DurabilityRun} use it.
  *
  * @param check is given the elections that are due, and may throw
  */

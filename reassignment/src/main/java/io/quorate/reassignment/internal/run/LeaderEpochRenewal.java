@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works around KAFKA-15608. A copy between log dirs keeps only the leader epochs of its records, so the leader of an empty partition
- * loses all of them. Until the next record or election it rejects its followers' fetches: they retry without a pause, and one that leaves
- * the ISR cannot rejoin. Handing the leadership to another replica and back starts a new epoch. Not thread-safe.
+ * Works around KAFKA-15608. A copy between log dirs keeps only the leader epochs of its records, so the leader of an empty partition loses
+ * all of them. Until the next record or election it rejects its followers' fetches: they retry without a pause, and one that leaves the ISR
+ * cannot rejoin. Handing the leadership to another replica and back starts a new epoch. {@code LogDirPlacement} calls it. Not thread-safe.
  */
 final class LeaderEpochRenewal {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderEpochRenewal.class);

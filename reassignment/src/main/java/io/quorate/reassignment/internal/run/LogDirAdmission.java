@@ -24,7 +24,10 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Chooses the copies between log dirs that start, and cancels those that would fill their disk. Not thread-safe. */
+/**
+ * Chooses the copies between log dirs that start, and cancels those that would fill their disk. {@code LogDirPlacement} calls it at each
+ * poll. Not thread-safe.
+ */
 final class LogDirAdmission {
     /**
      * Kafka suspends the retention of every requested replica, but copies only one for each log dir at a time. So a broker gets this many

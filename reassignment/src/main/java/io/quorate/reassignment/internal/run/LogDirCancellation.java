@@ -22,6 +22,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Cancels copies between log dirs, whichever process started them. A request for the log dir in which a replica is cancels its copy.
+ * {@code LogDirPlacement}, {@code LogDirAdmission} and {@code Leftovers} use it.
  *
  * @param warnings receives a warning about the replicas whose retention stays off
  */

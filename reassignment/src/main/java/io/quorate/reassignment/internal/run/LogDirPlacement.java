@@ -37,7 +37,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Puts replicas into the log dirs that the plan names, and waits until they are there (KIP-113). */
+/**
+ * Puts replicas into the log dirs that the plan names, and waits until they are there (KIP-113). {@code ReassignmentRun} runs it after the
+ * moves between brokers, and {@code LogDirDrain} again for replicas that are left in a log dir.
+ */
 public final class LogDirPlacement {
     private static final String ACTIVITY = "moving replicas between log dirs";
 
@@ -93,7 +96,7 @@ public final class LogDirPlacement {
         return new TopicPartitionReplica(move.topic(), move.partition(), move.broker());
     }
 
-    /** Polls until each move is done or refused. Returns a sentence for each refused move; empty if the run was stopped before the end. */
+    /** Polls until each move is done or refused. Returns a sentence for each refused move, or no list if the run was stopped first. */
     public Optional<List<String>> run() {
         RunControl control = context.control();
         BooleanSupplier stopped = () ->
@@ -180,29 +183,35 @@ public final class LogDirPlacement {
         ClusterState state = context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false);
         RunControl.requireLogDirs(state);
         List<LogDirMove> toRequest = new ArrayList<>(moves);
+        // First drops the moves that no longer apply.
         if (!context.plan().moves().isEmpty()
                 && !(context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
-            // The planner chose these for new replicas. One that was rerouted or not copied needs no log dir here.
-            Set<Integer> silent = new HashSet<>(state.onlineBrokers());
-            silent.removeAll(state.logDirs().orElse(Map.of()).keySet());
-            toRequest.removeIf(move -> current(state, move).isEmpty() && !silent.contains(move.broker()));
+            // The planner chose these for new replicas. One that was rerouted or not copied needs no log dir here. An
+            // online broker that has not reported its log dirs may have the replica, so its moves are kept.
+            Set<Integer> onlineWithoutLogDirs = new HashSet<>(state.onlineBrokers());
+            onlineWithoutLogDirs.removeAll(state.logDirs().orElse(Map.of()).keySet());
+            toRequest.removeIf(move -> current(state, move).isEmpty() && !onlineWithoutLogDirs.contains(move.broker()));
             // Nor does one that is in another log dir because the planned one has failed or been cordoned.
             diverted = diverted(toRequest, state);
             toRequest.removeAll(diverted);
         } else {
+            // These moves were asked for as such, so a replica that no log dir lists is waited for, unless it is no
+            // longer assigned to its broker.
             moves.removeAll(unassigned(toRequest.stream()
                     .filter(move ->
                             !refused.containsKey(move) && current(state, move).isEmpty())
                     .toList()));
             toRequest.retainAll(moves);
         }
-        int expected = toRequest.size();
+        // Then drops the moves that were refused, or whose replica is in its log dir.
+        int applicableMoves = toRequest.size();
         toRequest.removeIf(
                 move -> refused.containsKey(move) || current(state, move).equals(Optional.of(move)));
         epochs.noteEmptyCopies(inFlight, state);
         inFlight.retainAll(Set.copyOf(toRequest));
+        // These had no copy at the previous poll. Any that has one now is added again below.
         inFlight.removeAll(idle);
-        placed = expected - refused.size() - toRequest.size();
+        placed = applicableMoves - refused.size() - toRequest.size();
         List<LogDirMove> pending = List.copyOf(toRequest);
         List<String> missing = Stream.concat(
                         toRequest.stream().map(move -> move + " is pending"), epochs.attempt().stream())
@@ -212,6 +221,7 @@ public final class LogDirPlacement {
                 toRequest.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
         Set<Integer> reporting = new HashSet<>(brokers);
         reporting.retainAll(state.logDirs().orElse(Map.of()).keySet());
+        // A future replica is Kafka's name for the copy that a broker is making in the target log dir.
         Map<LogDirMove, ReplicaInfo> futures =
                 reporting.isEmpty() ? Map.of() : context.gateway().futureReplicas(reporting);
         idle.clear();
@@ -226,9 +236,10 @@ public final class LogDirPlacement {
                 new ArrayList<>(decided.reasons().stream().limit(3).toList());
         obstacles.addAll(stalls.describe(pending, context.control().stallWarningAfter(), context.nanos()));
         List<String> holding = new ArrayList<>(obstacles);
-        List<String> closed = context.control().windowReasons();
-        if (!closed.isEmpty()) {
-            holding.addAll(closed);
+        List<String> closedWindowReasons = context.control().windowReasons();
+        // The time window is closed: running copies go on, nothing is requested, and the stall timeout does not run.
+        if (!closedWindowReasons.isEmpty()) {
+            holding.addAll(closedWindowReasons);
             context.reporter().reportHolding(toRequest.isEmpty() ? List.of() : holding);
             throttleOutsideWindow(brokers, online);
             claim(inFlight, online);
@@ -236,6 +247,7 @@ public final class LogDirPlacement {
             reportProgress(state, pending, futures);
             return new PollResult(missing, RunControl.WAITING, Optional.empty());
         }
+        // Narrows the brokers to those that may get a request: claimed by this run, online, and not lacking a throttle.
         claim(toRequest, online);
         brokers.removeIf(id -> online.contains(id) && !context.claims().covers(Set.of(id)));
         var unthrottled = context.throttle()
@@ -269,6 +281,9 @@ public final class LogDirPlacement {
                 .blindIfPresent(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
     }
 
+    /**
+     * Selects the moves of replicas that the plan adds to a broker, and that are not in their log dir, which has failed or is cordoned.
+     */
     private Set<LogDirMove> diverted(List<LogDirMove> candidates, ClusterState state) {
         Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
         List<LogDirMove> closed = candidates.stream()
@@ -287,16 +302,16 @@ public final class LogDirPlacement {
         return closed.stream().filter(move -> added.contains(replica(move))).collect(Collectors.toSet());
     }
 
-    private void request(List<LogDirMove> ask, Set<LogDirMove> running) {
-        inFlight.addAll(ask);
-        ask.forEach(idle::remove);
+    private void request(List<LogDirMove> toRequest, Set<LogDirMove> running) {
+        inFlight.addAll(toRequest);
+        toRequest.forEach(idle::remove);
         // A broker that is at it already says yes to the same request.
         Map<LogDirMove, KafkaException> errors =
-                ask.isEmpty() ? Map.of() : context.gateway().moveLogDirs(ask);
+                toRequest.isEmpty() ? Map.of() : context.gateway().moveLogDirs(toRequest);
         context.control().setCopying(isCopying());
         // A request also cancels a copy of its replica to another log dir.
         var copying = running.stream().map(LogDirPlacement::replica).collect(Collectors.toSet());
-        cancellation.warnOfRetention(ask.stream()
+        cancellation.warnOfRetention(toRequest.stream()
                 .filter(move -> !running.contains(move) && copying.contains(replica(move)) && !errors.containsKey(move))
                 .toList());
         errors.forEach((move, error) -> {
@@ -337,7 +352,7 @@ public final class LogDirPlacement {
                 .collect(Collectors.toSet());
     }
 
-    /** Reports the progress. */
+    /** Measures the pending copies that were not refused, and reports the progress. */
     private void reportProgress(ClusterState state, List<LogDirMove> pending, Map<LogDirMove, ReplicaInfo> futures) {
         List<LogDirMove> left =
                 pending.stream().filter(move -> !refused.containsKey(move)).toList();

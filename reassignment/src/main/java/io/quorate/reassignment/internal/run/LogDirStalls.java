@@ -11,7 +11,10 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds brokers whose log dir copies have all stopped. One copy says nothing, because Kafka queues them. Not thread-safe. */
+/**
+ * Finds brokers whose log dir copies have all stopped. One copy says nothing, because Kafka queues them. {@code LogDirPlacement} gives it
+ * each poll. Not thread-safe.
+ */
 final class LogDirStalls {
     private final Map<Integer, Long> advancedAt = new HashMap<>();
     private final Map<LogDirMove, Long> caughtUpAt = new HashMap<>();
@@ -22,6 +25,7 @@ final class LogDirStalls {
         caughtUpAt.values().removeIf(at -> now - at > RunControl.THROTTLE_PAUSE.toNanos());
         futures.forEach((copy, future) -> {
             ReplicaInfo last = before.get(copy);
+            // -1 marks a copy that the previous poll did not show. Its appearance counts as progress.
             long earlier = last == null ? -1 : last.size();
             long bytes = future.size();
             long source =

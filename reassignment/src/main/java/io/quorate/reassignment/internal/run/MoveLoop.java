@@ -48,7 +48,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The main loop of a run, and of its rollback. Each poll reads the cluster, updates the states of the moves, cancels those that cannot end
  * or no longer fit, and starts the next ones, until every move is settled. It does not matter who started what is in flight, or whether an
- * answer was lost: each poll begins from what the cluster shows.
+ * answer was lost: each poll begins from what the cluster shows. {@code ReassignmentRun} creates one for each table of moves.
  */
 public final class MoveLoop {
     private final RunContext context;
@@ -64,20 +64,21 @@ public final class MoveLoop {
     private final ClusterView view;
     private final StartDecision decision;
     private final ReassignmentRequests requests;
-    private final StartRate rate;
+    private final StartRate startRate;
     private final Set<TopicPartition> wedged = new HashSet<>();
     /** Why own reassignments that can never end were not cancelled in the last poll. The stall timeout runs for them. */
     private final List<String> uncancelled = new ArrayList<>();
 
     private final StallWatch stalls;
     /** The brokers that send or receive copies. */
-    private final RateClaims.Claim claim;
+    private final RateClaims.Claim rateClaim;
 
     private HealthGate gate = HealthGate.open();
     private boolean isFirstPoll = true;
     /** Whether the last poll had nothing to start, and only waited for its copies. */
     private boolean onlyWaits;
 
+    /** Since when the polls have only waited. */
     private long waitingSince;
 
     /** When pending moves are considered again, unless a reassignment, a broker or one of the {@link #controls} changes first. */
@@ -101,7 +102,7 @@ public final class MoveLoop {
                 .filter(route -> !route.from().containsAll(route.to()))
                 .flatMap(route -> route.own().stream())
                 .collect(Collectors.toSet());
-        this.claim =
+        this.rateClaim =
                 new RateClaims.Claim(context.gateway().clusterKey(context.plan().clusterId()), copying);
         this.tracker = new MoveTracker(table);
         this.order = new MoveOrder(table, context.limits().order());
@@ -118,7 +119,7 @@ public final class MoveLoop {
                 isGoingBack() ? Optional.of(context.control().stallTimeout()) : Optional.empty(),
                 context.limits().pace());
         this.requests = new ReassignmentRequests(context, table, tracker, disks);
-        this.rate = new StartRate(context.limits().startsPerSecond(), context.nanos());
+        this.startRate = new StartRate(context.limits().startsPerSecond(), context.nanos());
     }
 
     private boolean isGoingBack() {
@@ -158,6 +159,8 @@ public final class MoveLoop {
         PolledCluster cluster = cheapPoll.orElseGet(() -> view.pollFully(topics::contains, now));
         if (cheapPoll.isEmpty()) {
             lastControls = controls;
+            // The longer the run has only waited, the later pending moves cause the next full poll, up to
+            // THROTTLE_PAUSE.
             reconsiderAt = now + Math.min(now - waitingSince, RunControl.THROTTLE_PAUSE.toNanos());
         } else {
             // A topic that was not asked for must not look deleted.
@@ -165,10 +168,12 @@ public final class MoveLoop {
         }
         long readNanos = context.nanos() - now;
         ClusterState state = cluster.state();
-        if (!claim.brokers().isEmpty()) {
+        // Only a run that copies data needs the log dirs. One that just reorders or removes replicas does not.
+        if (!rateClaim.brokers().isEmpty()) {
             RunControl.requireLogDirs(state);
         }
         List<String> gaps = RunControl.describeGapsOrHalt(state.reassignments());
+        // Gaps in the topics end the poll only if the topics could not be read at all.
         if (state.topics().value().isEmpty()) {
             gaps.addAll(RunControl.describeGapsOrHalt(state.topics()));
         }
@@ -176,29 +181,31 @@ public final class MoveLoop {
             return PollResult.blind(gaps, gaps.size());
         }
         isFirstPoll = false;
+        // recordPoll returns the excess of a very long pause between polls, which must not count towards a stall.
         stalls.excuse(brokers.recordPoll(state.onlineBrokers(), now));
         updateCordons(cluster);
-        Observation seen = tracker.update(state, cluster.ongoing(), topics, now);
+        Observation observation = tracker.update(state, cluster.ongoing(), topics, now);
         // Some moves in flight were not observed, and the topics could not all be read.
         boolean undescribed = !state.topics().isComplete()
-                && table.count(MoveState.IN_FLIGHT) > seen.inFlight().size();
-        context.control().setCopying(undescribed || !seen.inFlight().isEmpty());
-        state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, seen.inFlight(), now));
+                && table.count(MoveState.IN_FLIGHT) > observation.inFlight().size();
+        context.control().setCopying(undescribed || !observation.inFlight().isEmpty());
+        state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, observation.inFlight(), now));
         if (cheapPoll.isEmpty()) {
+            // The gate ignores partitions that this run has yet to finish moving, and those that waiting cannot heal.
             gate = view.updateGate(
                     gate,
                     state,
                     (name, found) -> hasUnsettledMove(name) || brokers.dependsOnLostReplicas(name, found),
                     now);
         }
-        seen.settled().forEach(this::reportSettled);
-        seen.standing().forEach(meter::recordReplicasToCopyBack);
-        seen.inFlight().forEach(meter::recordReplicasToCopyBack);
-        seen.standing().forEach(move -> meter.forgetCopy(move.number()));
-        state.logDirs().value().ifPresent(dirs -> measure(seen.inFlight(), dirs, now));
+        observation.settled().forEach(this::reportSettled);
+        observation.standing().forEach(meter::recordReplicasToCopyBack);
+        observation.inFlight().forEach(meter::recordReplicasToCopyBack);
+        observation.standing().forEach(move -> meter.forgetCopy(move.number()));
+        state.logDirs().value().ifPresent(dirs -> measure(observation.inFlight(), dirs, now));
         brokers.setReceivedBytes(meter.received());
-        List<ObservedMove> inFlight = new ArrayList<>(seen.inFlight());
-        inFlight.removeAll(cancelWhatCannotEnd(seen));
+        List<ObservedMove> inFlight = new ArrayList<>(observation.inFlight());
+        inFlight.removeAll(cancelWhatCannotEnd(observation));
         inFlight.removeAll(requests.cancelForSpace(disks.poll(cluster, inFlight, now)));
         List<String> holdReasons = new ArrayList<>(gate.reasons());
         disks.uncancelled().stream().limit(3).forEach(holdReasons::add);
@@ -215,7 +222,7 @@ public final class MoveLoop {
                 .forEach(holdReasons::add);
         uncancelled.stream().limit(3).forEach(holdReasons::add);
         List<Candidate> admitted = admit(
-                seen.standing(), inFlight, cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(), holdReasons);
+                observation.standing(), inFlight, cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(), holdReasons);
         List<Candidate> chosen = claimBrokers(admitted, inFlight);
         checkReceivers(state, chosen, inFlight);
         holdReasons.addAll(context.claims().reasons());
@@ -223,7 +230,7 @@ public final class MoveLoop {
         conflict.ifPresent(holdReasons::add);
         disks.recordStarting(chosen);
         Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
-        rate.recordStarts(started.count());
+        startRate.recordStarts(started.count());
         started.refused().forEach(this::reportSettled);
         holdReasons.addAll(started.reasons());
         onlyWaits = gate.opening() == HealthGate.Opening.OPEN
@@ -232,6 +239,7 @@ public final class MoveLoop {
                 && admitted.isEmpty()
                 && !inFlight.isEmpty();
         int inFlightCount = inFlight.size() + started.count();
+        // If nothing runs, the next poll reads the topics of the next pending moves. This is not the time window.
         if (inFlightCount == 0) {
             order.advanceWindow();
         } else {
@@ -239,7 +247,7 @@ public final class MoveLoop {
             order.resetWindow();
         }
 
-        seen.foreign().stream()
+        observation.foreign().stream()
                 .limit(3)
                 .forEach(move -> holdReasons.add(move.name() + " is being reassigned to "
                         + move.reassignment().target() + " by another client"));
@@ -248,15 +256,16 @@ public final class MoveLoop {
         // Polls again early once a quarter of the copies have ended, to refill their slots. With nothing left to
         // start, only the end of all copies does that, and the next poll may be put off for 20 times as long as this
         // one took to read, to spare busy brokers.
-        var news = hasMoreToStart(inFlight, chosen)
+        var wakeUp = hasMoreToStart(inFlight, chosen)
                 ? new RunControl.WakeUpCheck(() -> areInFlightAtMost(inFlightCount * 3 / 4), 0)
                 : new RunControl.WakeUpCheck(() -> areInFlightAtMost(0), 20 * readNanos);
         List<String> missing = table.isSettled() ? List.of() : describeMissing(inFlight, holdReasons);
+        // Waiting for another run to free the throttle, or for another tool to release its claim, is no stall.
         Object mark =
                 conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival())
                         ? RunControl.WAITING
                         : progressMark();
-        return new PollResult(missing, mark, inFlightCount > 0 ? Optional.of(news) : Optional.empty())
+        return new PollResult(missing, mark, inFlightCount > 0 ? Optional.of(wakeUp) : Optional.empty())
                 .blindIfPresent(
                         undescribed
                                 ? Optional.of("the topics of some copies cannot be described")
@@ -270,7 +279,7 @@ public final class MoveLoop {
                 control.isPaused(),
                 control.closedWindow(),
                 context.throttle().rate(),
-                rate.allowed(context.nanos()) > 0);
+                startRate.allowed(context.nanos()) > 0);
     }
 
     /** Halts the run if a receiver would delete records. A rollback is not checked: it returns to the original brokers in any case. */
@@ -315,7 +324,7 @@ public final class MoveLoop {
         var others = cluster.ongoing().all().stream()
                 .filter(found -> table.find(found.partition()) < 0)
                 .toList();
-        return context.throttle().conflict(claim, requests.steps(chosen), others, brokers.online());
+        return context.throttle().conflict(rateClaim, requests.steps(chosen), others, brokers.online());
     }
 
     private Set<String> topicsToPoll() {
@@ -371,6 +380,7 @@ public final class MoveLoop {
             }
         }
         if (isGoingBack()) {
+            // A step of the forward run leads away from the rollback's target, so it was classified as foreign.
             List<ObservedMove> own = seen.foreign().stream()
                     .filter(move -> move.route().owns(move.reassignment()))
                     .toList();
@@ -409,28 +419,28 @@ public final class MoveLoop {
     }
 
     private boolean mayBeCancelled(ObservedMove move) {
-        int least = view.minIsr(move.name().topic());
-        return Ongoing.mayBeCancelled(move.partition(), move.reassignment(), least);
+        int minIsr = view.minIsr(move.name().topic());
+        return Ongoing.mayBeCancelled(move.partition(), move.reassignment(), minIsr);
     }
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
             List<ObservedMove> standing,
             List<ObservedMove> inFlight,
-            Optional<PolledCluster> full,
+            Optional<PolledCluster> fullPoll,
             List<String> holding) {
-        List<String> closed = context.control().windowReasons();
-        holding.addAll(closed);
+        List<String> closedWindowReasons = context.control().windowReasons();
+        holding.addAll(closedWindowReasons);
         if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
             holding.add("the run is draining");
         } else if (context.control().isPaused() && !isGoingBack()) {
             holding.add("the run is paused");
-        } else if (full.isEmpty()) {
+        } else if (fullPoll.isEmpty()) {
             holding.addAll(pendingReasons);
         } else if (gate.opening() != HealthGate.Opening.CLOSED) {
-            // A rollback that only restores the order of replicas must not keep a cancelled run alive until the window
-            // opens.
-            List<ObservedMove> allowed = closed.isEmpty()
+            // While the time window is closed, only steps of a rollback that copy nothing may start. A rollback that
+            // only restores the order of replicas must not keep a cancelled run alive until the window opens.
+            List<ObservedMove> allowed = closedWindowReasons.isEmpty()
                     ? standing
                     : standing.stream()
                             .filter(move -> isGoingBack()
@@ -442,7 +452,7 @@ public final class MoveLoop {
             inFlight.forEach(move -> large.addRunning(
                     move, table.bytes(move.number()), meter.writeRate(move.number()), brokers.online()));
             Decision decided = decision.decide(
-                    allowed, full.get(), gate.slots(context.limits().slots()), large, rate.allowed(context.nanos()));
+                    allowed, fullPoll.get(), gate.slots(context.limits().slots()), large, startRate.allowed(context.nanos()));
             RunHistory.amend(
                     context.journal(),
                     table,

@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * The brokers whose rates the runs of this process use. The cluster shows a run only while it copies, so two runs that start together, or
- * one that starts between two batches of another, would not see each other there. Thread-safe.
+ * one that starts between two batches of another, would not see each other there. {@code ThrottleKeeper} takes and releases these claims,
+ * which are unrelated to {@code RunClaims}. Thread-safe.
  */
 final class RateClaims {
     private static final Map<ThrottleKeeper, Claim> CLAIMS = new HashMap<>();

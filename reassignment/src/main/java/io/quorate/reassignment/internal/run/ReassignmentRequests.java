@@ -83,6 +83,7 @@ public final class ReassignmentRequests {
             List<Integer> now = move.reassignment().replicas();
             List<Integer> before = Route.without(now, move.reassignment().adding());
             steps.add(new PartitionMove(partition, now, before));
+            // An empty target cancels the reassignment.
             cancel.put(partition, Optional.empty());
             // Before the request: its answer may be lost.
             tracker.markCancelling(move.number(), before);
@@ -206,6 +207,7 @@ public final class ReassignmentRequests {
                                 < 0)
                 .collect(Collectors.toSet());
         var errors = new HashMap<>(context.gateway().moveLogDirs(absent));
+        // This is the expected answer: the broker has no such replica yet, but remembers the log dir for it.
         errors.values().removeIf(ReplicaNotAvailableException.class::isInstance);
         disks.recordLogDirAnswers(brokers(absent), brokers(errors.keySet()));
         errors.values().stream()

@@ -28,7 +28,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Keeps a run from handing records to a broker that would delete them. It reads the configs of the brokers that it is asked about, and
- * anything else only where they differ. Not thread-safe.
+ * anything else only where they differ. {@code StartCheck} asks it before a new run, and {@code MoveLoop} and {@code GoalCheck} before
+ * copies and elections. Not thread-safe.
  */
 public final class ReceiverGuard {
     /** Settings change and records age during a long run. */

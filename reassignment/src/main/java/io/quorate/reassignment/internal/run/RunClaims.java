@@ -88,6 +88,7 @@ public final class RunClaims implements AutoCloseable {
 
     private void take(Set<Integer> brokers) {
         HeldClaim claim = gateway.claim(brokers, purpose);
+        // A claim without an id means that the cluster does not use claims.
         enabled = !claim.id().isEmpty();
         claims.add(claim);
         held.addAll(brokers);

@@ -451,13 +451,13 @@ public final class RunControl {
         }
 
         /** Waits for one to four poll intervals. A full poll precedes and follows, so no request is sent at either end. */
-        private void awaitWakeUp(WakeUpCheck news) {
-            long limit = Math.max(poll.toNanos(), Math.min(news.patienceNanos(), 4 * poll.toNanos()));
+        private void awaitWakeUp(WakeUpCheck wakeUp) {
+            long limit = Math.max(poll.toNanos(), Math.min(wakeUp.patienceNanos(), 4 * poll.toNanos()));
             long end = time.nanos() + limit;
             AtomicBoolean hasPaused = new AtomicBoolean();
             Supplier<Boolean> check = () -> hasPaused.getAndSet(true)
                     && end - time.nanos() > 0
-                    && news.isDue().getAsBoolean();
+                    && wakeUp.isDue().getAsBoolean();
             Poller poller = Poller.pacedBy(
                             (polls, elapsed) -> MIN_PAUSE.plus(pauseLength(lastProgressAt, WAKE_UP_DIVISOR)), time)
                     .timeout(Duration.ofNanos(limit))
@@ -468,8 +468,8 @@ public final class RunControl {
         }
     }
 
-    private Duration pauseLength(long since, int part) {
-        long pause = Math.max((time.nanos() - since) / part, (time.nanos() - began) / RUN_AGE_DIVISOR);
+    private Duration pauseLength(long since, int divisor) {
+        long pause = Math.max((time.nanos() - since) / divisor, (time.nanos() - began) / RUN_AGE_DIVISOR);
         return Duration.ofNanos(Math.min(Math.max(pause, MIN_PAUSE.toNanos()), poll.toNanos()));
     }
 

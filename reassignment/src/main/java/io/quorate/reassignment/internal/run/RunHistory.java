@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The moves of a run according to its journal: those of its plan, and the routes that differ from them. Not thread-safe. */
+/**
+ * The moves of a run according to its journal: those of its plan, and the routes that differ from them. {@code StartCheck} and
+ * {@code UnfinishedRun} read it to resume a run, and {@code Leftovers} to cancel one. Not thread-safe.
+ */
 public final class RunHistory {
     private final JournalState state = new JournalState();
     private final Map<TopicPartition, PartitionMove> planned = new LinkedHashMap<>();
