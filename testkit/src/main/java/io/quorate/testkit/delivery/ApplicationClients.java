@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * The test JVM's side of the {@link ClientAgent}, which runs in the processes of one application. Writes the files that tell the agent
- * which addresses Kafka clients may use and when producers must hang, and reads the notes that the agent writes about the clients.
+ * which addresses Kafka clients may use and when producers must hang, and reads the notes that the agent writes about the clients. {@link
+ * TestApplication} creates it.
  */
 final class ApplicationClients {
     private static final Pattern ADDRESS = Pattern.compile("(?:[\\w.-]+|\\[[\\w:%.]+]):\\d+");

@@ -26,6 +26,9 @@ import org.apache.kafka.common.TopicPartition;
  * Injects the built-in faults that act on the application or its input: {@code RESTART_APPLICATION}, {@code LOST_COMMIT} and
  * {@code ABORTED_TRANSACTIONS}. {@link CheckRun} calls one method for each fault. The method returns a description for the report, and
  * leaves the application running.
+ *
+ * <p>A <em>gap</em> is an untested scenario that makes the run inconclusive, and a <em>limit</em> is one that does not; see
+ * {@link Evidence}.
  */
 final class ApplicationFaults {
     private static final int RESTARTS_WITH_BACKLOG = 2;
@@ -63,7 +66,7 @@ final class ApplicationFaults {
      * Stops each application right after a commit and starts it again, then restarts it up to twice more while it works off the backlog.
      */
     String restart() throws InterruptedException {
-        requireHooks();
+        requireRestartable();
         run.awaitCommitOfSkipped();
         Set<String> members = run.footprint().members();
         Set<String> activeGroups = groups.active();
@@ -72,7 +75,7 @@ final class ApplicationFaults {
             groups.noteCommits(activeGroups, restartable);
             // A process has a backlog by the time it has started. An application with hooks is kept stopped to build
             // one up.
-            if (hasHooks()) {
+            if (anyRestartsByHooks()) {
                 long since = Time.system().nanos();
                 run.sleep(run.faultDuration());
                 // The stop hook had no effect if every key still has output and every member is still in its group.
@@ -93,7 +96,7 @@ final class ApplicationFaults {
             runThenStart(List.of(subject), () -> groups.noteCommits(activeGroups, List.of(subject)));
         });
         run.awaitOutput();
-        return (hasHooks()
+        return (anyRestartsByHooks()
                         ? "stopped the application for " + Texts.seconds(run.faultDuration())
                         : "killed the application")
                 + again;
@@ -152,7 +155,7 @@ final class ApplicationFaults {
      * the applications again. {@code selected} is true if the test chose its faults by name.
      */
     String loseCommits(boolean selected) throws InterruptedException {
-        requireHooks();
+        requireRestartable();
         if (!selected && !cluster.isOwn()) {
             throw new NotApplicable(
                     "it could rewind the groups of other applications; select it by name if there are none");
@@ -234,43 +237,47 @@ final class ApplicationFaults {
             throws InterruptedException {
         Map<String, Integer> sizes = groups.sizes();
         // A consumer that assigns its partitions itself is no member of the group for which it commits.
-        Set<String> all = new TreeSet<>(sizes.keySet());
+        Set<String> candidates = new TreeSet<>(sizes.keySet());
         if (cluster.isOwn()) {
             run.footprint().describeGroups().stream()
                     .filter(Group::isSimple)
-                    .forEach(group -> all.add(group.groupId()));
+                    .forEach(group -> candidates.add(group.groupId()));
         }
-        if (!hasHooks()) {
+        if (!anyRestartsByHooks()) {
             // A group that had members before the process started is not rewound. If it has grown since, the
             // application is taken to have joined it, which leaves a gap.
             run.supervisor().earlierGroups().forEach((group, size) -> {
-                if (all.remove(group) && sizes.getOrDefault(group, 0) > size) {
+                if (candidates.remove(group) && sizes.getOrDefault(group, 0) > size) {
                     addLostCommitGaps(
                             Set.of(group), "it had members before the process started; stop the other instance");
                 }
             });
         }
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> before = new TreeMap<>();
-        Set<String> uncommitted = new TreeSet<>(all);
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> rewindTargets = new TreeMap<>();
+        // Wait for a first commit, but only from groups that can be expected to make one. Those still without one are
+        // judged at the end of the run.
+        Set<String> uncommitted = new TreeSet<>(candidates);
         run.await(FIRST_COMMIT_WAIT, () -> {
-            before.putAll(groups.commits(all));
-            before.values().removeIf(Map::isEmpty);
+            rewindTargets.putAll(groups.commits(candidates));
+            rewindTargets.values().removeIf(Map::isEmpty);
             uncommitted.removeIf(
-                    group -> before.containsKey(group) || !readsUsualTopic(group) || readsOnlyOutput(group));
+                    group -> rewindTargets.containsKey(group) || !readsUsualTopic(group) || readsOnlyOutput(group));
             return uncommitted.isEmpty();
         });
         groupsWithoutCommit.addAll(uncommitted);
-        Set<String> topics = Footprint.topics(run.awaitWrittenPartitions());
+        Set<String> busyTopics = Footprint.topics(run.awaitWrittenPartitions());
         if (!selected) {
-            before.values()
-                    .removeIf(offsets -> offsets.keySet().stream().noneMatch(one -> topics.contains(one.topic())));
+            rewindTargets.values()
+                    .removeIf(offsets -> offsets.keySet().stream().noneMatch(one -> busyTopics.contains(one.topic())));
         }
         List<Footprint.Partition> written = run.writtenSinceStart();
         // In the test's JVM, the output's callback may read any topic.
-        Set<String> outputs = hasHooks() ? Footprint.topics(written) : outputTopics;
+        Set<String> outputs = anyRestartsByHooks() ? Footprint.topics(written) : outputTopics;
+        // A crash cannot lose a commit and keep the output if both are in one transaction.
         Set<String> atomic = selected ? Set.of() : groups.committingWithOutput(written, outputs);
-        before.keySet().removeAll(atomic);
-        if (before.isEmpty()) {
+        rewindTargets.keySet().removeAll(atomic);
+        // With no commit that could be lost, the gap with which every run starts does not apply.
+        if (rewindTargets.isEmpty()) {
             run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.LOST_COMMIT));
             if (!uncommitted.isEmpty()) {
                 // judgeGroupsWithoutCommit says what that leaves untested.
@@ -286,8 +293,8 @@ final class ApplicationFaults {
         }
         run.await(
                 CheckRun.COMMIT_WAIT,
-                () -> rewound(before, groups.commits(before.keySet())).size() == before.size());
-        return before;
+                () -> rewound(rewindTargets, groups.commits(rewindTargets.keySet())).size() == rewindTargets.size());
+        return rewindTargets;
     }
 
     /** Whether a group reads a topic that was written before the first fault. A group that only waits for retries may never commit. */
@@ -373,11 +380,13 @@ final class ApplicationFaults {
         }
     }
 
-    private boolean hasHooks() {
+    /** Whether some restartable application is stopped and started by the test's hooks, instead of being a process that the check runs. */
+    private boolean anyRestartsByHooks() {
         return !restartable.stream().allMatch(Subject::isProcess);
     }
 
-    private void requireHooks() {
+    /** Throws unless some application can be restarted, whether as a process or by hooks. */
+    private void requireRestartable() {
         if (restartable.isEmpty()) {
             throw new NotApplicable("neither application nor restartWith is set");
         }

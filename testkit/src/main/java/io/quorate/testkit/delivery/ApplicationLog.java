@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the processes of an application wrote to standard output and error in one run. */
+/**
+ * What the processes of an application wrote to standard output and error in one run. {@link TestApplication} creates it, for the messages
+ * of a failed check.
+ */
 final class ApplicationLog {
     private static final int TAIL_LENGTH = 6_000;
     private static final Pattern FRAME = Pattern.compile("\\s+(at \\S+\\(|\\.\\.\\. \\d+ )");

@@ -63,6 +63,7 @@ final class BrokerFaults {
             written.removeIf(partition -> partition.leader() != leader);
             written.forEach(partition -> covered.add(partition.name().topic()));
             List<TopicPartition> stuck = killAheadOfFollowers(leader, written);
+            // One partition with a new leader is enough for the loss of a broker to count as tested.
             if (stuck.size() < written.size()) {
                 run.updateAllEvidence(evidence -> evidence.gaps.remove(Evidence.BROKER_LOSS));
             }
@@ -200,6 +201,8 @@ final class BrokerFaults {
             if (canBeFenced(broker)) {
                 outage.awaitFenced(broker);
             }
+            // The map is empty if every affected topic has a partition with one replica. The fault is then only the
+            // kill.
             if (!raisedMinIsrByTopic.isEmpty()) {
                 // Raise min ISR only once items flow again. A request that is waiting for the killed replica would not
                 // fail, but go on waiting and block its connection.
@@ -255,6 +258,7 @@ final class BrokerFaults {
         return true;
     }
 
+    /** Undoes a fault once it has lasted for {@code duration} and has met input. With a zero duration, it waits only for the input. */
     private void undoAfter(Fault fault, Duration duration, Waiter.Condition hadInput) throws InterruptedException {
         outage.hold(duration, hadInput, run.timeout());
         fault.undo();

@@ -46,6 +46,7 @@ final class Causes {
             case LOST -> explainLoss(problem.item(), problem.fault());
             case DUPLICATED -> explainDuplicate(problem.fault());
             case REORDERED -> explainReordering(problem.item(), problem.fault());
+            // The remaining kind: an item of an aborted transaction reached the output.
             default ->
                 Optional.of("Likely cause: a consumer reads uncommitted records. Set isolation.level=read_committed, or"
                         + " processing.guarantee=exactly_once_v2 in Kafka Streams");
@@ -107,12 +108,15 @@ final class Causes {
                 : Optional.empty();
     }
 
+    /** A detour is a topic that was first written during an outage, such as a retry or dead-letter topic. */
     private String describeDetours() {
         return "Seen: the first writes to " + Texts.list(evidence.detours) + " came during an outage";
     }
 
     private Optional<String> explainReordering(Item item, String fault) {
         OptionalLong overtaken = ledger.overtakenInTopic(item);
+        // A value means that the items were already out of order in the topic that the input wrote. It is the
+        // difference of their timestamps: positive if the records were also created out of order.
         if (overtaken.isPresent() && !evidence.appendTimeTopics.isEmpty()) {
             return Optional.of("Seen: their records were written after later ones. Possible causes: retries without"
                     + " enable.idempotence=true, sends from a thread pool. LogAppendTime hides which; to tell them apart, test "
@@ -137,6 +141,7 @@ final class Causes {
         return problems.stream().anyMatch(one -> one.kind() == Anomaly.Kind.LOST && fault.test(one.fault()));
     }
 
+    /** Whether the application could not write during a fault: a dependency was stopped, or a broker rejected a write. */
     private boolean isOutage(String fault) {
         return evidence.dependencies.contains(fault) || evidence.rejections.contains(fault);
     }

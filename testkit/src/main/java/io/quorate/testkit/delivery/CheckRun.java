@@ -262,6 +262,7 @@ final class CheckRun implements Waiter {
         }
         long ended = time.nanos();
         phases.add(new DeliveryReport.Phase(fault.name(), true, done));
+        // A fault that met no input has tested nothing.
         if (subjects.stream().anyMatch(subject -> subject.ledger().countCallsInProgress(began, ended) == 0)) {
             throw new Incomplete("No item was put in during " + fault.name() + ". Raise itemsPerSecond.");
         }
@@ -368,6 +369,7 @@ final class CheckRun implements Waiter {
         List<Partition> ends = footprint.sample();
         await(COMMIT_WAIT, () -> {
             Map<TopicPartition, Long> commits = groups.lowestCommits(active);
+            // A partition for which none of the groups has a commit is not waited for.
             return ends.stream().allMatch(end -> commits.getOrDefault(end.name(), Long.MAX_VALUE) >= end.offsets());
         });
     }

@@ -123,6 +123,8 @@ final class Coverage {
             } else if (phases.stream().noneMatch(phase -> phase.name().equals(fault.name()))) {
                 reason = "the run ended before";
             }
+            // Without a reason, the fault ran or had nothing to hit. A fault that a gap already names is not listed
+            // again as a limit.
             if (reason != null && subject.evidence().gaps.stream().noneMatch(gap -> gap.contains(fault.name()))) {
                 byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(fault.name());
             }

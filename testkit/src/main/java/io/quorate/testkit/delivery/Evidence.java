@@ -47,6 +47,7 @@ final class Evidence {
     /** The topics with {@code LogAppendTime} that an asynchronous input writes. */
     final Set<String> appendTimeTopics = new TreeSet<>();
 
+    /** The written topics with one replica that {@link Coverage} blames on the application. */
     final Set<String> unreplicated = new TreeSet<>();
     int kills;
     int exits;

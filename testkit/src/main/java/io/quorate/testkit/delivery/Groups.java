@@ -124,12 +124,15 @@ final class Groups {
     Set<String> committingWithOutput(List<Partition> written, Set<String> outputs) throws InterruptedException {
         Set<String> groups = new TreeSet<>();
         for (var group : footprint.activeGroups().entrySet()) {
+            // Besides the outputs, a topic that another group reads passes this group's results on.
             Set<String> onward = new HashSet<>(outputs);
             topicsByGroup.forEach((other, read) -> onward.addAll(other.equals(group.getKey()) ? Set.of() : read));
             List<Partition> output = written.stream()
                     .filter(one -> onward.contains(one.name().topic())
                             || one.name().topic().endsWith("-changelog"))
                     .toList();
+            // The commit and the records count as one transaction if the producer that made the last commit also writes
+            // those partitions.
             OptionalLong producer = OffsetLog.lastCommitProducerId(cluster.node(group.getValue()), group.getKey());
             if (producer.isPresent()
                     && !output.isEmpty()

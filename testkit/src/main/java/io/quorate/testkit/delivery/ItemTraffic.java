@@ -11,7 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The threads that put items into one application and read its output, and the ledger that they fill. */
+/**
+ * The threads that put items into one application and read its output, and the ledger that they fill. {@link StartUp} has it started for
+ * each {@link DeliveryCheck}.
+ */
 final class ItemTraffic implements AutoCloseable {
     private static final Duration READ_INTERVAL = Duration.ofMillis(100);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);

@@ -48,6 +48,7 @@ final class Ledger {
     private final List<OutcomeLog> outcomes;
     private final List<List<Sent>> byKey;
     private final List<Sent> items = new ArrayList<>();
+    /** The pauses of each key, in phases that each begin with a fault. They are unrelated to the gaps of {@link Evidence}. */
     private final Gaps inputGaps;
     private final Gaps outputGaps;
     private final Activity activity;
@@ -418,8 +419,10 @@ final class Ledger {
             }
             Sent sent = sent(entry);
             long[] newestSentAtByKey = newestByTopic.computeIfAbsent(entry.topic(), topic -> new long[byKey.size()]);
+            // Which copy of the item this entry is, as an index into the times of its deliveries.
             int occurrence = Math.min(counts[sent.item.id() - firstId]++, sent.deliveredAt.size() - 1);
             // An input call that failed may take effect at any later time, so its item has no place in the order.
+            // The checker compares the order only within a stream, so such an item gets a stream of its own.
             Object stream = outcome(sent) == Outcome.ACKNOWLEDGED
                     ? new TopicPartition(entry.topic(), entry.partition())
                     : sent.item;
@@ -459,6 +462,7 @@ final class Ledger {
                 .orElse(arrival);
     }
 
+    /** Assigns a problem to the last fault that began at or before a time. {@code NEVER} therefore means the last fault of the run. */
     private DeliveryReport.Problem problem(Anomaly.Kind kind, Sent sent, long at) {
         String fault = BEFORE_FAULTS;
         for (Gaps.Phase phase : outputGaps.phases()) {

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Restarts applications that deliver nothing after a fault, as a liveness probe would, because stopping without a commit is a correct
- * reaction to an error. Each application is restarted at most once.
+ * Restarts applications whose output stalls for some key after a fault, as a liveness probe would, because stopping without a commit is a
+ * correct reaction to an error. Each application is restarted at most once.
  *
  * <p>Create this object before the fault: it notes the time and the sizes of the groups, to compare with afterwards.
  */

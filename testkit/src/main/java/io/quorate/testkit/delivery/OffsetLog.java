@@ -18,7 +18,8 @@ import java.util.TreeSet;
 
 /**
  * Finds out whether a group commits in transactions. No API tells that, so this reads the headers of the record batches in the
- * coordinator's files. Their layout is that of the protocol's message format 2.
+ * coordinator's files. Their layout is that of the protocol's message format 2. {@link Groups} calls it to find the groups that commit
+ * together with their output.
  */
 final class OffsetLog {
     private static final int LENGTH_OFFSET = 8;
@@ -59,6 +60,7 @@ final class OffsetLog {
         int at = 0;
         while (at + RECORDS_OFFSET <= segment.length) {
             int size = LOG_OVERHEAD + log.getInt(at + LENGTH_OFFSET);
+            // Stop at an incomplete batch, because the broker may be writing the file.
             if (size < RECORDS_OFFSET || size > segment.length - at) {
                 break;
             }

@@ -55,11 +55,12 @@ final class OutageFaults {
             throw new NotApplicable(NotApplicable.Kind.NO_TARGET, "the application writes no topic");
         }
         List<String> pending = new ArrayList<>(topics);
-        int size = Math.max(run.subjects().size(), (pending.size() + ROUNDS - 1) / ROUNDS);
+        int topicsPerRound = Math.max(run.subjects().size(), (pending.size() + ROUNDS - 1) / ROUNDS);
         Set<String> failed = new TreeSet<>();
         while (!pending.isEmpty()) {
-            List<String> round = List.copyOf(pending.subList(0, Math.min(size, pending.size())));
+            List<String> round = List.copyOf(pending.subList(0, Math.min(topicsPerRound, pending.size())));
             pending.removeAll(round);
+            // Topics are queued again only if this round made a send to a further topic fail, so the loop ends.
             if (failed.addAll(failSends(round))) {
                 // A topic that is written after a failed one of the round has had no traffic, so it gets another round.
                 round.stream().filter(topic -> !failed.contains(topic)).forEach(pending::add);
@@ -69,12 +70,12 @@ final class OutageFaults {
         for (String topic : topics) {
             // A topic that is written rarely, or only at the start, cannot always be hit. Missing it is only a limit,
             // provided that a send to another topic failed.
-            boolean needed = busy.contains(topic) || failed.isEmpty();
+            boolean missIsGap = busy.contains(topic) || failed.isEmpty();
             if (failed.contains(topic)) {
                 run.noteRejection(topic, DeliveryFault.FAILED_SENDS);
             } else {
                 run.subjectsUsing(topic)
-                        .forEach(subject -> (needed ? subject.evidence().gaps : subject.evidence().limits)
+                        .forEach(subject -> (missIsGap ? subject.evidence().gaps : subject.evidence().limits)
                                 .add("a failed send to " + topic + " (raise faultDuration)"));
             }
         }
@@ -95,6 +96,8 @@ final class OutageFaults {
         long began = time.nanos();
         rejection.rejectDuring(() -> {
             run.sleep(run.faultDuration());
+            // Poll until some send has failed. The predicate tells whether an application has reacted to a rejection:
+            // it was started again, or an input call has failed.
             run.await(
                     PATIENCE,
                     () -> failed.addAll(rejection.topicsWithFailedSends(
@@ -208,6 +211,7 @@ final class OutageFaults {
                         .limits
                         .add("a crash while " + name + " is down (the output topic failed instead)"));
             }
+            // Prefer the output topics. The dependencies are stopped only if the application adds no topic.
             if (topics.addAll(output)
                     || dependencies.addAll(subject.check().dependencies().values())) {
                 subjects.add(subject);
@@ -280,6 +284,7 @@ final class OutageFaults {
         return "blocked the application's producers for " + Texts.seconds(held) + ", and killed it";
     }
 
+    /** Kills the processes once each has committed a new item, or else when the wait ends. Without groups, waits for the fault duration. */
     private void crashAfterCommit(List<Subject> subjects, Set<String> groups) throws InterruptedException {
         long since = time.nanos();
         run.await(groups.isEmpty() ? run.faultDuration() : CheckRun.COMMIT_WAIT, () -> {

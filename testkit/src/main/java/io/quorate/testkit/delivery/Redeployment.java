@@ -80,19 +80,19 @@ final class Redeployment {
         long started = time.nanos();
         Liveness liveness = new Liveness(run, List.of(subject));
         NodeProcess second = application.startSecond(cluster);
-        Waiter.Condition exited = () -> !second.isAlive() || !application.isAlive();
+        Waiter.Condition eitherExited = () -> !second.isAlive() || !application.isAlive();
         Predicate<Member> isNew = member -> !oldMemberIds.contains(member.id());
         Duration limit = run.startUpTime().multipliedBy(2).plus(Liveness.PATIENCE);
         boolean joined =
-                run.await(limit, () -> exited.holds() || !groupsWith(isNew).isEmpty());
-        boolean moved = joined
-                && awaitWithBacklog(() -> exited.holds()
+                run.await(limit, () -> eitherExited.holds() || !groupsWith(isNew).isEmpty());
+        boolean secondGotPartitions = joined
+                && awaitWithBacklog(() -> eitherExited.holds()
                         || !groupsWith(isNew.and(member -> !member.partitions().isEmpty()))
                                 .isEmpty());
         // The second instance has partitions, but shares no group with the first, so nothing was handed over.
-        boolean replaced = moved && Collections.disjoint(groupsWith(isNew), groupsWith(isNew.negate()));
-        if (joined && !exited.holds()) {
-            requireProgress(isNew, exited);
+        boolean sharesNoGroup = secondGotPartitions && Collections.disjoint(groupsWith(isNew), groupsWith(isNew.negate()));
+        if (joined && !eitherExited.holds()) {
+            requireProgress(isNew, eitherExited);
             // What the first instance has dropped is lost only once it has committed past it.
             run.awaitCommitOfSkipped();
         }
@@ -111,12 +111,12 @@ final class Redeployment {
             return stopAndStart(
                     "the first exited when it started; check that they share no transactional.id or group.instance.id");
         }
-        if (replaced) {
+        if (sharesNoGroup) {
             subject.evidence()
                     .limits
                     .add(
                             "partitions that move between running instances (no group had members of both; check that they share the group.id, and no group.instance.id)");
-        } else if (moved) {
+        } else if (secondGotPartitions) {
             subject.evidence().observedEffects.add("a second instance took partitions from the first");
         } else {
             subject.evidence().limits.add("partitions that move between running instances (the second got none)");
@@ -136,6 +136,7 @@ final class Redeployment {
         if (run.awaitCatchUp(List.of(subject), since, Liveness.PATIENCE)) {
             return;
         }
+        // The end offsets of the partitions that have changed during the stall.
         List<Partition> ends = run.footprint().sample().stream()
                 .filter(end -> !before.contains(end))
                 .toList();

@@ -60,6 +60,7 @@ final class Rejection {
         topics.forEach(topic -> initialCountByTopic.put(topic, readRejectionMeter(topic)));
     }
 
+    /** Prepares to reject the records of some topics: by size if a transactional producer writes the topic, and otherwise by age. */
     static Rejection of(CheckRun run, TestCluster cluster, Collection<String> topics) throws InterruptedException {
         List<Partition> written = run.writtenSinceStart();
         Set<String> withMarkers = new HashSet<>();
@@ -117,10 +118,10 @@ final class Rejection {
         // Without such a transaction, look for topics that have grown: only markers fit the size limit.
         boolean aborted =
                 sizeLimitedTopics.isEmpty() || run.footprint().hasTransaction(TransactionState.COMPLETE_ABORT::equals);
-        Set<String> marked = aborted ? sizeLimitedTopics : topicsAppendedTo();
+        Set<String> topicsWithMarker = aborted ? sizeLimitedTopics : topicsAppendedTo();
         return topicsWithRejections().stream()
                 .filter(topic -> !sizeLimitedTopics.contains(topic)
-                        || marked.contains(topic)
+                        || topicsWithMarker.contains(topic)
                         || run.subjectsUsing(topic).stream().anyMatch(reacted))
                 .toList();
     }
@@ -150,6 +151,7 @@ final class Rejection {
                 .forEach((name, value) -> {
                     ConfigEntry old = config.get(name);
                     if (old != null) {
+                        // An inherited value is restored by deleting the override, so that the topic inherits it again.
                         boolean own = old.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
                         change.computeIfAbsent(topic, key -> new ArrayList<>())
                                 .add(new AlterConfigOp(new ConfigEntry(name, value), OpType.SET));

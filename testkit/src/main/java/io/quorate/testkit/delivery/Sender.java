@@ -57,8 +57,11 @@ final class Sender {
     private final AtomicInteger backlogsRequested = new AtomicInteger();
     volatile Overlap overlap = Overlap.NONE;
     volatile boolean sending = true;
+    /** Every second item is written in a transaction that is aborted. */
     volatile boolean aborting;
+    /** The threads of all keys but the first pause. */
     volatile boolean firstKeyOnly;
+    /** Only one in {@code SLOWDOWN} items is sent, while the application works off a backlog. */
     volatile boolean slow;
     volatile boolean yieldsRecordMetadata;
 
@@ -87,8 +90,8 @@ final class Sender {
 
     void send(int key, Duration interval) throws InterruptedException {
         Deque<Call> calls = new ArrayDeque<>();
-        int burst = BURST;
-        int backlog = 0;
+        int burstLeft = BURST;
+        int backlogLeft = 0;
         int backlogsBegun = 0;
         for (int count = 0; sending; count++) {
             if ((firstKeyOnly && key > 0) || (slow && count % SLOWDOWN != 0)) {
@@ -121,11 +124,13 @@ final class Sender {
             }
             if (backlogsBegun < backlogsRequested.get()) {
                 backlogsBegun = backlogsRequested.get();
-                backlog = backlogOfKey;
+                backlogLeft = backlogOfKey;
             }
             // The items of a backlog and of the trial's burst follow each other without a pause.
-            boolean atOnce = backlog-- > 0 || (mode == Overlap.TRIAL && --burst > 0);
+            boolean atOnce = backlogLeft-- > 0 || (mode == Overlap.TRIAL && --burstLeft > 0);
             long next = atOnce ? began : began + interval.toNanos();
+            // Whether the next item may be sent before this one is answered. An input topic always allows that in a
+            // backlog, because the check's own idempotent producer keeps the order.
             boolean overlaps = (atOnce && source instanceof TopicSource)
                     || (mode == Overlap.OF_RECORDS ? yieldsRecordMetadata : mode != Overlap.NONE);
             collectAnswers(calls, overlaps ? IN_FLIGHT - 1 : 0, next);

@@ -68,6 +68,8 @@ final class StartUp {
             boolean inputIsOverdue = time.nanos() - began > FAILING_INPUT.toNanos();
             for (Subject subject : run.subjects()) {
                 Throwable error = subject.traffic().sender().error;
+                // Fail early if every input call has failed. A process gets the whole timeout, as it may still be
+                // starting.
                 if (inputIsOverdue
                         && !subject.isProcess()
                         && error != null
@@ -107,6 +109,7 @@ final class StartUp {
             return;
         }
         if (subject.isProcess()) {
+            // Without record metadata, only the output can show the order. Each key sends one burst.
             sender.overlap = Overlap.TRIAL;
             run.awaitOutput();
             // The items that are put in from now on are behind the bursts.

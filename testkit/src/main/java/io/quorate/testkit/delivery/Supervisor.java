@@ -179,6 +179,7 @@ final class Supervisor {
         return earlierGroups;
     }
 
+    /** Whether the latest start of an application was after a time. False while it is stopped or not supervised. */
     boolean startedSince(DeliveryCheck check, long since) {
         return startTimeOfRunning.getOrDefault(check, since) - since > 0;
     }

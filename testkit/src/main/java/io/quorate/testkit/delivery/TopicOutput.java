@@ -17,7 +17,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the committed records that are added to a topic after the first read. It joins no group, and creates no topic. */
+/**
+ * Reads the committed records that are added to a topic after the first read. It joins no group, and creates no topic. {@link
+ * DeliveryCheck} creates one for each output topic.
+ */
 final class TopicOutput implements Output {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
@@ -54,6 +57,7 @@ final class TopicOutput implements Output {
         if (partitions.size() > consumer.assignment().size()) {
             exists = true;
             consumer.assign(partitions);
+            // Only the first read skips to the end. A partition that appears later is read from its beginning.
             if (!started) {
                 consumer.endOffsets(partitions, CALL_TIMEOUT).forEach(consumer::seek);
             }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes items to a topic with an idempotent producer. */
+/** Writes items to a topic with an idempotent producer. It is the source of a check with {@link DeliveryCheck#inputTopic}. */
 final class TopicSource implements Source {
     static final String TRANSACTIONAL_ID_PREFIX = "quorate-delivery-check-";
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Remembers which jars a release resolved to, so that a start needs no resolver: reading it takes a millisecond. */
+/**
+ * Remembers which jars a release resolved to, so that a start needs no resolver: reading it takes a millisecond. {@link KafkaDistribution}
+ * reads and writes it.
+ */
 record JarList(Path file) {
     static JarList of(QuorateCache cache, KafkaRelease release) {
         return new JarList(cache.directory("jars").resolve("kafka-" + release + ".txt"));

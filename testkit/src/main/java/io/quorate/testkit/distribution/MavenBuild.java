@@ -36,6 +36,7 @@ record MavenBuild(List<String> launcher, List<String> options, Path directory) {
     static MavenBuild find(UnaryOperator<@Nullable String> property, UnaryOperator<@Nullable String> environment) {
         Path here = Path.of("").toAbsolutePath();
         String root = environment.apply("MAVEN_PROJECTBASEDIR");
+        // Nothing indicates that Maven started this JVM, so the ancestors are not searched.
         if (root == null && property.apply(ROOT) == null && property.apply(MavenSettings.OF_SUREFIRE) == null) {
             return new MavenBuild(List.of(), List.of(), here);
         }
@@ -95,6 +96,10 @@ record MavenBuild(List<String> launcher, List<String> options, Path directory) {
         return profiles("[!-]");
     }
 
+    /**
+     * The ids of the profiles in {@code -P} that follow a prefix, which is a regular expression. In Maven, {@code !} or {@code -}
+     * deactivates a profile, {@code +} or nothing activates it, and a further {@code ?} makes it optional.
+     */
     private List<String> profiles(String prefix) {
         Pattern id = Pattern.compile(prefix + "\\??(.+)");
         return values("-P", "--activate-profiles")

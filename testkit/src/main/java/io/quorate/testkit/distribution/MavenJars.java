@@ -22,8 +22,8 @@ import org.eclipse.aether.util.artifact.JavaScopes;
 import org.eclipse.aether.util.filter.DependencyFilterUtils;
 
 /**
- * Resolves the jars of a broker as Maven would: the build's settings, mirrors, proxies and local
- * repository count, and what is in the local repository needs no network.
+ * Resolves the jars of a broker as Maven would: the build's settings, mirrors, proxies and local repository count, and what is in the local
+ * repository needs no network. {@link KafkaDistribution} calls it.
  */
 final class MavenJars {
     private static final String SLF4J = "org.slf4j";

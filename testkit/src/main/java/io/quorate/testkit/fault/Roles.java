@@ -41,6 +41,7 @@ final class Roles {
             if (!(e.getCause() instanceof UnsupportedVersionException)) {
                 throw e;
             }
+            // A ZooKeeper cluster has no metadata quorum. Its controller is a broker, which describeCluster names.
             return id(
                     "active controller",
                     get("active controller", admin.describeCluster().controller()));
@@ -82,6 +83,7 @@ final class Roles {
             try {
                 return role.getAsInt();
             } catch (FaultException e) {
+                // An exception without a cause says that no node has the role now.
                 boolean isTemporary = e.getCause() == null || e.getCause() instanceof RetriableException;
                 if (!isTemporary || time.nanos() - start > RETRY_TIMEOUT.toNanos()) {
                     throw e;

@@ -46,6 +46,7 @@ final class ScheduleRunner {
     private final Deque<FaultStep> pending;
     private final List<Open> open = new ArrayList<>();
     private final List<FaultRun.Done> done = new ArrayList<>();
+    /** How far the run is behind the schedule. It is added to the planned begin of every remaining step. */
     private Duration lag = Duration.ZERO;
 
     ScheduleRunner(FaultSchedule schedule, Disturbed disturbed, Time time) {

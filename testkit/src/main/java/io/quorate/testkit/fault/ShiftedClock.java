@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** Shifts the clock of a node that runs, by an agent that is attached to its process. */
+/** Shifts the clock of a node that runs, by an agent that is attached to its process. {@link Faults} calls it. */
 final class ShiftedClock {
     private final TestCluster cluster;
     private final int nodeId;

@@ -52,6 +52,7 @@ final class ThrottledClients extends AdminFault {
 
     private void alter(Collection<ClientQuotaAlteration.Op> operations) {
         Map<String, @Nullable String> everybody = new HashMap<>();
+        // A null name stands for the default entity.
         everybody.put(ClientQuotaEntity.CLIENT_ID, null);
         Roles.get(
                 "quota change",
@@ -63,6 +64,7 @@ final class ThrottledClients extends AdminFault {
 
     @Override
     void restoreMetadata() {
+        // A null value removes a quota that was not set before.
         alter(RATES.stream()
                 .map(rate -> new ClientQuotaAlteration.Op(
                         rate, Optional.ofNullable(before.get(rate)).orElse(null)))

@@ -11,7 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 
-/** The properties of Spring Boot and Spring Cloud Stream that select a cluster, and their values for the test cluster. */
+/**
+ * The properties of Spring Boot and Spring Cloud Stream that select a cluster, and their values for the test cluster. {@code
+ * ApplicationRedirect} and {@code TestApplication} apply them.
+ */
 public final class ApplicationProperties {
     /** The system property that is true in the process of a {@code TestApplication}. */
     public static final String CHILD = "quorate.testkit.application";
@@ -70,6 +73,7 @@ public final class ApplicationProperties {
         if (!named.matches()) {
             return Map.of();
         }
+        // A name without dots is that of an environment variable, which spells the binder's name in upper case.
         String binder = name.contains(".") ? named.group(1) : named.group(1).toLowerCase(Locale.ROOT);
         String prefix = "spring.cloud.stream.binders" + (binder.startsWith("[") ? "" : ".") + binder + ".environment[";
         Map<String, Object> all = new HashMap<>();
@@ -97,6 +101,8 @@ public final class ApplicationProperties {
         Matcher address = ADDRESS.matcher(flat);
         if (address.matches()) {
             List<String> servers = servers(connection);
+            // An index means one element of a list, as in bootstrap-servers[1]. The application's list may be longer
+            // than the test cluster's, so the index wraps around.
             String index = address.group(1);
             return Optional.of(
                     index.isEmpty()

@@ -16,6 +16,7 @@ public final class StaticCalls {
     /** Appends a class to the constant pool, and makes it the owner of a method, such as {@code min(JJ)J} (JVM specification, 4.4). */
     public static byte[] redirect(byte[] classFile, String method, Class<?> owner) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(classFile));
+        // Skip the magic number and the version. Then note where each entry of the constant pool starts.
         in.skipNBytes(8);
         int count = in.readUnsignedShort();
         int[] starts = new int[count];
@@ -23,21 +24,23 @@ public final class StaticCalls {
         for (int i = 1; i < count; i++) {
             starts[i] = classFile.length - in.available();
             switch (in.readUnsignedByte()) {
-                case 1 -> texts[i] = in.readUTF();
+                case 1 -> texts[i] = in.readUTF(); // Utf8
                 case 7, 8, 16, 19, 20 -> in.skipNBytes(2);
                 case 15 -> in.skipNBytes(3);
                 case 3, 4, 9, 10, 11, 12, 17, 18 -> in.skipNBytes(4);
                 case 5, 6 -> {
                     in.skipNBytes(8);
-                    i++;
+                    i++; // a Long or a Double takes two indexes
                 }
                 default -> throw new IOException("Unknown entry in the constant pool");
             }
         }
         byte[] head = Arrays.copyOf(classFile, classFile.length - in.available());
+        // Two entries are appended below: the name of the new owner at index count, and its Class entry at count + 1.
         ByteBuffer pool = ByteBuffer.wrap(head).putChar(8, (char) (count + 2));
         boolean found = false;
         for (int start : starts) {
+            // A Methodref is its tag, the index of its class, and the index of its name and type.
             if (head[start] == 10) {
                 int nameAndType = starts[pool.getChar(start + 3)];
                 if (method.equals(texts[pool.getChar(nameAndType + 1)] + texts[pool.getChar(nameAndType + 3)])) {

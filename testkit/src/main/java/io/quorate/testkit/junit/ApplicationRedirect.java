@@ -17,8 +17,9 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Overrides an application's Kafka addresses and security settings with those of the test cluster. Each is overridden under the
- * name that the application uses, so that Boot binds it to the same field or map key.
+ * Overrides an application's Kafka addresses and security settings with those of the test cluster. Each is overridden under the name that
+ * the application uses, so that Boot binds it to the same field or map key. {@link ApplicationCluster} uses it in the test's JVM, and
+ * {@link ChildRedirect} in the process of a {@code TestApplication}.
  */
 final class ApplicationRedirect implements BeanPostProcessor {
     private static final String PROPERTIES = "@KafkaTest";
@@ -55,6 +56,7 @@ final class ApplicationRedirect implements BeanPostProcessor {
         Map<String, Object> variables = new TreeMap<>();
         MutablePropertySources sources = environment.getPropertySources();
         for (PropertySource<?> source : sources) {
+            // Skip the two sources that an earlier call has added.
             if (source.getName().startsWith(PROPERTIES)) {
                 continue;
             }

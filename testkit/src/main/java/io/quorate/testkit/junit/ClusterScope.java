@@ -46,6 +46,7 @@ final class ClusterScope {
             if (annotation.isPresent()) {
                 return new ClusterScope(context, owner, annotation.get(), version);
             }
+            // Remember the closest class with KafkaVersions, in case no KafkaTest is found further out.
             if (defaultOwner.equals(context)
                     && owner.getTestMethod().isEmpty()
                     && ReleaseRuns.hasKafkaVersions(owner)) {

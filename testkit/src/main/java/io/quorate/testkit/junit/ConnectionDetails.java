@@ -44,6 +44,7 @@ final class ConnectionDetails {
 
     /** Excludes all other such beans from autowiring. Ours is not affected, because it is a singleton without a bean definition. */
     static void preferOurs(ConfigurableListableBeanFactory beans) {
+        // The flags of getBeanNamesForType: include beans of any scope, and create none in order to find its type.
         type(beans).stream()
                 .flatMap(type -> Arrays.stream(beans.getBeanNamesForType(type, true, false)))
                 .filter(beans::containsBeanDefinition)

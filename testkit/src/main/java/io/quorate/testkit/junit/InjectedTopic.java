@@ -11,6 +11,7 @@ final class InjectedTopic {
 
     static Object createFromAnnotation(InjectionPoint point) {
         KafkaTopic asked = point.annotation(KafkaTopic.class).orElseThrow();
+        // Zero and the empty string are the annotation's defaults, and mean that the test did not choose.
         int replicas = asked.replicas() == 0 ? point.shared().defaultReplicas() : asked.replicas();
         String prefix = asked.value().isEmpty() ? point.parameter().getName() : asked.value();
         Map<String, String> configs = KeyValues.parse("@KafkaTopic of " + prefix, asked.properties());

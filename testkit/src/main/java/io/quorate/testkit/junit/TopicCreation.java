@@ -21,7 +21,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 
-/** Creates topics and waits until they can be used: brokers learn of a topic after the controller has created it. */
+/**
+ * Creates topics and waits until they can be used: brokers learn of a topic after the controller has created it. {@link DeclaredTopics} and
+ * {@link InjectedTopic} use it.
+ */
 record TopicCreation(TestCluster cluster, List<NewTopic> topics) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

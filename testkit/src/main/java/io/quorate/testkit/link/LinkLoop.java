@@ -103,6 +103,8 @@ final class LinkLoop implements Runnable {
     }
 
     private void pollOnce() throws IOException {
+        // With no due time, wait without a limit, which is 0 for select. Otherwise add a millisecond, so that the
+        // wait is never 0 and does not end early.
         long wait = nextDue == Long.MAX_VALUE ? 0 : Math.max(0, nextDue - now()) / NANOS_OF_A_MILLI + 1;
         selector.select(wait);
         Set<Connection> touched = new HashSet<>();
@@ -125,8 +127,8 @@ final class LinkLoop implements Runnable {
         selector.selectedKeys().clear();
     }
 
-    private void advance(Set<Connection> some, long now, boolean all) {
-        if (all) {
+    private void advance(Set<Connection> some, long now, boolean areAllConnections) {
+        if (areAllConnections) {
             nextDue = Long.MAX_VALUE;
         }
         for (Connection connection : some) {
@@ -146,6 +148,7 @@ final class LinkLoop implements Runnable {
         }
         try {
             InetSocketAddress peer = (InetSocketAddress) near.getRemoteAddress();
+            // The peer's address shows which node connects. Any other peer is a client.
             var from = NodeAddress.nodeAt(peer.getAddress());
             Link link = new Link(from, front.nodeId(), from.isPresent() ? front.forNodes() : Traffic.CLIENT);
             LinkState state = links.computeIfAbsent(link, key -> new LinkState(key, conditionOf(key)));

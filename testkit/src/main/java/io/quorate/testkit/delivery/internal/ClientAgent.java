@@ -106,6 +106,8 @@ public final class ClientAgent implements ClassFileTransformer {
             return null;
         }
         try {
+            // The redirected call must reach this very class, which holds the agent's state. Null leaves the class file
+            // unchanged.
             return Class.forName(ClientAgent.class.getName(), false, loader).equals(ClientAgent.class)
                     ? StaticCalls.redirect(
                             classFile,

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Empties a shared cluster for its next user, through an admin client. Removes the dynamic configs of brokers, groups and client metrics,
  * the quotas, the ACLs, the SCRAM users, and all topics. Deleting the internal topics also removes groups, their offsets and transactions.
- * The brokers recreate those topics on demand, as in a new cluster.
+ * The brokers recreate those topics on demand, as in a new cluster. {@link SharedClusters} calls it before each reuse.
  */
 final class ClusterCleaner {
     private static final ConfigResource OF_ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -112,6 +112,8 @@ final class ClusterCleaner {
         brokers.forEach(broker -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, broker.toString())));
         Map<ConfigResource, Collection<AlterConfigOp>> resets = new HashMap<>();
         get(admin.describeConfigs(resources).all()).forEach((resource, config) -> {
+            // The default resource holds the cluster-wide configs, which go back to their values in the baseline. Every
+            // other dynamic config is deleted, which a null value stands for.
             List<AlterConfigOp> ops = config.entries().stream()
                     .filter(entry -> isSetOn(resource, entry))
                     .filter(entry ->
@@ -159,6 +161,7 @@ final class ClusterCleaner {
             case DYNAMIC_BROKER_CONFIG -> !resource.isDefault();
             case DYNAMIC_DEFAULT_BROKER_CONFIG -> resource.isDefault();
             case STATIC_BROKER_CONFIG, DEFAULT_CONFIG, UNKNOWN -> false;
+            // The sources of the dynamic configs of groups and client metrics.
             default -> resource.type() != ConfigResource.Type.BROKER;
         };
     }
@@ -230,11 +233,11 @@ final class ClusterCleaner {
     /** Whether all brokers have fetched the metadata log up to the offset, and none has a replica or a group any more. */
     private boolean areBrokersCaughtUpAndEmpty(long offset) {
         QuorumInfo quorum = get(admin.describeMetadataQuorum().quorumInfo());
-        Set<Integer> followers = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+        Set<Integer> caughtUpNodes = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                 .filter(replica -> replica.logEndOffset() >= offset)
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .collect(Collectors.toSet());
-        return followers.containsAll(brokers)
+        return caughtUpNodes.containsAll(brokers)
                 && get(admin.describeLogDirs(brokers).allDescriptions()).values().stream()
                         .flatMap(logDirs -> logDirs.values().stream())
                         .allMatch(logDir -> logDir.replicaInfos().isEmpty())

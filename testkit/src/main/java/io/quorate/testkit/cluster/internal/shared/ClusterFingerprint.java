@@ -14,7 +14,7 @@ import java.util.TreeSet;
 final class ClusterFingerprint {
     private ClusterFingerprint() {}
 
-    static String of(ClusterSpec spec, ProcessSettings settings, Duration kept) {
+    static String of(ClusterSpec spec, ProcessSettings settings, Duration idleTimeout) {
         StringBuilder text = new StringBuilder()
                 .append(spec.store())
                 .append(spec.quorum())
@@ -23,7 +23,7 @@ final class ClusterFingerprint {
                 .append(spec.security())
                 .append(settings.logDirs())
                 .append(settings.jvm().java())
-                .append(kept);
+                .append(idleTimeout);
         for (NodeSpec node : spec.nodes()) {
             text.append(node.nodeId())
                     .append(new TreeSet<>(node.roles()))

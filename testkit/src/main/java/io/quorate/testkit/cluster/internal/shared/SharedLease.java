@@ -75,14 +75,18 @@ public final class SharedLease {
     /** Takes the lease, unless the cluster is in use or has ended. */
     static Optional<SharedLease> tryTake(Path state, Duration idleTimeout) {
         return tryLock(state, StandardOpenOption.WRITE, idleTimeout).filter(taken -> {
-            boolean there = Files.exists(state);
-            if (!there) {
+            boolean stateFileExists = Files.exists(state);
+            if (!stateFileExists) {
                 taken.end();
             }
-            return there;
+            return stateFileExists;
         });
     }
 
+    /**
+     * Locks the lock file next to a state file. Returns empty if this JVM or another process holds the lock, or the lock file is gone.
+     * {@code open} is {@code CREATE_NEW} for a new cluster, and {@code WRITE}, which creates no file, for an existing one.
+     */
     private static Optional<SharedLease> tryLock(Path state, StandardOpenOption open, Duration idleTimeout) {
         if (!HELD.add(state)) {
             return Optional.empty();

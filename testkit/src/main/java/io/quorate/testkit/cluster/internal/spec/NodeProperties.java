@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Computes the {@code server.properties} of each node, and the arguments for formatting its storage. It does no I/O. */
+/**
+ * Computes the {@code server.properties} of each node, and the arguments for formatting its storage. It does no I/O. {@code ClusterStore}
+ * uses it for processes, and {@code ContainerPlan} for containers.
+ */
 public final class NodeProperties {
     public static final String CLIENT_LISTENER = "PLAINTEXT";
     public static final String CONTROLLER_LISTENER = "CONTROLLER";
@@ -77,6 +80,10 @@ public final class NodeProperties {
         ports.forEach((nodeId, of) -> of.controller().ifPresent(endpoint -> controllers.put(nodeId, endpoint)));
     }
 
+    /**
+     * Returns a node's properties. Those that the test set for the cluster override the computed ones, and those for the node override
+     * both.
+     */
     public SortedMap<String, String> of(NodeSpec node, String dataDirectory) {
         NodePorts own = own(node);
         SortedMap<String, String> all = new TreeMap<>(FOR_TESTS);
@@ -96,6 +103,8 @@ public final class NodeProperties {
         if (!advertised.isEmpty()) {
             all.put("advertised.listeners", advertised);
         }
+        // A controller in a ZooKeeper cluster is there for a migration. It is a KRaft node that also connects to
+        // ZooKeeper.
         zooKeeper
                 .filter(endpoint -> !node.isController())
                 .ifPresentOrElse(
@@ -104,6 +113,7 @@ public final class NodeProperties {
         security.ifPresent(clusterSecurity ->
                 all.putAll(clusterSecurity.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
         if (zooKeeper.isPresent() && !node.isController()) {
+            // The security properties name KRaft's authorizer, which a ZooKeeper broker cannot use.
             all.computeIfPresent(AUTHORIZER, (key, ofKraft) -> releases.authorizerWithZooKeeper(node.nodeId()));
         }
         node.rack().filter(rack -> node.isBroker()).ifPresent(rack -> all.put("broker.rack", rack));

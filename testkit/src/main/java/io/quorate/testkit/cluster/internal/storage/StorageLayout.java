@@ -19,8 +19,8 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The files of a formatted node, written as the storage tool would. The tool takes a third of the processor time of a node's
- * start, and leaves tens of megabytes of garbage in the heap that the broker inherits.
+ * Writes the files of a formatted node for {@code ProcessNode}, as the storage tool would. The tool takes a third of the processor time of
+ * a node's start, and leaves tens of megabytes of garbage in the heap that the broker inherits.
  *
  * <p>Only what differs between clusters is written here: {@code meta.properties}, and, for a dynamic quorum, the snapshot
  * that names the first voters, in the formats that Kafka keeps compatible on disk. The feature levels are copied from what the tool of the same release
@@ -102,7 +102,7 @@ public final class StorageLayout {
     }
 
     private static void writeVoters(DataOutputStream out, List<Voter> voters) throws IOException {
-        writeUnsignedVarint(out, voters.size() + 1);
+        writeUnsignedVarint(out, voters.size() + 1); // a compact array stores its length plus one
         for (Voter voter : voters) {
             Uuid directory = Uuid.fromString(voter.directoryId());
             out.writeInt(voter.nodeId());
@@ -112,11 +112,11 @@ public final class StorageLayout {
             writeCompactString(out, voter.endpoint().listener());
             writeCompactString(out, voter.endpoint().host());
             out.writeShort(voter.endpoint().port());
-            writeUnsignedVarint(out, 0);
-            out.writeShort(0);
+            writeUnsignedVarint(out, 0); // no tagged fields in the endpoint
+            out.writeShort(0); // the lowest supported KRaft version, then the highest
             out.writeShort(LATEST_KRAFT_VERSION);
-            writeUnsignedVarint(out, 0);
-            writeUnsignedVarint(out, 0);
+            writeUnsignedVarint(out, 0); // no tagged fields in the version range
+            writeUnsignedVarint(out, 0); // no tagged fields in the voter
         }
     }
 
@@ -131,15 +131,15 @@ public final class StorageLayout {
 
     private static byte[] controlRecord(int offset, int type, byte[] value) {
         byte[] record = bytes(out -> {
-            out.writeByte(0);
-            writeVarint(out, 0);
-            writeVarint(out, offset);
-            writeVarint(out, 2 * Short.BYTES);
+            out.writeByte(0); // attributes
+            writeVarint(out, 0); // timestamp delta
+            writeVarint(out, offset); // offset delta
+            writeVarint(out, 2 * Short.BYTES); // length of the key: a version and the type
             out.writeShort(0);
             out.writeShort(type);
             writeVarint(out, value.length);
             out.write(value);
-            writeVarint(out, 0);
+            writeVarint(out, 0); // no headers
         });
         return bytes(out -> {
             writeVarint(out, record.length);
@@ -150,13 +150,13 @@ public final class StorageLayout {
     /** A batch of control records, magic 2. */
     private static byte[] batch(long offset, long timestamp, List<byte[]> records) {
         byte[] crcCoveredBytes = bytes(out -> {
-            out.writeShort(0x20);
-            out.writeInt(records.size() - 1);
-            out.writeLong(timestamp);
-            out.writeLong(timestamp);
-            out.writeLong(-1);
-            out.writeShort(-1);
-            out.writeInt(-1);
+            out.writeShort(0x20); // attributes: a control batch
+            out.writeInt(records.size() - 1); // last offset delta
+            out.writeLong(timestamp); // first timestamp
+            out.writeLong(timestamp); // largest timestamp
+            out.writeLong(-1); // no producer id
+            out.writeShort(-1); // no producer epoch
+            out.writeInt(-1); // no base sequence
             out.writeInt(records.size());
             for (byte[] record : records) {
                 out.write(record);
@@ -166,9 +166,9 @@ public final class StorageLayout {
         sum.update(crcCoveredBytes);
         return bytes(out -> {
             out.writeLong(offset);
-            out.writeInt(Integer.BYTES + 1 + Integer.BYTES + crcCoveredBytes.length);
-            out.writeInt(0);
-            out.writeByte(2);
+            out.writeInt(Integer.BYTES + 1 + Integer.BYTES + crcCoveredBytes.length); // length of the rest
+            out.writeInt(0); // partition leader epoch
+            out.writeByte(2); // magic
             out.writeInt((int) sum.getValue());
             out.write(crcCoveredBytes);
         });
