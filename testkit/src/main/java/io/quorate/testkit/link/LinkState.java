@@ -34,6 +34,7 @@ final class LinkState {
 
     /** One direction of the link, which all its connections share. */
     final class Lane {
+        /** When the bytes that are already scheduled will have been sent, in nanoseconds. Used only with a bandwidth limit. */
         private long freeAt;
 
         boolean isCut() {

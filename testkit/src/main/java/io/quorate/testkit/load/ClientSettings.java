@@ -11,7 +11,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Builds the configs of a workload's clients. The caller's settings override the workload's defaults, but not the settings that the
- * workload depends on, such as serializers and the group id.
+ * workload depends on, such as serializers and the group id. {@link Workload} uses it.
  */
 final class ClientSettings {
     private final Map<String, Object> common;
@@ -34,6 +34,7 @@ final class ClientSettings {
         return Map.copyOf(config);
     }
 
+    /** Returns the config of one consumer of the workload's group; {@code given} holds the caller's settings for the group. */
     Map<String, Object> member(String group, String name, Map<String, Object> given) {
         Map<String, Object> config = new HashMap<>();
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");

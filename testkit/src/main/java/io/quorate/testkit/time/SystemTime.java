@@ -4,6 +4,7 @@ package io.quorate.testkit.time;
 import java.time.Duration;
 import java.time.Instant;
 
+/** The real clock, as a {@link Time}. */
 enum SystemTime implements Time {
     INSTANCE;
 

@@ -41,6 +41,7 @@ final class MigrationOpening {
     }
 
     void open(Mode mode) {
+        // Settled: no run has anything left to do, so a new one may begin.
         if (journal.isSettled()) {
             requireCanBegin(mode);
             beginRun(mode);

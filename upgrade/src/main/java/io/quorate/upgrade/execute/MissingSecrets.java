@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds the refusal for a plan that is started or resumed without the values of its secrets. The operator may need a long time to find
- * them, so this class first starts the nodes that the unfinished run has left down, where that is safe.
+ * them, so this class first starts the nodes that the unfinished run has left down, where that is safe. {@link RunOpening} uses it.
  */
 record MissingSecrets(RunContext context) {
     UpgradeRefusedException startStoppedNodesAndBuildRefusal(Set<Integer> interrupted) {
@@ -27,6 +27,8 @@ record MissingSecrets(RunContext context) {
         interrupted.stream()
                 .filter(node -> context.status(node).isStopped())
                 .forEach(node -> reasons.add(tryStartAndDescribe(node)));
+        // More than one reason means that a node was down and may have been started. The refusal then says that "no
+        // setting" was changed, instead of "nothing".
         return reasons.size() == 1
                 ? new UpgradeRefusedException("start the plan", reasons)
                 : new UpgradeRefusedException("resume the run", "no setting", reasons);

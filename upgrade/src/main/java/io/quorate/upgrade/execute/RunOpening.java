@@ -91,6 +91,8 @@ final class RunOpening {
         if (call == Mode.ROLL_BACK || plan.request().target().isEmpty()) {
             return Optional.empty();
         }
+        // The plan's run is unfinished. A repeated start has nothing to do if the run has gone on to its finalization
+        // and every node has the target.
         if (isSamePlan && !journal.isSettled()) {
             return call == Mode.ROLL
                             && hasBegunFinalization()
@@ -397,8 +399,10 @@ final class RunOpening {
                             values.putAll(journal.encodeIntentForNextRun(Action.SETTINGS, String.valueOf(node))));
         }
         if (isSamePlan || !journal.isSettled()) {
+            // Carry over the list of changes to pins (dynamic configs that work around KAFKA-17584).
             values.putAll(journal.encodeIntentForNextRun(Action.PINS, ""));
         }
+        // A run that replaces an unfinished one with the same goal keeps the approval and the soak of each roll.
         if (hasSameGoal() && !journal.isSettled()) {
             plan.rolls()
                     .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(

@@ -86,6 +86,7 @@ final class UpgradeToKafka4 {
         try (JournalSession session =
                 coordinator.launcher().journal().open(planned.migration().clusterId())) {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
+            // Ignore a saved upgrade to Kafka 4 if it has another target than this call.
             Optional<UpgradeRecord> saved = savedPart(session.read())
                     .filter(record -> !record.value(PART).equals(Part.UPGRADE.name())
                             || record.value("target").equals(planned.target().toString()));

@@ -124,6 +124,8 @@ final class PlanReader {
 
     private static ConfigChange change(JsonTree json, Map<String, String> secrets, String prefix) {
         Map<String, String> set = new TreeMap<>(json.get("set").fields(JsonTree::text));
+        // The JSON has a placeholder for each secret. It stays unless the caller has passed the value, under the key
+        // with the prefix of its role or node.
         set.replaceAll(
                 (key, value) -> value.equals(Secrets.HIDDEN) ? secrets.getOrDefault(prefix + key, value) : value);
         return json.translate("a change", found -> ConfigChange.of(set, texts(found.get("unset"))));

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * Parses the output of a metrics command, in the format of Kafka's {@code JmxTool}: {@code name:attribute=value}. The MBean's name contains
- * colons and equals signs too, so each line is split from its end.
+ * colons and equals signs too, so each line is split from its end. {@link CommandLifecycle} uses it.
  */
 final class MetricLines {
     private MetricLines() {}

@@ -16,7 +16,12 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Parses the {@code key=value} lines that a status or next-start command printed. A fact that the output omits counts as unknown. */
+/**
+ * Parses, for {@link CommandLifecycle}, the {@code key=value} lines that a status or next-start command printed. The command is one of the
+ * user's, or calls the script {@code quorate-node}, a resource of this package.
+ *
+ * <p>A fact that the status command omits is unknown. A setting that the next-start command omits is not set (see {@link #nextStart}).
+ */
 final class NodeAnswer {
     private final Map<String, String> values = new HashMap<>();
     private final List<String> lines;
@@ -38,10 +43,10 @@ final class NodeAnswer {
     }
 
     NodeStatus status(int nodeId) {
-        Optional<String> other = text("nodeId").filter(id -> !id.equals(Integer.toString(nodeId)));
-        if (other.isPresent()) {
+        Optional<String> otherNodeId = text("nodeId").filter(id -> !id.equals(Integer.toString(nodeId)));
+        if (otherNodeId.isPresent()) {
             return NodeStatus.unknown(
-                    nodeId, "its host runs node " + other.get() + "; correct the map of node ids to hosts");
+                    nodeId, "its host runs node " + otherNodeId.get() + "; correct the map of node ids to hosts");
         }
         try {
             ProcessState state =
@@ -63,23 +68,29 @@ final class NodeAnswer {
     }
 
     /**
-     * Why the host cannot install a release. The outer value is empty if the output does not list the releases, and the inner one if the
-     * release is available. An empty list means that the host has no release.
+     * Why the host cannot install a release. The line {@code releases=} lists those that it can install, and may be blank if there are
+     * none. A line {@code obstacle.VERSION=} may say why a release is not in that list.
+     *
+     * <p>The outer {@code Optional} is whether the command answered at all, and becomes the caller's {@code Observed}. The inner one is the
+     * obstacle.
      */
     Optional<Optional<String>> installObstacle(KafkaVersion version) {
         String releases = values.get("releases");
         if (releases == null) {
-            return Optional.empty();
+            return Optional.empty(); // unknown
         }
         if (List.of(releases.split("\\s*,\\s*", -1)).contains(version.toString())) {
-            return Optional.of(Optional.empty());
+            return Optional.of(Optional.empty()); // known, and no obstacle
         }
         String why = text("obstacle." + version)
                 .orElse("it is not unpacked on the host; available releases: [" + releases + "]");
         return Optional.of(Optional.of(why));
     }
 
-    /** Empty if the command says nothing about the storage. Storage that was formatted again has both an id and a gap. */
+    /**
+     * The cluster id in the node's storage; empty if the command says nothing about the storage. {@code storage=empty} means that the node
+     * has no metadata log, and adds a gap. Storage that was formatted again has both an id and that gap.
+     */
     Optional<Observed<String>> clusterId(int nodeId) {
         Optional<String> id = text("clusterId");
         if (!text("storage").equals(Optional.of("empty"))) {
@@ -90,14 +101,20 @@ final class NodeAnswer {
                 id.map(found -> Observed.of(found, List.of(empty))).orElseGet(() -> Observed.unavailable(empty)));
     }
 
-    /** The Java of the next start, or else that of the running process, with a gap. */
+    /** The Java version of the next start. If only that of the running process is reported, returns it with a gap. */
     Optional<Observed<Integer>> javaVersion(int nodeId) {
-        Gap next = new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
+        Gap nextStartUnknown = new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
         return number("java").map(Observed::present).or(() -> number("runningJava")
-                .map(now -> Observed.of(now, List.of(next))));
+                .map(runningJava -> Observed.of(runningJava, List.of(nextStartUnknown))));
     }
 
-    /** Rejects an incomplete answer, whose missing keys would count as removed. */
+    /**
+     * Reads what the node would start with. For each key, {@code override.KEY=} (not escaped) wins over {@code file.KEY=} (escaped as in a
+     * properties file). {@code unreadable.KEY=} gives the reason why the value is unknown, and {@code unreadable.*=} does so for all keys.
+     *
+     * <p>A key without any line counts as not set. An incomplete answer would therefore look as if settings had been removed, so the
+     * command must confirm its list with {@code settings=listed}, unless all keys are unreadable.
+     */
     NextStart nextStart(Set<String> keys) {
         if (text("unreadable.*").isEmpty() && !text("settings").equals(Optional.of("listed"))) {
             throw new IllegalArgumentException("the command did not print settings=listed");
@@ -105,9 +122,11 @@ final class NodeAnswer {
         NextStart.Builder next = NextStart.builder();
         text("release").map(KafkaVersion::of).ifPresent(next::release);
         for (String key : keys) {
+            // Not text(): an empty value is a setting too.
             Optional.ofNullable(values.get("override." + key))
                     .or(() -> Optional.ofNullable(values.get("file." + key)).map(NodeAnswer::unescaped))
                     .ifPresent(value -> next.setting(key, value));
+            // Unreadable wins, and drops the value set above: a start script may replace the value in the file.
             text("unreadable." + key)
                     .or(() -> text("unreadable.*"))
                     .ifPresent(why -> next.unreadable(Set.of(key), why));
@@ -139,7 +158,7 @@ final class NodeAnswer {
         return text("restart").equals(Optional.of("pending"));
     }
 
-    /** The values of the keys with that prefix, by the rest of the key. */
+    /** The values of the keys with that prefix, by the rest of the key. Empty values are left out. */
     Map<String, String> section(String prefix) {
         Map<String, String> found = new TreeMap<>();
         values.forEach((key, value) -> {
@@ -150,6 +169,7 @@ final class NodeAnswer {
         return found;
     }
 
+    /** The value of a key; empty if its line is missing or has no value. */
     Optional<String> text(String key) {
         return Optional.ofNullable(values.get(key)).filter(value -> !value.isEmpty());
     }

@@ -71,6 +71,7 @@ final class NodeCommands {
         }
     }
 
+    /** Restores the settings that were saved under this name. Returns false if the host has no such copy. */
     boolean restore(Fence fence, int nodeId, String name) {
         Finished finished = run(nodeId, CommandKind.RESTORE, withFenceValues(fence, Map.of("name", name)), "");
         if (finished.exitCode() == NOTHING_KEPT) {
@@ -121,6 +122,7 @@ final class NodeCommands {
         if (finished.exitCode() == FENCED) {
             throw new FencedException(nodeId, fence, parseOwner(finished, fence));
         }
+        // A ConnectException as the cause tells the run that the host may only be unreachable for a while.
         if (finished.exitCode() != 0) {
             String why = finished.isUnknownCommand()
                     ? "the script on its host does not support this command. Install the current quorate-node there."
@@ -133,6 +135,10 @@ final class NodeCommands {
         }
     }
 
+    /**
+     * Reads the {@code runId/token} of the node's owner from the last line of a command that was fenced. If that line is missing, returns a
+     * stand-in for an unknown run.
+     */
     private static Fence parseOwner(Finished finished, Fence caller) {
         List<String> lines = finished.lines();
         Matcher owner = OWNER.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1));

@@ -65,6 +65,10 @@ final class ZooKeeperShellScripts {
         return states;
     }
 
+    /**
+     * Returns the JSON data of each znode: an empty {@code Optional} if it does not exist, and "" if it has no JSON. Znodes that ACLs hide
+     * are left out.
+     */
     Map<String, Optional<String>> readAll(Set<String> paths) {
         Map<String, Optional<String>> znodes = new HashMap<>();
         for (List<String> batch : batches(paths)) {
@@ -80,6 +84,7 @@ final class ZooKeeperShellScripts {
             if (answers != found.size()) {
                 throw incomplete("read", finished);
             }
+            // Answers come in the order of the paths, each as its data (if any) and then its stat with the version.
             String data = "";
             for (String line : finished.lines()) {
                 if (line.startsWith("{")) {
@@ -160,6 +165,7 @@ final class ZooKeeperShellScripts {
     }
 
     private ZooKeeperException incomplete(String verb, Finished finished) {
+        // Drop log lines, the JVM's notice of options, stack frames, znode data and stat lines.
         List<String> errors = finished.lines().stream()
                 .filter(line ->
                         !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))

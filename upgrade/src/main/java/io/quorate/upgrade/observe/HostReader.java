@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the lifecycle about the hosts, for one survey. */
+/** Asks the lifecycle about the hosts, for one survey. {@link UpgradeObserver} uses it. */
 final class HostReader {
     private static final String DEPRECATED = "kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*";
 
@@ -65,7 +65,8 @@ final class HostReader {
             obstacles.put(node, lifecycle.installObstacle(node, target.get()));
             Observed<List<String>> named = new OldClientReader(lifecycle).read(node);
             clients.put(node, named);
-            // Older lifecycles report only the sum.
+            // Older lifecycles report only the sum of deprecated requests. It is not requested (NOT_ASKED) if the
+            // clients are known by name.
             Observed<Double> deprecated = named.value().isPresent()
                     ? Observed.unavailable(new Gap(DEPRECATED, Gap.Kind.NOT_ASKED, "the clients are known by name"))
                     : lifecycle.metric(node, DEPRECATED, "Count");

@@ -11,7 +11,7 @@ import javax.management.ObjectName;
 
 /**
  * Finds the clients whose request versions Kafka 4.0 no longer supports (KIP-896). Brokers from 3.7 on count those requests by the software
- * name and version that clients report from 2.4 on (KIP-511).
+ * name and version that clients report from 2.4 on (KIP-511). {@link HostReader} uses it.
  */
 final class OldClientReader {
     private static final String REQUESTS = "kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*";

@@ -21,7 +21,10 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Asks a controller for the registered controllers. Brokers do not forward that request, so the cluster's {@code Admin} cannot. */
+/**
+ * Asks a controller for the registered controllers. Brokers do not forward that request, so the cluster's {@code Admin} cannot. {@link
+ * UpgradeObserver} uses it.
+ */
 record RegistrationReader(SocketFactory sockets, Duration timeout) {
     private static final int MAX_RESPONSE = 1 << 20;
 

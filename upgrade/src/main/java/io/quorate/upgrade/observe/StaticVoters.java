@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the controllers' endpoints from the brokers' {@code controller.quorum.voters}. Before 3.9 the quorum does not report them. */
+/**
+ * Reads the controllers' endpoints from the brokers' {@code controller.quorum.voters}. Before 3.9 the quorum does not report them. {@link
+ * UpgradeObserver} uses it.
+ */
 final class StaticVoters {
     private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@\\[?([^,@\\]]+)]?:(\\d{1,5})");
 

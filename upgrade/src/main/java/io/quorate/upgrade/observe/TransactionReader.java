@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 
-/** Lists the transactions that have been open for longer than transactions may be. */
+/** Lists the transactions that have been open for longer than transactions may be. {@link UpgradeObserver} uses it. */
 final class TransactionReader {
     /** {@code transaction.max.timeout.ms} is 15 min by default. Older transactions are compared with their own timeout. */
     private static final Duration TOO_LONG = Duration.ofMinutes(16);

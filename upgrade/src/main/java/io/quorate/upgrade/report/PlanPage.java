@@ -57,17 +57,17 @@ final class PlanPage {
         int number = 0;
         for (Roll roll : plan.rolls()) {
             number++;
-            Roll left = Changes.withoutSkippedNodes(plan, roll);
+            Roll withoutSkipped = Changes.withoutSkippedNodes(plan, roll);
             String text = Changes.describe(plan, roll);
             parts.add(section(
                             h2("Roll " + number + " of " + plan.rolls().size()),
-                            left.waves().isEmpty()
+                            withoutSkipped.waves().isEmpty()
                                     ? p(text + ".")
                                     : each(
                                             p(
                                                     text
                                                             + ". Orange nodes are canaries. Waves are recomputed before every stop."),
-                                            div(new RollChart(left).draw(text)).withClass("scroll")))
+                                            div(new RollChart(withoutSkipped).draw(text)).withClass("scroll")))
                     .withClass("card"));
         }
         parts.add(finalization());

@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws the timeline of a run as SVG: a row for each restart, with bars for stopping, catching up and settling. */
+/**
+ * Draws the timeline of a run as SVG: a row for each restart, with bars for stopping, catching up and settling. {@link RunPage} uses it.
+ */
 final class RestartTimelineChart {
     private static final int LABELS = 260;
     private static final int WIDTH = 900;
@@ -35,6 +37,7 @@ final class RestartTimelineChart {
         for (NodeTiming timing : result.timings()) {
             shapes.add(Svg.text("", 0, y + 11, "node " + timing.nodeId() + " " + DisplayNames.of(timing.roll())));
             Duration from = Duration.between(result.began(), timing.began());
+            // The names are CSS classes of Style. "canary" and "node" only select the colors here.
             shapes.add(bar("stopping", from, timing.stop(), y));
             shapes.add(bar("canary", from.plus(timing.stop()), timing.rejoin(), y));
             shapes.add(bar("node", from.plus(timing.stop()).plus(timing.rejoin()), timing.settle(), y));

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Draws a roll as SVG: a column for each wave, a lane for each rack and one for the controllers, and a box for each node. */
+/**
+ * Draws a roll as SVG for {@link PlanPage}: a column for each wave, a lane for each rack and one for the controllers, and a box for each
+ * node.
+ */
 final class RollChart {
     private static final int LABEL_WIDTH = 150;
     private static final int BOX = 34;
@@ -68,17 +71,21 @@ final class RollChart {
         return Svg.fixedPicture(right, bottom, label).with(shapes);
     }
 
-    /** The y coordinate of each lane's top, followed by that of the last lane's bottom. A lane is as high as its fullest wave needs. */
+    /**
+     * The y coordinate of each lane's top, followed by that of the last lane's bottom. A lane's height is that of the wave with the most
+     * nodes in it. If those are more than {@link #MAX_BOXES}, the lane is one box high, so a smaller wave, whose nodes are drawn one by
+     * one, can be taller than the lane.
+     */
     private int[] laneTops() {
         int[] tops = new int[lanes.size() + 1];
         tops[0] = HEAD;
         for (int i = 0; i < lanes.size(); i++) {
             String lane = lanes.get(i);
-            int most = roll.waves().stream()
+            int maxNodesInWave = roll.waves().stream()
                     .mapToInt(wave -> stepsInLane(wave, lane).size())
                     .max()
                     .orElse(1);
-            int boxes = most > MAX_BOXES ? 1 : Math.max(1, most);
+            int boxes = maxNodesInWave > MAX_BOXES ? 1 : Math.max(1, maxNodesInWave);
             tops[i + 1] = tops[i] + boxes * (BOX_HEIGHT + GAP) + GAP;
         }
         return tops;

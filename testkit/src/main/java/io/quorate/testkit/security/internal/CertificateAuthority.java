@@ -25,8 +25,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A certificate authority that lives as long as its cluster. It signs in this process: a {@code keytool} for each
- * certificate would take longer than the start of a broker, and the JDK has no API that makes certificates.
+ * A certificate authority that lives as long as its cluster. It signs in this process: a {@code keytool} for each certificate would take
+ * longer than the start of a broker, and the JDK has no API that makes certificates. {@link ClusterSecurity} uses it.
  */
 final class CertificateAuthority {
     private static final byte[] ECDSA_WITH_SHA256 = Der.sequence(Der.oid(1, 2, 840, 10045, 4, 3, 2));
@@ -54,6 +54,7 @@ final class CertificateAuthority {
         try {
             KeyPair keys = generateKeyPair();
             this.key = keys.getPrivate();
+            // Both extensions are critical (the first yes). They say that this is a CA, whose key signs certificates.
             byte[] constraints = Der.sequence(
                     extension(BASIC_CONSTRAINTS, Der.yes(), Der.sequence(Der.yes())),
                     extension(KEY_USAGE, Der.yes(), Der.bits(2, SIGNS_CERTIFICATES)));
@@ -110,6 +111,7 @@ final class CertificateAuthority {
     Certificate writeKeyStore(Path file, String password, String subject) {
         try {
             KeyPair own = generateKeyPair();
+            // The tag 0x82 marks a DNS name, and 0x87 an IP address. The empty array below leaves out "critical".
             byte[] loopback = Der.sequence(
                     Der.tagged(0x82, "localhost".getBytes(java.nio.charset.StandardCharsets.US_ASCII)),
                     Der.tagged(0x87, new byte[] {127, 0, 0, 1}));

@@ -268,6 +268,8 @@ public final class ClusterSecurity {
             all.put("sasl.mechanism.controller.protocol", PLAIN);
             all.put(client + "sasl.enabled.mechanisms", mechanism);
             all.put(controller + "sasl.enabled.mechanisms", PLAIN);
+            // With PLAIN, the client listener reads its users from a file, so that users can be added without a
+            // restart. The controller listener accepts only the super user, through the option user_NAME.
             String login = login(mechanism, SUPER_USER);
             String jaas = client + mechanism.toLowerCase(Locale.ROOT) + ".sasl.jaas.config";
             if (mechanism.equals(PLAIN)) {

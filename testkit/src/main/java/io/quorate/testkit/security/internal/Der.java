@@ -31,6 +31,7 @@ final class Der {
         int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
+        // A length below 128 is one byte. Otherwise 0x81 or 0x82 announces a length of one or two bytes.
         if (length < 0x80) {
             out.write(length);
         } else if (length < 0x100) {
@@ -51,6 +52,7 @@ final class Der {
         return tagged(0x02, value.toByteArray());
     }
 
+    /** Encodes the BOOLEAN true. */
     static byte[] yes() {
         return tagged(0x01, new byte[] {(byte) 0xff});
     }
@@ -63,6 +65,7 @@ final class Der {
         return tagged(0x04, value);
     }
 
+    /** Encodes a BIT STRING; {@code unused} is the number of padding bits at the end of the last byte. */
     static byte[] bits(int unused, byte[] value) {
         return tagged(0x03, new byte[] {(byte) unused}, value);
     }
@@ -72,6 +75,10 @@ final class Der {
         return tagged(0x17, UTC_TIME.format(instant).getBytes(US_ASCII));
     }
 
+    /**
+     * Encodes an object identifier. The first two numbers share a byte; each further one is in base 128, with the high bit set on all its
+     * bytes but the last.
+     */
     static byte[] oid(int first, int second, int... rest) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(first * 40 + second);

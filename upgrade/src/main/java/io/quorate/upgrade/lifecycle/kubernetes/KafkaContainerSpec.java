@@ -169,6 +169,7 @@ final class KafkaContainerSpec {
                 || lastVariable(variableName("zookeeper.connect")).isPresent()) {
             return Optional.empty();
         }
+        // The image's own script formats with CLUSTER_ID. With another command, look for an init container's id.
         if (command().isDefault()) {
             return lastVariable("CLUSTER_ID").map(EnvVar::getValue).filter(id -> id.matches(ID));
         }

@@ -61,6 +61,7 @@ record KafkaPod(Pod pod, String container) {
             next.setEnvironment(present.environment());
         } else if (isManaged("f:name")) {
             // The API server records the fields of a new pod before webhooks run, so what they add has no manager.
+            // The test of f:name shows that the container is recorded at all, or every variable would look injected.
             Stream<EnvVar> added =
                     present.environment().stream().filter(one -> !isManaged("f:env", managedFieldsKey(one.getName())));
             next.setEnvironment(

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Keeps literal secrets out of the saved copies of settings. No change touches them, so a restore takes them from the current settings. */
+/**
+ * Keeps literal secrets out of the saved copies of settings. No change touches them, so a restore takes them from the current settings.
+ * {@link PodConfigs} uses it.
+ */
 final class KeptSecrets {
     private KeptSecrets() {}
 
@@ -67,6 +70,7 @@ final class KeptSecrets {
         hidden.values().removeIf(value -> !value.equals(Secrets.HIDDEN));
         Map<String, String> now = new TreeMap<>(DataFile.parse(current));
         now.keySet().retainAll(hidden.keySet());
+        // A hidden secret that the current file lacks cannot be restored, so its line is removed.
         Set<String> removed = new TreeSet<>(hidden.keySet());
         removed.removeAll(now.keySet());
         return hidden.isEmpty() ? kept : PropertiesLines.apply(ConfigChange.of(now, removed), kept);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Named copies of settings, stored as a JSON array of {@code [name, text]}, the oldest first. */
+/** Named copies of settings, stored as a JSON array of {@code [name, text]}, the oldest first. {@link PodConfigs} uses it. */
 final class KeptSettings {
     /** Annotations are limited to 256 KiB and a ConfigMap to 1 MiB. A run has at most three rolls and their rollback. */
     private static final int MAX_COPIES = 5;

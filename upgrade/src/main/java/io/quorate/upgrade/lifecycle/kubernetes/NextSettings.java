@@ -60,6 +60,7 @@ final class NextSettings {
     private void applyImageScript(Optional<KafkaContainerSpec> running) {
         KafkaImage image = new KafkaImage(template.image());
         image.defaults().forEach(this::set);
+        // If the running pod leaves a variable to a custom image, that image may set it unseen, with ENV.
         running.filter(any -> !image.isVendorsBuild())
                 .ifPresent(
                         pod -> markUnreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
@@ -138,6 +139,10 @@ final class NextSettings {
         });
     }
 
+    /**
+     * Replaces the variables in a path that hold the pod's name: those taken from {@code metadata.name}, and {@code HOSTNAME} unless the
+     * template sets it. A variable that the command assigns is left as it is.
+     */
     private String withPodName(String path, String pod) {
         Stream<String> declared = template.environment().stream()
                 .filter(one -> one.getValueFrom() != null

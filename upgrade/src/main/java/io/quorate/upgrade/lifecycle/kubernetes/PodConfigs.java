@@ -27,7 +27,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reads and changes the settings of a node where its container takes them from: variables, or its file in a ConfigMap. */
+/**
+ * Reads and changes the settings of a node where its container takes them from: variables, or its file in a ConfigMap. {@link
+ * KubernetesLifecycle} uses it.
+ */
 final class PodConfigs {
     /** The annotation of a StatefulSet that holds the kept variables. */
     private static final String KEPT = "quorate.io/kept-settings";
@@ -164,6 +167,7 @@ final class PodConfigs {
             change.unset().forEach(key -> requireRemovable(set, nodeId, template, key));
             return;
         }
+        // The node has a file of its own. "key=" in the command, as in --override, may win over that file.
         if (keys.stream().anyMatch(key -> template.command().text().contains(key + "="))) {
             throw noEffect(nodeId, "the command of its container overrides the setting");
         }

@@ -41,6 +41,10 @@ record PodStorage(KafkaContainerSpec template, String pod, List<String> claims) 
 
     private record Place(Object volume, String path) {}
 
+    /**
+     * Where a directory is stored. Empty if it does not outlive the pod: it is on no mount, on an ephemeral volume, or in the image's own
+     * volume, which hides a mount above it.
+     */
     private Optional<Place> place(String directory) {
         boolean mayBeHidden = new KafkaImage(template.image()).declaresDataVolume()
                 && KafkaContainerSpec.contains(VOLUME_OF_IMAGE, directory);
@@ -53,6 +57,7 @@ record PodStorage(KafkaContainerSpec template, String pod, List<String> claims) 
     /** Empty for a volume that is deleted with its pod. */
     private Optional<Object> volumeIdentity(VolumeMount mount) {
         Volume volume = template.volume(mount).orElse(null);
+        // A claim template gives each pod a claim named TEMPLATE-POD, which is what the pod's own spec refers to.
         if (volume == null || claims.contains(mount.getName())) {
             return Optional.of(mount.getName() + "-" + pod);
         }

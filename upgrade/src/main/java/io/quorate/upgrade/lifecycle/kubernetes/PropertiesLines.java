@@ -35,6 +35,7 @@ final class PropertiesLines {
         for (String line : text.lines().toList()) {
             String entry = continued ? entries.remove(entries.size() - 1) + "\n" + line : line;
             entries.add(entry);
+            // An empty key means a comment or a blank line, which a backslash does not continue.
             continued = !key(entry).isEmpty() && line.replace("\\\\", "").endsWith("\\");
         }
         return entries;

@@ -19,6 +19,7 @@ record StartCommand(String text) {
             Pattern.compile("((if|then|elif|else)\\s+)?((export\\s+)?\\w+=.*|(export|unset)[\\w\\s]+"
                     + "|(set|echo|mkdir|rm|rmdir|chown|chmod|sleep|ulimit|test|\\[+)\\s[^>|]*|then|else|fi|true)");
 
+    /** Statements that may set any variable: they run other code in this shell, or compute the variable's name. */
     private static final Pattern IMPORT =
             Pattern.compile("((then|else|do)\\s+)?((source|\\.|eval)\\s|(export|unset)\\s+\\w*[$`]).*");
 
@@ -62,6 +63,7 @@ record StartCommand(String text) {
         return statements().stream().reduce("", (first, second) -> second);
     }
 
+    /** Splits the script roughly into statements, without a leading {@code sh -c}, comments, line continuations and quotes. */
     private List<String> statements() {
         String script = SHELL.matcher(text)
                 .replaceFirst("")

@@ -54,6 +54,7 @@ final class StatefulSets {
     KafkaContainerSpec nextPod(NodeSet set, int nodeId, Optional<KafkaPod> present) {
         StatefulSet found = get(set, nodeId);
         KafkaContainerSpec next = template(found, set, nodeId);
+        // The status names the template's revision only once the controller has observed the latest generation.
         Optional<String> revision = Optional.ofNullable(found.getStatus())
                 .filter(status -> Objects.equals(
                         status.getObservedGeneration(), found.getMetadata().getGeneration()))
@@ -182,6 +183,7 @@ final class StatefulSets {
         }
     }
 
+    /** Refuses the caller if the StatefulSet records a higher fencing token, or the same token of another run. */
     private static void requireFence(StatefulSet found, int nodeId, Fence fence) {
         Matcher owner = FENCE.matcher(annotations(found).getOrDefault(KubernetesLifecycle.OWNER, ""));
         if (owner.matches()) {

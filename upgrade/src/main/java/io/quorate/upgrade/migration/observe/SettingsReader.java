@@ -67,7 +67,10 @@ final class SettingsReader {
         return new NodeSettings(values, inFile);
     }
 
-    /** A cluster-wide dynamic value is migrated with the metadata. In a controller's file it would outlive its own deletion. */
+    /**
+     * For a key that is copied to the controllers, replaces a cluster-wide dynamic value with the static or default value, or with "" if
+     * there is none. The dynamic value is migrated with the metadata, and in a controller's file it would outlive its own deletion.
+     */
     private static String ownValue(ConfigEntry entry, String value) {
         if (entry.source() != ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
                 || !ControllerConfigs.isCopiedToControllers(entry.name())) {

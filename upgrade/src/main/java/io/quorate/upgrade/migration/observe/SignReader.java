@@ -59,6 +59,8 @@ final class SignReader {
                 && controllers.size() <= settings.request.controllers().size() / 2) {
             unobserved.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
         }
+        // Probe for the metadata copy only while every broker that answered is in migration mode. A failed probe is
+        // reported only if the state metric is missing too.
         boolean allMigrating = modes.values().stream().allMatch(mode -> mode == BrokerMode.MIGRATION);
         Observed<Optional<Boolean>> copied =
                 allMigrating && !controllers.isEmpty() ? readWhetherCopied() : Observed.present(Optional.empty());

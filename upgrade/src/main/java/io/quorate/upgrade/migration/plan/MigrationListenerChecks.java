@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /**
  * Finds brokers that already use the name of the controllers' listener, or map it to another protocol. In KRaft mode a broker does not
  * start with a listener of that name, and Kafka notices a control plane listener only then (KAFKA-17788). Kafka ignores the case of these
- * names.
+ * names. {@link MigrationPreflight} uses it.
  */
 record MigrationListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest request) {
     private static final List<String> KEYS_WITH_LISTENER_NAMES =

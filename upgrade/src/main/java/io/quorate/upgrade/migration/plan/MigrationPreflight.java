@@ -165,6 +165,7 @@ final class MigrationPreflight {
                 .filter(phase -> phase == MigrationPhase.ZOOKEEPER || phase == MigrationPhase.CONTROLLERS_UP)
                 .isPresent();
         String remedy = "Fix that and plan again.";
+        // No copy can have happened yet, so an offset in the /migration znode (the note) is an earlier attempt's.
         if (isBeforeBrokerRestarts) {
             survey.note().gaps().forEach(gap -> impossible.add("could not read " + gap.describe()));
             OptionalLong copied = ZooKeeperTexts.copiedUpTo(
@@ -201,13 +202,14 @@ final class MigrationPreflight {
     }
 
     private void addBrokerFindings() {
-        Set<Integer> lost = new TreeSet<>(survey.brokerIds());
-        lost.removeAll(survey.cluster().state().onlineBrokers());
-        if (!lost.isEmpty()) {
+        Set<Integer> offline = new TreeSet<>(survey.brokerIds());
+        offline.removeAll(survey.cluster().state().onlineBrokers());
+        // IMPOSSIBLE keeps an override of this check from applying: the copy would wait for these brokers anyway.
+        if (!offline.isEmpty()) {
             add(
                     PreflightCheck.NODES,
                     request.overrides().containsKey(PreflightCheck.NODES) ? Severity.IMPOSSIBLE : Severity.FAILED,
-                    List.of("brokers " + lost + " have replicas but are offline"),
+                    List.of("brokers " + offline + " have replicas but are offline"),
                     "The metadata copy waits for each of them. Start them, or move their replicas to other brokers.");
         }
         new TreeMap<>(survey.settings()).forEach(this::addBrokerConfigFindings);

@@ -105,6 +105,7 @@ final class CommittedOffsets implements ConsumerRebalanceListener {
         return floors.keySet().stream().anyMatch(partition -> offset(answer, partition) < floor(floors, partition));
     }
 
+    /** Returns the committed offset, or -1 if the group has none. That is below every floor, so a lost offset is a regression too. */
     private static long offset(Map<TopicPartition, OffsetAndMetadata> answer, TopicPartition partition) {
         OffsetAndMetadata seen = answer.get(partition);
         return seen == null ? -1 : seen.offset();

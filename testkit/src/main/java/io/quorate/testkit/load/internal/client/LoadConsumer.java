@@ -105,6 +105,7 @@ public final class LoadConsumer implements Runnable {
     }
 
     private void recordDelivery(ConsumerRecord<byte[], byte[]> record, long now) {
+        // There is no index for a partition that was added after the start. Such a partition is not verified.
         Integer index = context.history().index(new TopicPartition(record.topic(), record.partition()));
         if (index == null) {
             return;

@@ -74,12 +74,14 @@ public final class LoadContext {
         return deliveryGaps;
     }
 
+    /** Starts the measurement of gaps and activity, with its first named phase. */
     public void begin(String phase) {
         long now = time.nanos();
         ackGaps.start(phase, now);
         deliveryGaps.start(phase, now);
     }
 
+    /** Ends the current phase, and begins one with this name. Gaps are reported for each phase. */
     public void mark(String phase) {
         long now = time.nanos();
         ackGaps.mark(phase, now);

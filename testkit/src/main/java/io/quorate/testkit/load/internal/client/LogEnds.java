@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Reads the end offsets of a workload's partitions. At the start they become the group's starting offsets, and at the end they show whether
- * the group has read everything.
+ * the group has read everything. {@code Workload} uses it.
  */
 public final class LogEnds {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -111,6 +111,7 @@ public final class LogEnds {
                 if (left.isEmpty()) {
                     return Optional.empty();
                 }
+                // Ask for all partitions in one request until a request has failed, and from then on one by one.
                 for (List<PartitionHistory> asked : lastFailure == null ? List.of(left) : oneByOne(left)) {
                     if (time.nanos() - deadline >= 0) {
                         return Optional.ofNullable(lastFailure);

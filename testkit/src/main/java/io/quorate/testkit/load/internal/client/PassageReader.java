@@ -116,6 +116,7 @@ public final class PassageReader {
         for (PartitionHistory source : history.partitions()) {
             long end = PassageJudge.acknowledgedEndOffset(source);
             OffsetAndMetadata seen = committed.get(source.partition());
+            // An end of 0 means that no acknowledged record was read in this partition: nothing to wait for.
             if (end > 0 && (seen == null || seen.offset() < end)) {
                 behind.add(
                         "group %s has committed %s of %s, which has acknowledged records up to offset %s: is the application running?"

@@ -57,7 +57,7 @@ public final class Gaps {
     public synchronized void unmark() {
         Phase removed = phases.remove(phases.size() - 1);
         Phase previous = current();
-        Arrays.setAll(previous.longest, row -> Math.max(previous.longest[row], removed.longest[row]));
+        Arrays.setAll(previous.longest, partition -> Math.max(previous.longest[partition], removed.longest[partition]));
         previous.count += removed.count;
     }
 

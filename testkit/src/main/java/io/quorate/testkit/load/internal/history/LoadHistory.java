@@ -98,6 +98,7 @@ public final class LoadHistory {
 
     /** Records what was read at an offset. Beyond the limit it drops the read, and {@link #hasDroppedReads()} becomes true. */
     public void recordRead(int partition, long offset, RecordCodec.Decoded decoded) {
+        // A budget of 0 is only used up; -1 records that a read was dropped. Rereading an offset costs nothing.
         if (readBudget.get() <= 0) {
             readBudget.set(-1);
         } else if (partitions.get(partition).recordRead(offset, decoded)) {

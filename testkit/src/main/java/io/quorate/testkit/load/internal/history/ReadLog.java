@@ -21,6 +21,7 @@ public final class ReadLog {
     private long redelivered;
     private long rewritten;
 
+    /** Records a read. The content is a decoded record in the form of {@code RecordCodec.Decoded.packed()}. */
     public void add(long offset, long content) {
         if (size == 0 || offset > offsets[size - 1]) {
             insert(size, offset, content);
@@ -28,6 +29,7 @@ public final class ReadLog {
         }
         int index = Arrays.binarySearch(offsets, 0, size, offset);
         if (index < 0) {
+            // The offset is new; binarySearch has returned -(insertion point) - 1.
             insert(-index - 1, offset, content);
         } else if (contents[index] == content) {
             redelivered++;

@@ -50,6 +50,7 @@ public final class Checker {
         }
         read.get(producer).set(sequence);
         List<Anomaly.Kind> found = new ArrayList<>();
+        // merge returns the highest number so far, which exceeds this one only if a later record came first.
         if (highest.merge(new Writer(producer, stream), sequence, Math::max) > sequence) {
             found.add(Anomaly.Kind.REORDERED);
         }

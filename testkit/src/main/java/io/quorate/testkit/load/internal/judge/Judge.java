@@ -107,6 +107,10 @@ public final class Judge {
         }
     }
 
+    /**
+     * Counts an anomaly, and lists the first ones of each kind. A sequence or offset of -1 means that there is none. Without a sequence,
+     * the producer is ignored.
+     */
     private void reportAnomaly(Anomaly.Kind kind, int sequence, int producer, long offset) {
         if (anomalyCounts.merge(kind, 1L, Long::sum) <= PartitionHistory.MAX_LISTED_ANOMALIES) {
             String name = sequence < 0 || producer >= producerNames.size() ? "?" : producerNames.get(producer);

@@ -110,6 +110,7 @@ public final class PassageJudge {
         if (incomplete.isEmpty()) {
             missing().forEach(this::reportAnomaly);
         }
+        // The two zeros are rewritten offsets and commit regressions, which are not checked in the output.
         return new PassageReport(
                 history.acknowledged(),
                 read,

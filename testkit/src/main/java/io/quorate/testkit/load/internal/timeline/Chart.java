@@ -26,7 +26,7 @@ public record Chart(String title, String subtitle, Duration duration, Duration s
         return (int) Math.max(1, Math.min(Activity.MAX_SLICES, whole));
     }
 
-    /** The rows that are shown. */
+    /** The rows that are shown, in their original order. If there are too many, those with anomalies or the longest gaps are kept. */
     public List<Row> rows() {
         return all.stream()
                 .sorted(Comparator.comparing((Row row) -> row.faults().isEmpty())
@@ -61,6 +61,7 @@ public record Chart(String title, String subtitle, Duration duration, Duration s
         /** Returns each run of at least so many slices without an acknowledgement. */
         public List<Gap> gaps(int atLeast) {
             List<Gap> gaps = new ArrayList<>();
+            // The first slice of the current gap, or -1 outside a gap. The loop's extra step closes a gap at the end.
             int from = -1;
             for (int at = 0; at <= acknowledged.size(); at++) {
                 boolean none = at < acknowledged.size() && acknowledged.get(at) == 0;

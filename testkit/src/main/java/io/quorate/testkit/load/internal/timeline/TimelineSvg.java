@@ -87,6 +87,7 @@ public final class TimelineSvg {
 
     private void drawAxis() {
         double seconds = Math.max(0.001, timeline.duration().toNanos() / 1e9);
+        // The smallest step that divides the axis into at most 12 parts; for long runs, a multiple of 10 minutes.
         double step = TICK_SECONDS.stream()
                 .filter(one -> seconds / one <= 12)
                 .findFirst()
@@ -125,6 +126,7 @@ public final class TimelineSvg {
             add(
                     "<rect class=\"gap\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>%n",
                     from, y, to - from, ACKS + READS + 2);
+            // Label the gap only if it is wide enough, in pixels, for the text.
             if (to - from > 44) {
                 add(
                         "<text class=\"gaptext\" x=\"%.1f\" y=\"%d\">≈ %.1f s</text>%n",

@@ -57,20 +57,23 @@ public final class InterBrokerAccess {
     }
 
     private void addMissingSaslSettings() {
-        String ofBrokers = ofBrokers(MECHANISM).orElse(DEFAULT_MECHANISM);
+        String brokerMechanism = ofBrokers(MECHANISM).orElse(DEFAULT_MECHANISM);
         String mechanism =
                 controllerSettings.getOrDefault(MECHANISM, DEFAULT_MECHANISM).strip();
+        // A config provider's value is unknown, so assume that it is the brokers' mechanism.
         if (mechanism.contains("${")) {
-            mechanism = ofBrokers;
+            mechanism = brokerMechanism;
         }
-        boolean isAccepted = includes(ofListener(ENABLED).orElse(ofBrokers), mechanism);
+        boolean isAccepted = includes(ofListener(ENABLED).orElse(brokerMechanism), mechanism);
         // If the listener accepts the default mechanism and none is given, the controllers may work as they are.
         List<String> missing =
                 isAccepted && !controllerSettings.containsKey(MECHANISM) ? likelyMissing : certainlyMissing;
-        if (!mechanism.equals(ofBrokers) && (!isAccepted || !controllerSettings.containsKey(MECHANISM))) {
-            missing.add(MECHANISM + ": the brokers log in to listener " + listener + " with " + ofBrokers
+        // Another mechanism than the brokers' is fine if it was chosen explicitly and the listener accepts it.
+        // Otherwise report it, and check the remaining settings for the brokers' mechanism.
+        if (!mechanism.equals(brokerMechanism) && (!isAccepted || !controllerSettings.containsKey(MECHANISM))) {
+            missing.add(MECHANISM + ": the brokers log in to listener " + listener + " with " + brokerMechanism
                     + ", but the controllers would use " + mechanism);
-            mechanism = ofBrokers;
+            mechanism = brokerMechanism;
         }
         if (!includes(
                 controllerSettings.getOrDefault(
