@@ -24,6 +24,8 @@ record JournalOwner(ClaimLog log, Lease lease) implements AutoCloseable {
         Claim claim = Claim.on(Set.of(), FileLease.describeThisProcess(), "plan " + planId, Instant.EPOCH);
         try {
             List<Claim> earlier = log.readLiveClaims();
+            // Every other claim in this log is a rival. Stop waiting once the lease is taken, or once a rival differs
+            // from the claims read above: it is new or was renewed, so its holder is alive.
             Lease.Attempt attempt = Poller.every(Duration.ofMillis(250), Time.system())
                     .timeout(expiry.multipliedBy(2))
                     .until(

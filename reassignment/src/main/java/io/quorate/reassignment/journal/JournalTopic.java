@@ -133,6 +133,7 @@ final class JournalTopic {
                         applyRecord(clusterId, found, live);
                     }
                 }
+                // The deadline restarts whenever the position advances, so only a read without progress times out.
                 long position = consumer.position(partition(), patience);
                 if (position > reached) {
                     reached = position;
@@ -157,12 +158,12 @@ final class JournalTopic {
         Supplier<Reply<Long>> read = () -> calls.leaders(List.of())
                 .listOffsets(OffsetQuery.END, List.of(partition()))
                 .only();
-        Predicate<KafkaException> mayPass =
+        Predicate<KafkaException> isRetriable =
                 error -> AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
         return Poller.every(PAUSE, time)
                 .timeout(callTimeout)
                 .until("the end of topic " + topic, read, reply -> reply.error()
-                        .filter(mayPass)
+                        .filter(isRetriable)
                         .isEmpty())
                 .last()
                 .get();

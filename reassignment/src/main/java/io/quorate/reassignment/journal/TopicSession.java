@@ -32,9 +32,14 @@ final class TopicSession implements JournalSession {
     /** Nobody else can write while this session can, so the topic is read only once. */
     private final List<JournalRecord> written = new ArrayList<>();
 
+    /** The number in the key of the next record. */
     private long next;
+
+    /** The lapse count of the lease when a transaction last checked the ownership; see {@link #requireOwnership}. */
     private long checkedLapses;
     private boolean fenced;
+
+    /** Whether {@link #written} may differ from the topic, after a failed write or {@link #forget}. Writes are then refused. */
     private boolean broken;
 
     private TopicSession(
@@ -133,6 +138,7 @@ final class TopicSession implements JournalSession {
     public void requireOwnership() {
         long lapses = owner.lease().lapseCount();
         if (fenced || lapses != checkedLapses) {
+            // A tombstone for the next unused key changes nothing, but fails if this producer has been fenced.
             send(List.of(record(next, null)));
             checkedLapses = lapses;
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses one JSON document of {@code kafka-reassign-partitions} as a stream. A structural error throws at once, with its line and column.
- * Invalid values are collected, so that all of them are reported together.
+ * Invalid values are collected, so that all of them are reported together. Used by {@link GeneratedAssignments}.
  */
 final class AssignmentParser implements AutoCloseable {
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder()
@@ -66,16 +66,16 @@ final class AssignmentParser implements AutoCloseable {
     private PartitionAssignment readDocument() throws IOException {
         json.nextToken();
         expect(JsonToken.START_OBJECT, "an object");
-        boolean version = false;
-        boolean partitions = false;
+        boolean hasVersion = false;
+        boolean hasPartitions = false;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String field = json.currentName();
             json.nextToken();
             if (field.equals("version")) {
-                version = requireFirstOccurrence(version, field);
+                hasVersion = requireFirstOccurrence(hasVersion, field);
                 requireVersion();
             } else if (field.equals("partitions")) {
-                partitions = requireFirstOccurrence(partitions, field);
+                hasPartitions = requireFirstOccurrence(hasPartitions, field);
                 readPartitions();
             } else {
                 json.skipChildren();
@@ -119,16 +119,16 @@ final class AssignmentParser implements AutoCloseable {
         int column = json.currentTokenLocation().getColumnNr();
         String topic = "";
         int partition = -1;
-        int fields = 0;
+        int seenFieldBits = 0;
         logDirs.clear();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String field = json.currentName();
             json.nextToken();
             int bit = bit(field);
-            if ((fields & bit) != 0) {
+            if ((seenFieldBits & bit) != 0) {
                 throw parseError(field + " is given twice for one partition");
             }
-            fields |= bit;
+            seenFieldBits |= bit;
             switch (bit) {
                 case 1 -> topic = topic();
                 case 2 -> partition = integer(field);
@@ -137,16 +137,18 @@ final class AssignmentParser implements AutoCloseable {
                 default -> json.skipChildren();
             }
         }
-        if ((fields & 7) != 7) {
+        // The bits 1, 2 and 4 stand for the required fields: topic, partition and replicas.
+        if ((seenFieldBits & 7) != 7) {
             throw parseError("a partition is missing "
-                    + ((fields & 1) == 0 ? "topic" : (fields & 2) == 0 ? "partition" : "replicas")
+                    + ((seenFieldBits & 1) == 0 ? "topic" : (seenFieldBits & 2) == 0 ? "partition" : "replicas")
                     + ". It needs topic, partition and replicas");
         }
-        String problem = problem(partition, (fields & 8) != 0);
+        String problem = problem(partition, (seenFieldBits & 8) != 0);
         if (problem.isEmpty()) {
             entries.add(topic, partition, replicas, logDirs);
         } else {
             problems.add("line " + line + ", column " + column + ": " + topic + "-" + partition + " " + problem);
+            // Keep the invalid entry, so that it still counts as listed and is checked for duplicates.
             entries.add(topic, Math.max(0, partition), replicas, new IntBuffer());
         }
     }
@@ -210,6 +212,7 @@ final class AssignmentParser implements AutoCloseable {
 
     private int integer(String what) throws IOException {
         expect(JsonToken.VALUE_NUMBER_INT, what + " as an integer");
+        // Long.MAX_VALUE marks a number that does not fit an int.
         long value = json.getNumberType() == JsonParser.NumberType.INT ? json.getIntValue() : Long.MAX_VALUE;
         if (value == Long.MAX_VALUE) {
             throw parseError(what + " is " + json.getText() + ", but must be at most " + Integer.MAX_VALUE);

@@ -21,8 +21,12 @@ final class ReadEntries {
     private final List<String> logDirs = new ArrayList<>();
     private int[] topicOf = new int[1024];
     private int[] partitions = new int[1024];
+
+    /** By entry: the index of its first replica in {@link #replicas}. The element after the last entry holds the number of replicas. */
     private int[] starts = new int[1025];
     private int[] replicas = new int[3072];
+
+    /** Parallel to {@link #replicas}: the id of each replica's log dir. Null as long as no entry names a log dir. */
     private int @Nullable [] logDirOf;
     private int count;
     private long characters;
@@ -122,22 +126,23 @@ final class ReadEntries {
         return true;
     }
 
-    /** The entries in the order of topics and partitions: dealt out by topic, then sorted within each. */
+    /** Returns the entry indexes, ordered by topic and partition: a counting sort by topic, and then a sort within each topic. */
     private int[] order() {
-        int[] from = new int[names.size() + 1];
+        int[] topicStarts = new int[names.size() + 1];
         for (int entry = 0; entry < count; entry++) {
-            from[topicOf[entry] + 1]++;
+            topicStarts[topicOf[entry] + 1]++;
         }
         for (int topic = 0; topic < names.size(); topic++) {
-            from[topic + 1] += from[topic];
+            topicStarts[topic + 1] += topicStarts[topic];
         }
-        int[] next = from.clone();
+        int[] next = topicStarts.clone();
         long[] keys = new long[count];
         for (int entry = 0; entry < count; entry++) {
+            // The high 32 bits hold the partition, which decides the order. The low 32 bits carry the entry index.
             keys[next[topicOf[entry]]++] = ((long) partitions[entry] << 32) | entry;
         }
         for (int topic = 0; topic < names.size(); topic++) {
-            Arrays.sort(keys, from[topic], from[topic + 1]);
+            Arrays.sort(keys, topicStarts[topic], topicStarts[topic + 1]);
         }
         return Arrays.stream(keys).mapToInt(key -> (int) key).toArray();
     }

@@ -3,7 +3,10 @@ package io.quorate.reassignment.observe;
 
 import org.jspecify.annotations.Nullable;
 
-/** The commits of one group in one partition, and how many offsets it has read according to them. */
+/**
+ * The commits of one group in one partition, and how many offsets it has read according to them. Used by {@link LogHistory} and
+ * {@link TrafficEstimator}.
+ */
 final class CommitHistory {
     /** A step that is this many times the next largest one is not the group's usual pace. */
     private static final int JUMP_FACTOR = 4;
@@ -22,6 +25,7 @@ final class CommitHistory {
     void add(long commit, LogReading log) {
         // A rewind or a truncation hides what was read in its interval.
         if (previous != null && commit >= previousCommit && log.end() >= previous.end()) {
+            // Offsets below the log start had been deleted, so the group skipped them without reading them.
             long step = Math.max(0, commit - Math.max(previousCommit, previous.start()));
             nanos += log.nanos() - previous.nanos();
             produced += log.end() - previous.end();
@@ -48,6 +52,7 @@ final class CommitHistory {
     }
 
     double offsetsPerSecond() {
+        // A jump is taken for a reset of offsets, and counts only as much as the second largest step.
         long read = jumped() ? committed - largestStep + secondStep : committed;
         long step = jumped() ? secondStep : largestStep;
         // Commits are a staircase, so the sample can catch one step too many or too few. A group that is within a step

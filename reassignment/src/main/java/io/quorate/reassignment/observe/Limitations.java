@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Collects what a sample could not measure, as a few sentences however large the cluster is. */
+/** Collects what a sample could not measure, as a few sentences however large the cluster is. Used by {@link TrafficEstimator}. */
 final class Limitations {
     static final String ALWAYS = "Bytes out are estimated from committed offsets: consumers that do not commit are not"
             + " counted, and fetches from followers are attributed to the leader.";
@@ -48,7 +48,7 @@ final class Limitations {
         names.computeIfAbsent(kind, any -> new TreeSet<>()).add(name);
     }
 
-    /** Adds failed reads. What was deleted during a read has no traffic to miss. */
+    /** Adds failed reads, except those of something that was deleted during the read ({@code VANISHED}): it has no traffic to miss. */
     void add(String consequence, List<Gap> gaps) {
         for (Gap gap : gaps) {
             if (gap.kind() != Gap.Kind.VANISHED) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The readings of one partition, and the bytes that were appended between them.
+ * The readings of one partition, and the bytes that were appended between them. Used by {@link TrafficEstimator}.
  *
  * <p>Offsets say reliably how many records arrived, but not how large they were. The growth of the log gives the bytes, unless retention
  * or compaction removed some in the same interval. So growth is used where nothing can have been removed, and elsewhere the new offsets
@@ -70,7 +70,11 @@ final class LogHistory {
         return intervals().stream().mapToLong(Interval::offsets).sum();
     }
 
-    /** Empty if the sizes give no indication. */
+    /**
+     * Estimates the bytes per offset from the best source available: the intervals in which the log grew and its start did not move; else
+     * all intervals in which it grew, if it never shrank; else the smallest mean of the whole log at any poll. Empty if the sizes give no
+     * indication.
+     */
     Optional<OffsetSize> offsetSize() {
         List<Interval> intervals = intervals();
         List<Interval> grown = intervals.stream()
@@ -128,10 +132,10 @@ final class LogHistory {
         List<Interval> sorted = intervals.stream()
                 .sorted(Comparator.comparingDouble(Interval::bytesPerOffset))
                 .toList();
-        long below = intervals.stream().mapToLong(Interval::offsets).sum() / 2;
+        long offsetsToMedian = intervals.stream().mapToLong(Interval::offsets).sum() / 2;
         int index = 0;
-        while (below >= sorted.get(index).offsets()) {
-            below -= sorted.get(index++).offsets();
+        while (offsetsToMedian >= sorted.get(index).offsets()) {
+            offsetsToMedian -= sorted.get(index++).offsets();
         }
         return sorted.get(index).bytesPerOffset();
     }

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Turns the polls of one sample into rates. Reads neither a cluster nor a clock. Not thread-safe. */
+/** Turns the polls of one sample into rates. Reads neither a cluster nor a clock. Not thread-safe. Used by {@link TrafficSampler}. */
 final class TrafficEstimator {
     private static final String CLEANUP_POLICY = "cleanup.policy";
     private static final String COMPRESSION = "compression.type";
@@ -43,6 +43,7 @@ final class TrafficEstimator {
         limitations.add("Some polls missed log sizes", poll.sizeGaps());
         limitations.add("Bytes out may be too low", poll.groups().gaps());
         Map<String, Topic> listed = poll.topics().orElse(Map.of());
+        // Forget deleted topics, but only if no topic can be missing from this poll because of a failed read.
         if (poll.topics().gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.VANISHED)) {
             topics.keySet().retainAll(listed.keySet());
         }
@@ -127,21 +128,25 @@ final class TrafficEstimator {
         if (size.get().rough()) {
             limitations.add(Kind.ROUGH, partition.toString());
         }
-        double typical = size.get().bytes();
+        double typicalBytesPerOffset = size.get().bytes();
+        // Nothing was produced, but consumers read older records.
         if (written == 0) {
-            return Optional.of(new TrafficRates.Rate(0, rounded(readPerSecond * typical)));
+            return Optional.of(new TrafficRates.Rate(0, rounded(readPerSecond * typicalBytesPerOffset)));
         }
         // The brokers write their internal topics themselves.
         if (!InternalTopics.contains(partition.topic())
                 && !config.value(COMPRESSION).orElse("producer").equals("producer")) {
             limitations.add(Kind.RECOMPRESSED, partition.topic());
         }
-        double measured = isPlain(config) ? log.bytesOfPlainLog(typical) : log.bytesOfShrinkingLog(typical);
-        double bytes = measured > 0 ? measured : (double) written * typical;
+        double measured = isPlain(config) ? log.bytesOfPlainLog(typicalBytesPerOffset) : log.bytesOfShrinkingLog(typicalBytesPerOffset);
+        double bytes = measured > 0 ? measured : (double) written * typicalBytesPerOffset;
         return Optional.of(
                 new TrafficRates.Rate(rounded(bytes / seconds), rounded(readPerSecond * bytes / (double) written)));
     }
 
+    /**
+     * Whether the log shrinks only when its start offset moves: it is neither compacted nor tiered. An unknown policy counts as compacted.
+     */
     private static boolean isPlain(ConfigSet config) {
         return !config.value(CLEANUP_POLICY).orElse("compact").contains("compact")
                 && !Boolean.parseBoolean(config.value(TIERED).orElse("false"));
@@ -169,6 +174,7 @@ final class TrafficEstimator {
                 }
             }));
         }
+        // Report a group with members if it has no commit at all, or is silent in some partition and advanced in none.
         groupsWithMembers.stream()
                 .filter(group -> !committing.contains(group) || (silent.contains(group) && !advanced.contains(group)))
                 .forEach(group -> limitations.add(Kind.SILENT, group));

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Draws one measure of each broker's load before and after the plan, grouped by rack, with two bars per broker. If there are too many
- * brokers for bars, draws two outlines, with each rack's brokers sorted by their load before the plan.
+ * brokers for bars, draws two outlines, with each rack's brokers sorted by their load before the plan. Used by {@link PlanPage}.
  */
 final class BrokerChart {
     private static final double WIDTH = 1120;
@@ -102,6 +102,7 @@ final class BrokerChart {
             String hint = "Broker " + row.broker() + (row.status().isEmpty() ? "" : " (" + row.status() + ")") + ": "
                     + measure.format(before) + " → " + measure.format(after);
             svg.with(bar("before", x, width, before, hint), bar("after", x + width, width, after, hint));
+            // Label only every n-th broker, so that the labels are at least LABEL apart.
             if (i % (int) Math.ceil(LABEL / step) == 0) {
                 String style = row.status().isEmpty() ? "tick mid" : "tick mid off";
                 svg.with(Svg.text(style, from + (i + 0.5) * step, BOTTOM + 16, String.valueOf(row.broker())));

@@ -7,7 +7,7 @@ import io.quorate.internal.text.Svg;
 import io.quorate.internal.text.Text;
 import j2html.tags.ContainerTag;
 
-/** Where copies go: a row for each rack or broker that they come from, a column for each that they go to. */
+/** Where copies go: a row for each rack or broker that they come from, a column for each that they go to. Used by {@link PlanPage}. */
 final class FlowChart {
     private static final double LEFT = 96;
     private static final double TOP = 74;
@@ -71,6 +71,7 @@ final class FlowChart {
         }
         group.with(square);
         if (copies > 0 && flow.names().size() <= MOST_NUMBERED) {
+            // The style "strong" is white text, for the cells with the most opaque fill.
             boolean strong = Math.sqrt((double) copies / most) > 0.62;
             group.with(Svg.text(
                     strong ? "cell mid strong" : "cell mid", x + width / 2, y + height / 2 + 4, brief(copies)));

@@ -9,7 +9,8 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 
 /**
- * Compares the amount that a plan copies with the lower bound, in the unit that the plan balances: replicas or bytes.
+ * Compares the amount that a plan copies with the lower bound, in the unit that the plan balances: replicas or bytes. Used by
+ * {@link PlanSummary}, {@link PlanPage} and {@link PlanText}.
  *
  * @param inBytes whether the amounts are bytes rather than replicas
  * @param moved what the plan copies
@@ -35,7 +36,10 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
         return !(goal instanceof ReassignmentGoal.ExplicitTarget || goal.relieves());
     }
 
-    /** Whether the gap deserves attention. The bounds of the other strategies are sums that no plan may reach. */
+    /**
+     * Whether the plan exceeds the lower bound in a way that deserves attention. Only {@code TOTALS_ONLY} counts: the bounds of the other
+     * strategies are sums, and there may be no plan that reaches them.
+     */
     boolean fallsShort() {
         return strategy == PlacementStrategy.TOTALS_ONLY && !isReached();
     }

@@ -47,6 +47,7 @@ final class PlanFigures {
             return before.stored().rack() == null ? "no rack" : before.stored().rack();
         }
 
+        /** Whether the broker is neither offline nor emptied by the plan. */
         boolean stays() {
             return !status.equals(OFFLINE)
                     && (before.stored().replicas() == 0 || after.stored().replicas() > 0);
@@ -169,15 +170,18 @@ final class PlanFigures {
         Flow flow = new Flow(names, ofRacks);
         int partition = 0;
         for (PartitionMove move : plan.moves()) {
+            // Moves and partitions are in the same order, so one pass finds the index of each moved partition.
             while (!plan.before().name(partition).equals(move.partition())) {
                 partition++;
             }
-            List<Integer> gone = move.removing();
-            List<Integer> come = move.adding();
-            for (int i = 0; i < come.size(); i++) {
+            List<Integer> removed = move.removing();
+            List<Integer> added = move.adding();
+            // Pair each added replica with a removed one. Any further one counts as copied from the former preferred
+            // leader.
+            for (int i = 0; i < added.size(); i++) {
                 int from = placeOf.getOrDefault(
-                        i < gone.size() ? gone.get(i) : move.from().get(0), 0);
-                int to = placeOf.getOrDefault(come.get(i), 0);
+                        i < removed.size() ? removed.get(i) : move.from().get(0), 0);
+                int to = placeOf.getOrDefault(added.get(i), 0);
                 flow.add(from, to, Math.max(0, plan.before().size(partition)));
             }
         }

@@ -31,7 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Renders a plan, and its run if there is one, as an HTML page with a summary, charts and tables. */
+/** Renders a plan, and its run if there is one, as an HTML page with a summary, charts and tables. Used by {@link ReassignmentReport}. */
 final class PlanPage {
     private static final int MOST_OPEN_ROWS = 24;
     private static final int MOST_SIDE_BY_SIDE = 8;

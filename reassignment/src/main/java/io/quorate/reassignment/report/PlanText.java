@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Renders a plan as plain text for a terminal. */
+/** Renders a plan as plain text for a terminal. Used by {@link ReassignmentReport}. */
 final class PlanText {
     private static final int MOST_ROWS = 40;
 

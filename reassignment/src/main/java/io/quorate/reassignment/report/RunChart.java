@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** Draws a run over time: the bytes copied, the copy rate, and the phases. */
+/** Draws a run over time: the bytes copied, the copy rate, and the phases. Used by {@link RunParts}. */
 final class RunChart {
     private static final double WIDTH = 1120;
     private static final double LEFT = 84;
@@ -126,6 +126,7 @@ final class RunChart {
     }
 
     private void drawTimeAxis(ContainerTag<?> svg) {
+        // Choose the smallest step that divides the run into at most 12 parts, or else the largest step.
         double step = STEPS[STEPS.length - 1];
         for (int i = STEPS.length - 1; i >= 0 && seconds / STEPS[i] <= 12; i--) {
             step = STEPS[i];

@@ -78,7 +78,7 @@ final class RunFigures {
                 });
     }
 
-    /** The mean rate over the time in which something was copied. */
+    /** The mean rate in bytes per second, from the first sample to the last one at which the copied bytes grew. Pauses in between count. */
     double meanRate() {
         List<ReassignmentProgress> timeline = result.timeline();
         for (int i = timeline.size() - 1; i > 0; i--) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** An axis from 0 to a little above the highest value, with a few round marks. */
+/** An axis from 0 to a little above the highest value, with a few round marks. Used by {@link BrokerChart} and {@link RunChart}. */
 record Scale(double top, List<Double> marks, LongFunction<String> words) {
     private static final int MOST_MARKS = 5;
 
@@ -21,11 +21,11 @@ record Scale(double top, List<Double> marks, LongFunction<String> words) {
         return new Scale(reach * 1.06, marks, bytes ? Text::bytes : Numbers::count);
     }
 
-    /** 1, 2 or 5 times a power of ten, and never a part of a replica. */
-    private static double roundStep(double least, boolean parts) {
-        double power = Math.pow(10, Math.floor(Math.log10(Math.max(least, 1e-9))));
+    /** Rounds up to 1, 2 or 5 times a power of ten. Without {@code allowsFractions}, as for a count of replicas, the step is at least 1. */
+    private static double roundStep(double minStep, boolean allowsFractions) {
+        double power = Math.pow(10, Math.floor(Math.log10(Math.max(minStep, 1e-9))));
         for (double factor : new double[] {1, 2, 5, 10}) {
-            if (factor * power >= least && (parts || factor * power >= 1)) {
+            if (factor * power >= minStep && (allowsFractions || factor * power >= 1)) {
                 return factor * power;
             }
         }

@@ -154,6 +154,7 @@ abstract class HeldConfig {
 
     /** Whether the last read found the wanted value, so that the config need not be read at every renewal. */
     final boolean isSettled() {
+        // A config that is not owed has its base value; it is settled if the lease wants no other value.
         return owed ? writeConfirmed && isEquivalent(written, wanted()) : isEquivalent(baseValue, wanted());
     }
 }

@@ -85,6 +85,7 @@ final class HeldList extends HeldConfig {
         // lease has ever written may be there.
         toSubtract.addAll(written().map(ReplicaList::entries).orElseGet(everListed::entries));
         toSubtract.removeAll(wanted);
+        // Never subtract an entry that the lease has not added.
         toSubtract.removeIf(entry -> !everListed.contains(entry));
 
         // The broker that answered may lag behind, so append all own entries again. Appending is idempotent.

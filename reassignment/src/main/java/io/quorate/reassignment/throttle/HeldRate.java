@@ -52,6 +52,7 @@ final class HeldRate extends HeldConfig {
 
     @Override
     Optional<String> baseValueIn(Optional<String> before, Optional<String> current) {
+        // The lease's own rate hides the base value, so the previous one stands. Anything else is the new base value.
         return current.filter(rates::isOurs).isPresent() ? before : current;
     }
 

@@ -35,10 +35,10 @@ final class LeaseChange {
     /** Configs that the lease has not written before. */
     private final List<HeldConfig> firstWrites = new ArrayList<>();
 
-    /** Resources to which no change of this round can have been applied. */
+    /** Resources whose first request was denied or unsupported, so that none of their changes can have been applied. */
     private final Set<ConfigResource> untouched = new HashSet<>();
 
-    private boolean announcesRate;
+    private boolean hasRateRecord;
 
     LeaseChange(ThrottleGateway gateway, JournalSession journal) {
         this.gateway = gateway;
@@ -58,8 +58,8 @@ final class LeaseChange {
     /** Adds a write, and the journal records that are needed to undo it after a crash. */
     void addJournalledWrite(
             HeldConfig config, Optional<String> value, HeldConfig.Observation observation, Rates rates) {
-        if (config instanceof HeldRate && rates.isNew() && !announcesRate) {
-            announcesRate = true;
+        if (config instanceof HeldRate && rates.isNew() && !hasRateRecord) {
+            hasRateRecord = true;
             long rate = rates.current().bytesPerSecond();
             records.add(new JournalRecord.ThrottleRate(rate));
             whenJournalled.add(() -> rates.markJournalled(rate));
@@ -72,9 +72,9 @@ final class LeaseChange {
             whenJournalled.add(config::markPreImageJournalled);
         }
         if (config instanceof HeldList list) {
-            List<Replica> news = list.unjournalledReplicas();
-            if (!news.isEmpty()) {
-                String entries = news.stream().map(Replica::toString).collect(Collectors.joining(","));
+            List<Replica> unjournalled = list.unjournalledReplicas();
+            if (!unjournalled.isEmpty()) {
+                String entries = unjournalled.stream().map(Replica::toString).collect(Collectors.joining(","));
                 records.add(new JournalRecord.ThrottleListed(config.resource(), config.key(), entries));
                 whenJournalled.add(() -> list.remember(entries));
             }

@@ -12,10 +12,11 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Builds the {@link ThrottleStatus} of each call of a lease. A resource's failure causes one event when it begins, and one when it ends.
+ * Used by {@link ThrottleLease}.
  */
 final class LeaseReport {
 
-    private Map<ConfigResource, String> before = new LinkedHashMap<>();
+    private Map<ConfigResource, String> previouslyMissing = new LinkedHashMap<>();
     private Map<ConfigResource, String> missing = new LinkedHashMap<>();
     private List<ThrottleEvent> events = new ArrayList<>();
 
@@ -37,15 +38,15 @@ final class LeaseReport {
      */
     ThrottleStatus takeStatus(Predicate<ConfigResource> isOffline) {
         missing.forEach((resource, why) -> {
-            if (!before.containsKey(resource)) {
+            if (!previouslyMissing.containsKey(resource)) {
                 events.add(new ThrottleEvent.Failed(resource, why));
             }
         });
-        before.keySet().stream()
+        previouslyMissing.keySet().stream()
                 .filter(resource -> !missing.containsKey(resource) && !isOffline.test(resource))
                 .forEach(resource -> events.add(new ThrottleEvent.Recovered(resource)));
         ThrottleStatus status = new ThrottleStatus(missing, events);
-        before = missing;
+        previouslyMissing = missing;
         missing = new LinkedHashMap<>();
         events = new ArrayList<>();
         return status;

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * Every replica that a plan has ever added to one throttled replica list. A broker's answer may be outdated, so an entry that the lease has
- * removed can show up in a later read, and must still be recognized as the lease's own.
+ * removed can show up in a later read, and must still be recognized as the lease's own. Used by {@link HeldList}.
  */
 final class ListedEver {
     private final Map<Integer, BitSet> partitionsByBroker = new HashMap<>();

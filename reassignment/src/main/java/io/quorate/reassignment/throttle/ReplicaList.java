@@ -46,13 +46,14 @@ final class ReplicaList {
         if (isAll(current)) {
             return widened ? before : current;
         }
-        Set<String> theirs = entries(before);
-        Set<String> left = entries(current);
-        left.removeIf(entry -> ours.contains(entry) && !theirs.contains(entry));
-        if (current.isPresent() && left.equals(theirs)) {
+        Set<String> previousBaseEntries = entries(before);
+        Set<String> otherEntries = entries(current);
+        otherEntries.removeIf(entry -> ours.contains(entry) && !previousBaseEntries.contains(entry));
+        if (current.isPresent() && otherEntries.equals(previousBaseEntries)) {
             return before;
         }
-        return left.isEmpty() ? Optional.empty() : Optional.of(String.join(",", left));
+        // Without entries of other clients, the base value is an unset config.
+        return otherEntries.isEmpty() ? Optional.empty() : Optional.of(String.join(",", otherEntries));
     }
 
     /**

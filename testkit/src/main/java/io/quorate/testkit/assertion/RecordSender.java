@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one record to an existing topic, and waits for its acknowledgement. */
+/** Sends one record to an existing topic, and waits for its acknowledgement. Used by {@link KafkaAssertions}. */
 final class RecordSender {
     private static final int TIMEOUT_MS = 60_000;
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.Deserializer;
 
-/** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. */
+/** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. Used by {@link TopicAssert}. */
 final class TopicReader<K, V> implements AutoCloseable {
     private final AssertionPoller poller;
     private final Consumer<K, V> consumer;

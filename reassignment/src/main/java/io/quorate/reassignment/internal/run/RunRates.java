@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When and how fast a run may copy. The journal keeps it for the process that resumes the run.
+ * When and how fast a run may copy. The journal keeps it for the process that resumes the run. Used by {@code ReassignmentExecutor} and
+ * {@link ThrottleKeeper}.
  *
  * @param lowest the lowest throttle that is accepted, and the default outside the window
  */
@@ -63,10 +64,13 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
                                 hours.rateOutside().orElse(lowest).bytesPerSecond()))));
     }
 
-    /** Takes what is not set here from the earlier process. */
+    /**
+     * Takes the throttle and the window from the earlier process if they are not set here. Of the two minimum rates, the lower one applies.
+     */
     public RunRates orElse(RunRates earlier) {
         return new RunRates(
                 throttle.or(earlier::throttle),
+                // Set the default rate outside the window now, because the merged minimum may be lower.
                 window.map(hours -> hours.throttleOutside(hours.rateOutside().orElse(lowest)))
                         .or(earlier::window),
                 Collections.min(List.of(lowest, earlier.lowest)));

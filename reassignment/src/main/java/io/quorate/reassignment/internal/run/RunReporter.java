@@ -133,7 +133,10 @@ public final class RunReporter {
         reportStall(stall);
     }
 
-    /** Adds what a wait without progress is missing, unless the run has already given one of these reasons. */
+    /**
+     * Sets the reasons why a wait makes no progress. They are reported after the reasons from {@link #reportHolding}, or not at all if the
+     * two lists share a reason.
+     */
     public void reportStall(List<String> reasons) {
         stall = Collections.disjoint(holding, reasons) ? reasons : List.of();
         List<String> all = Stream.concat(holding.stream(), stall.stream()).toList();
@@ -159,6 +162,7 @@ public final class RunReporter {
         }
     }
 
+    /** Adds every {@code sampleEvery}-th progress to the timeline. A full timeline loses every second sample, and the interval doubles. */
     private void sample(ReassignmentProgress progress) {
         if (offered++ % sampleEvery == 0) {
             // Without the partitions: the curve does not show them.

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reports copies between brokers that are stuck, and explains why. It excuses those that are held back on purpose, or whose receiver
- * restarts. Not thread-safe.
+ * restarts. Not thread-safe. Used by {@link MoveLoop}.
  */
 final class StallWatch {
     private static final String FEWER =
@@ -33,7 +33,7 @@ final class StallWatch {
     private final Set<TopicPartition> reported = new HashSet<>();
     private final Map<TopicPartition, Complete> complete = new HashMap<>();
     private final CatchUpAdvice advice = new CatchUpAdvice();
-    private OptionalLong closedAt = OptionalLong.empty();
+    private OptionalLong windowLastClosedAt = OptionalLong.empty();
     private long growth;
     private long grownAt;
 
@@ -46,21 +46,26 @@ final class StallWatch {
         this.grownAt = context.nanos();
     }
 
-    /** Reports each copy that has stopped gaining on its leader, once. Under the rate of a closed window, copies take turns and pause for long. */
+    /**
+     * Reports each copy that has stopped gaining on its leader, once per stall. Reports nothing while the time window is closed, and for
+     * {@code stalledAfter} after that: under the rate of a closed window, copies take turns and pause for long.
+     */
     void poll(long now) {
         if (context.control().closedWindow().isPresent()) {
-            closedAt = OptionalLong.of(now);
+            windowLastClosedAt = OptionalLong.of(now);
             grownAt = now;
         } else if (meter.growth() != growth) {
             grownAt = now;
         }
         growth = meter.growth();
         Duration limit = context.limits().stalledAfter();
+        // Track since when each copy has been complete, for describeIsrWait. Forget a copy that has not been observed
+        // complete within the limit.
         complete.values().removeIf(seen -> now - seen.last() > limit.toNanos());
         meter.fullyCopiedPartitions()
                 .forEach(name -> complete.merge(
                         name, new Complete(now, now), (before, any) -> new Complete(before.first(), now)));
-        if (closedAt.isPresent() && now - closedAt.getAsLong() < limit.toNanos()) {
+        if (windowLastClosedAt.isPresent() && now - windowLastClosedAt.getAsLong() < limit.toNanos()) {
             return;
         }
         Set<TopicPartition> stalled = new HashSet<>();
@@ -70,6 +75,7 @@ final class StallWatch {
                 context.reporter().report(new ReassignmentEvent.Stalled(copy));
             }
         }
+        // A copy that gains again is reported anew at its next stall.
         reported.retainAll(stalled);
     }
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Finds another throttled reassignment on the brokers that a run needs. A broker has one rate, so two runs would overwrite each other's,
- * and the last to end would restore that of the first.
+ * and the last to end would restore that of the first. Used by {@code StartCheck} and {@link ThrottleKeeper}.
  */
 public final class ThrottleConflict {
     private ThrottleConflict() {}
@@ -46,6 +46,7 @@ public final class ThrottleConflict {
                     && topic.getOrDefault(ThrottleGateway.FOLLOWER_REPLICAS, "").isEmpty()) {
                 continue;
             }
+            // Only the brokers that these moves need were read, so a rate found here is on a broker that both use.
             for (int broker : found.replicas()) {
                 if (configs.getOrDefault(ConfigCalls.brokerResource(broker), Map.of())
                         .containsKey(ThrottleGateway.LEADER_RATE)) {

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets, renews and releases the replication throttle of a run, if it has one, and notes the throttles of other clients that remain
- * afterwards. Any thread may change the wanted rate; the thread of the run writes it to the cluster.
+ * afterwards. Any thread may change the wanted rate; the thread of the run writes it to the cluster. {@code ReassignmentExecutor} creates
+ * it, and the run reaches it through {@link RunContext}.
  */
 public final class ThrottleKeeper {
     /** The remedy for a setting that stays on an offline broker. */
@@ -64,6 +65,8 @@ public final class ThrottleKeeper {
     private final Map<ConfigResource, Map<String, String>> watched = new HashMap<>();
 
     private @Nullable ThrottleLease lease;
+
+    /** Whether {@link #release} was called, and no renewal has set a rate since. */
     private boolean releasing;
 
     /** Whether the last suspension restored everything, and nothing was set since. */
@@ -167,6 +170,7 @@ public final class ThrottleKeeper {
         journalChangedRates();
         if (!suspended) {
 
+            // The lowest rate only serves to create a lease if there is none yet; a release does not apply it.
             suspended = reportAndThrowIfFatal(lease(lowest).release(online)).isComplete();
         }
         releaseClaim();
@@ -203,6 +207,7 @@ public final class ThrottleKeeper {
             }
             return reportEvents(status);
         }
+        // This run took no lease, but the journal may record throttles that an earlier run did not restore.
         return JournalState.of(journal).throttlesOwed().isEmpty()
                 ? new ThrottleStatus(Map.of(), List.of())
                 : reportEvents(ThrottleLease.restore(gateway, journal, online.get()));
@@ -308,6 +313,7 @@ public final class ThrottleKeeper {
             var failures = delegate.alter(changes);
             note(failures);
             changes.forEach((resource, values) -> values.forEach((key, change) -> {
+                // During a release, a SET puts back a value that is not this run's, so that value stays on the cluster.
                 if (releasing && change.kind() == ConfigChange.Kind.SET && !failures.containsKey(resource)) {
                     noteKeptRate(resource, key, change.value());
                 }

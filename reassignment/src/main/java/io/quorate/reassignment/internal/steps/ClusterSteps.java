@@ -36,8 +36,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Carries out the steps of a durability plan that move no replica: waits, changes of the controller quorum, and changes of {@code
- * min.insync.replicas}. Each poll makes the change that is still needed, and returns what is missing.
+ * Carries out the steps of a durability plan that move no replica: waits, changes of the controller quorum, and changes of
+ * {@code min.insync.replicas}. Each poll makes the change that is still needed, and returns what is missing. Used by {@code DurabilityRun}.
  */
 public record ClusterSteps(String clusterId, ClusterGateway gateway) {
 
@@ -99,11 +99,13 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         List<QuorumReplica> voters = quorum.get().voters().stream()
                 .filter(voter -> voter.nodeId() == step.nodeId())
                 .toList();
-        boolean isOld =
+        boolean votesWithReplacedDirectory =
                 !voters.isEmpty() && replaced.equals(Optional.of(voters.get(0).directoryId()));
-        if (!voters.isEmpty() && !isOld) {
+        // The step is done: the node votes, and not with the directory that is to be replaced.
+        if (!voters.isEmpty() && !votesWithReplacedDirectory) {
             return new PollResult(List.of());
         }
+        // If the node is listed more than once, prefer the entry with the planned directory.
         Optional<QuorumReplica> observer = quorum.get().observers().stream()
                 .filter(found -> found.nodeId() == step.nodeId())
                 .max(Comparator.comparing(found -> found.directoryId().equals(step.directoryId())));
@@ -120,7 +122,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                             + step.directoryId() + ", found " + observer.get().directoryId()));
         }
         // The new one has caught up, so the quorum lacks a voter for a moment only.
-        if (isOld) {
+        if (votesWithReplacedDirectory) {
             gateway.removeVoter(clusterId, step.nodeId(), voters.get(0).directoryId());
         }
         try {
@@ -166,19 +168,19 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
      */
     private PollResult changeMinIsr(List<DurabilityStep> steps, Set<ConfigResource> written) {
         Set<String> topics = new HashSet<>();
-        boolean all = false;
+        boolean raisesDefault = false;
         for (DurabilityStep step : steps) {
             if (step instanceof DurabilityStep.RaiseMinIsr raise) {
                 topics.add(raise.topic());
             } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
                 topics.add(lower.topic());
             } else {
-                all = true;
+                raisesDefault = true;
             }
         }
-        ClusterState state = gateway.observe(MIN_ISR_SECTIONS, all ? name -> true : topics::contains);
+        ClusterState state = gateway.observe(MIN_ISR_SECTIONS, raisesDefault ? name -> true : topics::contains);
         List<String> missing = RunControl.describeGapsOrHalt(state.topics(), state.topicConfigs());
-        if (all) {
+        if (raisesDefault) {
             missing.addAll(RunControl.describeGapsOrHalt(state.brokerConfigs()));
         }
         if (!missing.isEmpty()) {
@@ -188,12 +190,12 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         for (DurabilityStep step : steps) {
             if (step instanceof DurabilityStep.RaiseMinIsr raise) {
                 refuseTooFewReplicas(requireSameTopic(state, raise.topic(), raise.topicId()), raise);
-                int now = state.minIsr().lowest(raise.topic()).orElse(0);
-                addTopicChange(raise.topic(), now, Math.max(now, raise.to()), changes, missing);
+                int currentMinIsr = state.minIsr().lowest(raise.topic()).orElse(0);
+                addTopicChange(raise.topic(), currentMinIsr, Math.max(currentMinIsr, raise.to()), changes, missing);
             } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
                 requireSameTopic(state, lower.topic(), lower.topicId());
-                int now = state.minIsr().highest(lower.topic()).orElse(0);
-                addTopicChange(lower.topic(), now, Math.min(now, lower.to()), changes, missing);
+                int currentMinIsr = state.minIsr().highest(lower.topic()).orElse(0);
+                addTopicChange(lower.topic(), currentMinIsr, Math.min(currentMinIsr, lower.to()), changes, missing);
             } else if (step instanceof DurabilityStep.RaiseDefaultMinIsr raise) {
                 addDefaultChanges(state, raise.to(), changes, missing);
             }
@@ -211,6 +213,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         return new PollResult(missing);
     }
 
+    /**
+     * Returns why {@code min.insync.replicas} must not be written yet: ISRs that are not full, and eligible leader replicas that would be
+     * lost.
+     */
     private List<String> objections(ClusterState polled, Set<ConfigResource> resources) {
         List<String> objections =
                 new ArrayList<>(ClusterConditions.everyIsrFull(name -> true).missing(polled));
@@ -248,6 +254,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> {
             int now = configs.intValue(MIN_ISR).orElse(0);
             if (now < to) {
+                // The empty name stands for the cluster-wide default.
                 String broker = state.minIsr().ownValues().containsKey(nodeId) ? nodeId.toString() : "";
                 changes.put(new ConfigResource(ConfigResource.Type.BROKER, broker), to);
                 missing.add("broker " + nodeId + " still has min.insync.replicas=" + now);

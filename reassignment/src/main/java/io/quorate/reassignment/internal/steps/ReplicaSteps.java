@@ -39,7 +39,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Turns the steps of a durability plan that add, remove or reorder replicas into reassignment plans, so that they run with the same
- * admission, throttle, health gate and journal as any other reassignment.
+ * admission, throttle, health gate and journal as any other reassignment. Used by {@code DurabilityRun}.
  */
 public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integer> dataLossAllowedOn) {
     /** Plans what is left to do of steps that add or remove replicas. Empty if the run was asked to stop. */
@@ -61,7 +61,10 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
         });
     }
 
-    /** The order of replicas does not count: it is changed later. */
+    /**
+     * Whether the partition needs no further move. A move that lowers the replication factor needs exactly its target; for any other move,
+     * further replicas may exist. The order of replicas does not count: it is changed later.
+     */
     private static boolean isDone(PartitionMove move, Partition now) {
         return move.to().size() < move.from().size()
                 ? Route.same(now.replicas(), move.to())
@@ -100,6 +103,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                 .run(topics, found -> Route.same(found.target(), targets.getOrDefault(found.partition(), List.of())));
     }
 
+    /** Polls until the topics and the reassignments are read without gaps. Empty if the run was asked to stop. */
     private Optional<ClusterState> observe(DurabilityStep step, Set<Section> sections, Set<String> topics) {
         AtomicReference<ClusterState> seen = new AtomicReference<>();
         control.until(activity(step), missing -> {}, () -> {

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** Listens to one reassignment that carries out several durability steps, and reports the progress of each step. */
+/**
+ * Listens to one reassignment that carries out several durability steps, and reports the progress of each step. Used by
+ * {@code DurabilityRun}.
+ */
 public final class StepMeter implements ReassignmentListener {
     private final List<Position> steps;
     private final Consumer<DurabilityEvent> listener;
@@ -31,6 +34,7 @@ public final class StepMeter implements ReassignmentListener {
         this.listener = listener;
         MoveTable table = MoveTable.of(plan);
         for (int move = 0; move < table.size(); move++) {
+            // An unknown size is negative, and counts as 0.
             left.put(table.partition(move), plan.moves().get(move).adding().size() * Math.max(0, table.bytes(move)));
         }
     }

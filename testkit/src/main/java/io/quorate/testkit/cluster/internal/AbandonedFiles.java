@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates temporary cluster directories, and deletes those that a killed JVM left behind. A file in each directory names the process that
- * owns the directory, by pid and start time. A directory that is to be kept has no such file, and is never deleted as abandoned.
+ * owns the directory, by pid and start time. A directory that is to be kept has no such file, and is never deleted as abandoned. Used by
+ * {@link ClusterFiles}.
  */
 public final class AbandonedFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(AbandonedFiles.class);

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Loads the classes of the admin client, of which there are hundreds, while the first nodes of a JVM are still starting. The readiness
- * checks would otherwise pay for the loading when the nodes are already up.
+ * checks would otherwise pay for the loading when the nodes are already up. Used by {@link Membership}.
  */
 final class AdminWarmUp {
     /** Classes that are needed to handle the first responses. Each loads many others. */

@@ -67,6 +67,7 @@ final class ClusterProbe {
         return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                 .filter(replica -> replica.replicaId() == nodeId)
                 .anyMatch(replica -> nodeId == quorum.leaderId()
+                        // A negative offset means that the leader does not know the replica's position.
                         || (replica.logEndOffset() >= 0
                                 // Releases before 3.4 do not report the time of the last fetch.
                                 && replica.lastFetchTimestamp().orElse(Long.MAX_VALUE) >= since.toEpochMilli()));

@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works around KAFKA-20839 when a new cluster starts. A controller of Kafka 3.3 to 4.0 that loses its leadership before the
- * bootstrap records are committed, and is elected again, never writes them. The cluster then silently runs at metadata.version
- * 3.0-IV1, without its SCRAM users, and nodes of Kafka 4 exit. A short stall is enough with the shortened quorum timeouts, and
- * only new storage repairs it.
+ * Works around KAFKA-20839 when a new cluster starts. A controller of Kafka 3.3 to 4.0 that loses its leadership before the bootstrap
+ * records are committed, and is elected again, never writes them. The cluster then silently runs at metadata.version 3.0-IV1, without its
+ * SCRAM users, and nodes of Kafka 4 exit. A short stall is enough with the shortened quorum timeouts, and only new storage repairs it. Used
+ * by {@code ProcessTestCluster}.
  */
 public final class LostBootstrap {
     private static final Logger LOGGER = LoggerFactory.getLogger(LostBootstrap.class);

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs short system commands for which Java has no API: signals other than SIGTERM and SIGKILL, and changes of resource limits. */
+/**
+ * Runs short system commands for which Java has no API: signals other than SIGTERM and SIGKILL, and changes of resource limits. Used by
+ * {@code PausedProcess} and {@code FullDisk}.
+ */
 public final class Signal {
     private static final Duration AT_MOST = Duration.ofSeconds(10);
 

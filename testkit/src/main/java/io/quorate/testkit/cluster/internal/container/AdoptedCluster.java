@@ -19,7 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.testcontainers.containers.GenericContainer;
 
-/** A cluster in containers that the user started and still owns. The testkit only pauses and resumes them. */
+/**
+ * A cluster in containers that the user started and still owns. The testkit only pauses and resumes them. Used by {@code KafkaContainers}.
+ */
 public final class AdoptedCluster extends ConnectedTestCluster {
     private static final Logger LOGGER = LoggerFactory.getLogger(TestCluster.class);
     private static final String REASON = "the testkit can only pause and resume containers that it did not start"

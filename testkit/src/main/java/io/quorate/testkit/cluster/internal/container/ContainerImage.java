@@ -22,6 +22,7 @@ public record ContainerImage(String name, boolean official) {
         return last.contains(":") || last.contains("@");
     }
 
+    /** Returns a problem if the release has no official image. An image with another name or with an explicit tag is not checked. */
     public Optional<String> problem(KafkaRelease release) {
         return official && !release.isAtLeast(3, 7)
                 ? Optional.of("There is no official image of Kafka " + release

@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a cluster can run in containers, and builds the environment variables of each container. It does no I/O.
+ * Checks whether a cluster can run in containers, and builds the environment variables of each container. It does no I/O. Used by
+ * {@link ContainerTestCluster}.
  *
  * <p>All containers listen on the same ports, and reach each other by their network aliases. Only the client port is published on the host;
  * the caller supplies the host's ports.

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Encodes broker properties as the {@code KAFKA_*} environment variables that the official image turns back into properties (KIP-975). */
+/**
+ * Encodes broker properties as the {@code KAFKA_*} environment variables that the official image turns back into properties (KIP-975). Used
+ * by {@link ContainerPlan}.
+ */
 final class KafkaEnvironment {
     private static final String PREFIX = "KAFKA_";
 

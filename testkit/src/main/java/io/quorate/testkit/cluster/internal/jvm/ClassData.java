@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and caches the class data archives (CDS, or the AOT cache of JDK 25) that speed up a node's start. An archive holds parsed and
  * verified classes, which the JVM maps instead of loading them. It fits one JDK and one class path, and is recorded on first use by a short
- * training run of a broker. Without an archive, nodes still start, but more slowly.
+ * training run of a broker. Without an archive, nodes still start, but more slowly. Used by {@code ProcessSettings}.
  */
 public final class ClassData {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClassData.class);

@@ -94,6 +94,7 @@ public final class NodeJar {
 
     private static ZipEntry entry(String name) {
         ZipEntry entry = new ZipEntry(name);
+        // A fixed time keeps the jar's bytes, and so the checksum in its name, the same from run to run.
         entry.setTime(0);
         return entry;
     }

@@ -44,9 +44,11 @@ public final class NodeMain {
         if (shared == null) {
             inBackground("quorate-lifeline", () -> {
                 answerParent();
+                // The parent has exited. 129 is the exit code of a process that SIGHUP has ended.
                 Runtime.getRuntime().halt(129);
             });
         } else {
+            // The properties file is in the node's directory, which is in the cluster's directory.
             Path cluster = Path.of(arguments[1], "..", "..").normalize();
             inBackground("quorate-lifeline", new SharedLife(Path.of(shared), cluster));
             inBackground("quorate-metrics", NodeMain::answerParent);

@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A process that is paused with SIGSTOP. It cannot notice that this JVM has exited, so a watchdog shell does that for it. The shell waits
- * for a line on its standard input: a line dismisses the shell, and end of input makes it kill the process.
+ * for a line on its standard input: a line dismisses the shell, and end of input makes it kill the process. Used by {@code ProcessNode} and
+ * {@code TestApplication}.
  *
  * <p>{@code setpriv --pdeathsig} is no alternative: its signal comes when the thread that started the process ends, and a test's thread
  * ends with the test.

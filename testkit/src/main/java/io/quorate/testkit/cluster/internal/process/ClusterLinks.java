@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the proxies for network faults in front of a cluster's listeners. If the cluster was built without links, nodes connect directly.
+ * Used by {@link ProcessTestCluster}.
  */
 final class ClusterLinks {
     private final @Nullable Links links;

@@ -94,6 +94,7 @@ public final class ProcessNode extends ManagedNode {
     }
 
     private Endpoint lease(String listener) {
+        // A node that is taken over gets its former ports back, in the order in which they were first leased.
         PortLease lease = formerPorts.isEmpty() ? PortLease.take() : PortLease.takeOver(formerPorts.remove());
         leases.add(lease);
         return new Endpoint(listener, "127.0.0.1", lease.port());
@@ -249,6 +250,7 @@ public final class ProcessNode extends ManagedNode {
     @Override
     public synchronized void pause() {
         NodeProcess current = process;
+        // If the pid in "paused" differs, it belongs to an earlier process of this node, and this one is not paused.
         if (current != null && current.isAlive() && (paused == null || paused.pid() != current.pid())) {
             try {
                 paused = PausedProcess.pause(current.pid());
@@ -261,10 +263,10 @@ public final class ProcessNode extends ManagedNode {
     @Override
     public synchronized void resume() {
         NodeProcess current = process;
-        PausedProcess hung = paused;
+        PausedProcess pausedProcess = paused;
         paused = null;
-        if (hung != null && current != null && current.isAlive() && current.pid() == hung.pid()) {
-            hung.resume();
+        if (pausedProcess != null && current != null && current.isAlive() && current.pid() == pausedProcess.pid()) {
+            pausedProcess.resume();
         }
     }
 

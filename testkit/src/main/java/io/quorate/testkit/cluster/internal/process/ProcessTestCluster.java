@@ -106,6 +106,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 new ProcessTestCluster(spec.withClusterId(sharedState.clusterId()), settings, Optional.of(sharedState));
         OpenClusters.add(cluster, cluster::close);
         try {
+            // The nodes were not restarted, so a fetch of the metadata log at any time counts as having joined.
             cluster.connect(cluster.membership, Instant.EPOCH);
             return cluster;
         } catch (RuntimeException e) {
@@ -302,7 +303,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
         return links.links();
     }
 
-    /** {@inheritDoc} A shared cluster is given back. */
+    /** {@inheritDoc} False for a shared cluster, which {@link #close} may give back for reuse. */
     @Override
     public boolean isOwn() {
         return settings.lease().isEmpty();
@@ -320,6 +321,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                 // Undo the faults of a shared cluster before it is marked as closed, because that may restart nodes.
                 boolean sharedAndFaultsUndone = !isOwn() && closedFirst.close();
                 closed = true;
+                // Closes the resources of a cluster that is not shared. Those of a shared one were closed above.
                 closedFirst.close();
                 Optional<SharedState> sharedState = sharedAndFaultsUndone
                         ? SharedState.ifReusable(spec, files, reusableNodeStates())

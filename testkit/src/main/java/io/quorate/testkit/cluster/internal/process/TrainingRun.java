@@ -24,7 +24,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Runs a single broker briefly, so that its JVM records a class data archive: starts it, creates a topic, and stops it. Also saves the
- * feature levels of its newly formatted storage as the {@link StorageTemplate} of the release.
+ * feature levels of its newly formatted storage as the {@link StorageTemplate} of the release. Used by {@link ProcessSettings}.
  */
 final class TrainingRun {
     private static final Duration CREATE_TOPIC_TIMEOUT = Duration.ofSeconds(20);

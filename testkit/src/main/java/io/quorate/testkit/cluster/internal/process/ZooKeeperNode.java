@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The single ZooKeeper server of a cluster in ZooKeeper mode. It is a child process that runs from the jars of one of the brokers. */
+/**
+ * The single ZooKeeper server of a cluster in ZooKeeper mode. It is a child process that runs from the jars of one of the brokers. Used by
+ * {@link ClusterStore}.
+ */
 final class ZooKeeperNode {
     private static final String MAIN = "org.apache.zookeeper.server.ZooKeeperServerMain";
     private static final String BROKER_IDS = "/brokers/ids/";
@@ -97,7 +100,7 @@ final class ZooKeeperNode {
                 jvm.command(distribution, classData, List.of(MAIN, file.toString())), directory, logFile());
     }
 
-    /** Ticks bound how short and how long a session may be; the brokers choose theirs between 1 and 60 seconds. */
+    /** ZooKeeper's shortest session lasts two ticks, so these settings let brokers choose a session timeout from 1 to 60 seconds. */
     private String properties() {
         return String.join(
                 "\n",
@@ -119,13 +122,13 @@ final class ZooKeeperNode {
 
     /** Waits until ZooKeeper is serving and holds no registration of this broker, so that the broker can start. */
     void awaitBrokerUnregistered(int brokerId, Time time, Duration atMost) {
-        boolean forgotten = Await.until(time, atMost, () -> {
+        boolean unregistered = Await.until(time, atMost, () -> {
             if (!isRunning()) {
                 throw new TestClusterException("Broker " + brokerId + " was not started: " + describe());
             }
             return isServingWithoutBroker(brokerId);
         });
-        if (!forgotten) {
+        if (!unregistered) {
             throw new TestClusterException("Broker " + brokerId + " was not started: after " + atMost.toSeconds()
                     + " s, ZooKeeper was not responding or still held the broker's previous session. " + describe());
         }
@@ -141,6 +144,7 @@ final class ZooKeeperNode {
             socket.getOutputStream().write("dump".getBytes(US_ASCII));
             socket.getOutputStream().flush();
             String sessions = new String(socket.getInputStream().readAllBytes(), US_ASCII);
+            // The first letter is left out to match both "ephemeral" and "Ephemeral".
             return sessions.contains("phemeral")
                     && sessions.lines().map(String::strip).noneMatch((BROKER_IDS + brokerId)::equals);
         } catch (IOException e) {
