@@ -55,7 +55,8 @@ final class ServiceSettings {
             set(prefix, "compression.type", "none", "the Standard tier has no compression");
         }
         // The prefix is empty for a plain producer. For the producer of Streams, linger.ms defaults to 100.
-        long minDeliveryTimeout = PRODUCER_REQUEST_MS + number(prefix + ProducerRules.LINGER, prefix.isEmpty() ? 0 : 100);
+        long minDeliveryTimeout =
+                PRODUCER_REQUEST_MS + number(prefix + ProducerRules.LINGER, prefix.isEmpty() ? 0 : 100);
         String delivery = prefix + ProducerRules.DELIVERY;
         if (number(delivery, Long.MAX_VALUE) <= PRODUCER_REQUEST_MS) {
             set(prefix, ProducerRules.DELIVERY, 2 * PRODUCER_REQUEST_MS, "leaves time for a retry");

@@ -28,7 +28,8 @@ final class PartitionSizes {
         long[] sizes = byTopic.get(topic);
         if (sizes == null || sizes.length <= partition) {
             int oldLength = sizes == null ? 0 : sizes.length;
-            sizes = Arrays.copyOf(sizes == null ? new long[0] : sizes, Math.max(partition + 1, oldLength + oldLength / 2));
+            sizes = Arrays.copyOf(
+                    sizes == null ? new long[0] : sizes, Math.max(partition + 1, oldLength + oldLength / 2));
             Arrays.fill(sizes, oldLength, sizes.length, NOT_SEEN);
             byTopic.put(topic, sizes);
         }

@@ -58,7 +58,8 @@ final class ReplicaSizes extends AbstractMap<TopicPartition, Long> {
             bytes[i] = sorted.get(i).getValue();
         }
         starts[topicCount] = sorted.size();
-        return new ReplicaSizes(Arrays.copyOf(topics, topicCount), Arrays.copyOf(starts, topicCount + 1), partitions, bytes);
+        return new ReplicaSizes(
+                Arrays.copyOf(topics, topicCount), Arrays.copyOf(starts, topicCount + 1), partitions, bytes);
     }
 
     List<String> topics() {

@@ -58,7 +58,10 @@ final class TopicEffects {
 
         TopicEffects all = new TopicEffects(basis.change());
         InheritedChange.findAll(
-                        observed.state(), InheritedChange.topicKeys(basis.writes().keySet()), defaultsByBroker, unlistedBrokerDefaults)
+                        observed.state(),
+                        InheritedChange.topicKeys(basis.writes().keySet()),
+                        defaultsByBroker,
+                        unlistedBrokerDefaults)
                 .forEach(all::addInheritedEffect);
         return all;
     }
@@ -114,7 +117,8 @@ final class TopicEffects {
             Map<String, ConfigValue> after = new HashMap<>(before);
             basis.redactedWrites().forEach((key, value) -> {
                 after.remove(key);
-                value.or(() -> Optional.ofNullable(valuesWithoutOverride.get(key))).ifPresent(known -> after.put(key, known));
+                value.or(() -> Optional.ofNullable(valuesWithoutOverride.get(key)))
+                        .ifPresent(known -> after.put(key, known));
             });
             basis.writes()
                     .keySet()

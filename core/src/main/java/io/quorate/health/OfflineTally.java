@@ -74,8 +74,8 @@ final class OfflineTally {
 
     private StartFirst bestBrokerToStart(Collection<Map.Entry<RecoveryOption, Integer>> left, Recovery recovery) {
         Map<Integer, Integer> byBroker = new TreeMap<>();
-        left.forEach(
-                option -> option.getKey().brokers().forEach(nodeId -> byBroker.merge(nodeId, option.getValue(), Integer::sum)));
+        left.forEach(option ->
+                option.getKey().brokers().forEach(nodeId -> byBroker.merge(nodeId, option.getValue(), Integer::sum)));
         // On a tie, prefer the broker that is down: the one that is running has not recovered the partitions.
         Map.Entry<Integer, Integer> best = byBroker.entrySet().stream()
                 .min(Comparator.comparingInt((Map.Entry<Integer, Integer> found) -> -found.getValue())

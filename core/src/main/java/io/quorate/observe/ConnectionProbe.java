@@ -171,7 +171,8 @@ final class ConnectionProbe {
                 failures.add(misdirected(advertises + ", as does broker " + earlierBrokerAtAddress + "."));
             } else if (earlierBrokerAtAddress != null) {
                 // Some services that speak Kafka's protocol serve every partition at one address.
-                warnings.add(advertises + ", as does broker " + earlierBrokerAtAddress + ". Each broker needs its own address.");
+                warnings.add(advertises + ", as does broker " + earlierBrokerAtAddress
+                        + ". Each broker needs its own address.");
             }
             // The first failure is thrown. Its text also names the brokers that failed after it.
             if (earlierFailures > 0 && failures.size() > earlierFailures) {

@@ -111,7 +111,8 @@ final class Reading<K, V> {
         // The order is high watermarks, last stable offsets, search by time. Records that arrive in between then
         // neither count as held back by a transaction nor are missed by the search.
         Set<TopicPartition> withUnknownEnd = new HashSet<>();
-        Map<TopicPartition, Long> highWatermarks = readEnds(leaders, IsolationLevel.READ_UNCOMMITTED, remaining, withUnknownEnd);
+        Map<TopicPartition, Long> highWatermarks =
+                readEnds(leaders, IsolationLevel.READ_UNCOMMITTED, remaining, withUnknownEnd);
         Map<TopicPartition, Long> ends = selection.isolation == IsolationLevel.READ_COMMITTED
                 ? readEnds(leaders, selection.isolation, remaining, withUnknownEnd)
                 : highWatermarks;
@@ -120,7 +121,10 @@ final class Reading<K, V> {
         Map<TopicPartition, Observed<Long>> byTime = time == null
                 ? Map.of()
                 : leaders.findFirstOffsetsNotOlderThan(
-                        remaining.stream().filter(one -> !withUnknownEnd.contains(one)).toList(), any -> time);
+                        remaining.stream()
+                                .filter(one -> !withUnknownEnd.contains(one))
+                                .toList(),
+                        any -> time);
         Map<TopicPartition, Long> starts = readStarts(leaders, remaining);
         remaining.retainAll(starts.keySet());
         for (TopicPartition partition : remaining) {
@@ -230,11 +234,16 @@ final class Reading<K, V> {
      * fetch finds their end.
      */
     private Map<TopicPartition, Long> readEnds(
-            LeaderCalls leaders, IsolationLevel isolation, List<TopicPartition> remaining, Set<TopicPartition> withUnknownEnd) {
+            LeaderCalls leaders,
+            IsolationLevel isolation,
+            List<TopicPartition> remaining,
+            Set<TopicPartition> withUnknownEnd) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         leaders.listOffsets(
                         OffsetQuery.end(isolation),
-                        remaining.stream().filter(one -> !withUnknownEnd.contains(one)).toList())
+                        remaining.stream()
+                                .filter(one -> !withUnknownEnd.contains(one))
+                                .toList())
                 .forEach((partition, reply) -> {
                     if (reply.error().orElse(null) instanceof OffsetNotAvailableException) {
                         withUnknownEnd.add(partition);
@@ -244,7 +253,11 @@ final class Reading<K, V> {
                 });
         if (!withUnknownEnd.isEmpty()) {
             try (FetchProbe probe = new FetchProbe(cluster, isolation)) {
-                readStarts(leaders, remaining.stream().filter(withUnknownEnd::contains).toList())
+                readStarts(
+                                leaders,
+                                remaining.stream()
+                                        .filter(withUnknownEnd::contains)
+                                        .toList())
                         .forEach((partition, start) -> putOffsetOrGiveUp(
                                 partition,
                                 () -> probe.fetch(partition, start)

@@ -65,8 +65,8 @@ final class TopicValidation {
         // Metrics replace '.' with '_', so Kafka refuses to create a.b if a_b exists. Group the names by that form.
         Map<String, List<String>> topicsByMetricName =
                 observedTopics.keySet().stream().collect(Collectors.groupingBy(TopicNames::folded));
-        byName.forEach((name, policy) ->
-                addDriftsIfNotObserved(policy, name, topicsByMetricName.getOrDefault(TopicNames.folded(name), List.of())));
+        byName.forEach((name, policy) -> addDriftsIfNotObserved(
+                policy, name, topicsByMetricName.getOrDefault(TopicNames.folded(name), List.of())));
         Map<PolicyScope, RuleCheck> rules = new LinkedHashMap<>();
         policies.scopes().forEach(scope -> rules.put(scope, new RuleCheck(scope.rules(), state)));
         for (Topic topic : observedTopics.values()) {
@@ -84,7 +84,9 @@ final class TopicValidation {
                     // policies were built.
                     check.check(topic, configs(topic))
                             .forEach(drift -> drifts.add(
-                                    namedPolicy == null && !topic.isInternal() ? check.withConflicts(drift, policies) : drift));
+                                    namedPolicy == null && !topic.isInternal()
+                                            ? check.withConflicts(drift, policies)
+                                            : drift));
                     if (scope.rules().needConfigs() && configs(topic).isEmpty()) {
                         drifts.add(new TopicDrift.NotReadable(topic.name(), configGap(topic.name())));
                     }
@@ -216,7 +218,8 @@ final class TopicValidation {
                                 new Gap(
                                         REASSIGNMENTS,
                                         reassignmentsGap.orElseThrow().kind(),
-                                        "expected replication factor " + declared + ", found " + partitionCountByFactor.lastKey()
+                                        "expected replication factor " + declared + ", found "
+                                                + partitionCountByFactor.lastKey()
                                                 + " replicas, which a reassignment would explain; "
                                                 + reassignmentsGap.orElseThrow().cause()))
                         : new TopicDrift.ReplicationFactor(topic.name(), declared, partitionCountByFactor));

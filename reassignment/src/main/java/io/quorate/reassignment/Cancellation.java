@@ -58,6 +58,7 @@ final class Cancellation {
     private final Set<TopicPartition> sent = new HashSet<>();
     /** The partitions of {@code sent} whose cancellation the controller answered without an error. */
     private final Set<TopicPartition> accepted = new HashSet<>();
+
     private final Map<TopicPartition, Integer> unchangedPolls = new HashMap<>();
     private final Set<TopicPartition> cancelled = new TreeSet<>(ByPartition.ORDER);
     private final List<TopicPartition> notInProgress = new ArrayList<>();

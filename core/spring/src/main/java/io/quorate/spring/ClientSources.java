@@ -135,9 +135,10 @@ final class ClientSources {
      */
     private Optional<ConnectionProblem> testConnection(ClientSource source) {
         Map<String, Object> settings = source.settings();
-        return tested.computeIfAbsent(ClientSource.identity(settings), key -> ConnectionDiagnosis.of(settings, CONNECTION_TEST_TIMEOUT)
-                .problem()
-                .filter(found -> found != ConnectionProblem.ADVERTISED_ADDRESS));
+        return tested.computeIfAbsent(
+                ClientSource.identity(settings), key -> ConnectionDiagnosis.of(settings, CONNECTION_TEST_TIMEOUT)
+                        .problem()
+                        .filter(found -> found != ConnectionProblem.ADVERTISED_ADDRESS));
     }
 
     /**

@@ -134,7 +134,11 @@ final class ClusterTopics {
                     primaryNames.add(name);
                 } else {
                     clusters.add(new ClusterTopics(
-                            new SpringAdmin(name, admin), declared.of(Set.of(name)), topicsNamedByVariables, beans, sources));
+                            new SpringAdmin(name, admin),
+                            declared.of(Set.of(name)),
+                            topicsNamedByVariables,
+                            beans,
+                            sources));
                 }
             }
         }

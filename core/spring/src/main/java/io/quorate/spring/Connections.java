@@ -157,7 +157,8 @@ final class Connections implements AutoCloseable {
      * write. So Kafka's default is too long for the check, and so is a stated timeout that cannot expire before the check does.
      */
     private Map<String, Object> adminConfigs(Map<String, Object> configured) {
-        long requestTimeoutMillis = Math.max(SHORTEST.toMillis(), Math.min(LONGEST_REQUEST.toMillis(), timeout.toMillis() / 8));
+        long requestTimeoutMillis =
+                Math.max(SHORTEST.toMillis(), Math.min(LONGEST_REQUEST.toMillis(), timeout.toMillis() / 8));
         // Unless a request timeout is stated, forAdmin sets it to half of this duration.
         Duration twoRequests = Duration.ofMillis(2 * requestTimeoutMillis);
         Map<String, Object> configs = ClientSettings.of(configured).forAdmin(twoRequests);

@@ -82,8 +82,9 @@ final class Refusals {
                 ? diagnosis.summary() + " " + diagnosis.remedy()
                 : diagnosis.remedy();
         return new StartRefusedException(
-                "The topics could not be checked" + failure + (diagnosis.isSuccess() ? "" : "\n\n" + diagnosis.describe())
-                        + "\n" + origins.describe(textNamingSettings),
+                "The topics could not be checked" + failure
+                        + (diagnosis.isSuccess() ? "" : "\n\n" + diagnosis.describe()) + "\n"
+                        + origins.describe(textNamingSettings),
                 (diagnosis.isDefinite()
                                 ? "Correct these settings. With"
                                 : "Start the cluster, or correct these settings. quorate.startup.timeout sets how long to wait; with")

@@ -63,7 +63,8 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                         .filter(member -> NearestName.editDistance(plain(member), element) <= 1 + element.length() / 4)
                         .min(Comparator.comparingInt(member -> NearestName.editDistance(plain(member), element)))
                         .map(member -> "Did you mean " + before + member + after + "?")
-                        .orElse("Valid properties under " + validPrefix + ": " + String.join(", ", members.keySet()) + ".");
+                        .orElse("Valid properties under " + validPrefix + ": " + String.join(", ", members.keySet())
+                                + ".");
             }
             validPrefix += "." + same.get();
             level = members.getOrDefault(same.get(), Object.class);

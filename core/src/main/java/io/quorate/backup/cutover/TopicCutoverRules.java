@@ -148,8 +148,8 @@ final class TopicCutoverRules {
             if (sourceValue.isEmpty() || targetValue.isEmpty() || !same(key, sourceValue.get(), targetValue.get())) {
                 findings.addViolation(
                         "topic " + topic,
-                        key + " is " + sourceValue.orElse("not set") + " at the source and " + targetValue.orElse("not set")
-                                + " at the target",
+                        key + " is " + sourceValue.orElse("not set") + " at the source and "
+                                + targetValue.orElse("not set") + " at the target",
                         remedy(topic, key, sourceConfigs) + ", or list it in configsThatMayDiffer");
             }
         }

@@ -58,7 +58,8 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
             var state = producers.get(position.partition());
             if (state != null && state.activeProducers().stream().anyMatch(MarkerTimes::isTransactional)) {
                 transactional.add(position);
-            } else if (readable.contains(position.partition().topic()) && (state == null || time.isBefore(producerExpiryCutoff))) {
+            } else if (readable.contains(position.partition().topic())
+                    && (state == null || time.isBefore(producerExpiryCutoff))) {
                 maybeTransactional.put(position, new PartitionTime(position.partition(), time));
             }
         });
@@ -106,7 +107,8 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                     if (first.offset() < 0) { // its record has been deleted
                         without.add(position);
                     } else {
-                        firstRecordWindows.put(position, new Window(time.partition(), first.offset(), first.offset() + 1));
+                        firstRecordWindows.put(
+                                position, new Window(time.partition(), first.offset(), first.offset() + 1));
                     }
                 }));
         windows.read(firstRecordWindows, deadline, (position, times) -> {

@@ -89,7 +89,8 @@ final class RecordTimes {
                 times.put(position, found(OptionalLong.of(newest.value().get().timestamp())));
             } else {
                 open.put(
-                        position, new TimeSearch(position.offset(), newest.value().get()));
+                        position,
+                        new TimeSearch(position.offset(), newest.value().get()));
             }
         }
         search(open, times, deadline);

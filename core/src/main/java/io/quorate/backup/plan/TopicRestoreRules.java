@@ -102,7 +102,8 @@ final class TopicRestoreRules {
         } else if (options.placement() == Placement.AS_IN_BACKUP && !unavailableBrokers.isEmpty()) {
             steps.refuse(
                     item,
-                    "it had replicas on brokers " + unavailableBrokers + ", but the online brokers are " + new TreeSet<>(online),
+                    "it had replicas on brokers " + unavailableBrokers + ", but the online brokers are "
+                            + new TreeSet<>(online),
                     "start these brokers, or let the brokers choose (Placement.BROKERS_CHOOSE)");
         } else if (factors.stream().anyMatch(factor -> factor > online.size())) {
             steps.refuse(

@@ -13,7 +13,8 @@ final class BudgetRules implements Rules {
             List<Resource> matchingBudgets = cluster.resources("PodDisruptionBudget").stream()
                     .filter(budget -> maySelect(budget, workload))
                     .toList();
-            if (matchingBudgets.isEmpty() && (workload.replicas() > 1 || cluster.workloads().size() > 1)) {
+            if (matchingBudgets.isEmpty()
+                    && (workload.replicas() > 1 || cluster.workloads().size() > 1)) {
                 findings.warning(
                         LintRule.K22,
                         workload.place(workload.document()),

@@ -44,7 +44,8 @@ final class ClusterIdRules implements Rules {
                 findings.error(
                         LintRule.K03,
                         id.get().place(),
-                        "nodes have different cluster ids, " + String.join(" and ", distinctIds) + ": they reject each other",
+                        "nodes have different cluster ids, " + String.join(" and ", distinctIds)
+                                + ": they reject each other",
                         "For a new cluster, set the same id on all nodes; an existing node starts only with the cluster.id in"
                                 + " its meta.properties, so replace a node of another cluster with a new one");
                 return;

@@ -29,7 +29,8 @@ record ComposeProject(String file, Map<String, Yaml> services) {
     static List<ComposeProject> of(Map<String, Yaml> documents, Manifests found) {
         Map<String, Yaml> baseFiles = new LinkedHashMap<>();
         Map<String, Yaml> overrideFiles = new LinkedHashMap<>();
-        documents.forEach((file, document) -> (isOverrideFile(file, document) ? overrideFiles : baseFiles).put(file, document));
+        documents.forEach(
+                (file, document) -> (isOverrideFile(file, document) ? overrideFiles : baseFiles).put(file, document));
         // The documents of each project by its base file, in the order in which they are merged.
         Map<String, List<Yaml>> parts = new LinkedHashMap<>();
         baseFiles.forEach((file, document) -> parts.put(file, new ArrayList<>(List.of(document))));

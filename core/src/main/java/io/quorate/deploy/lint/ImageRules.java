@@ -18,7 +18,8 @@ final class ImageRules implements Rules {
     static final List<String> OF_ZOOKEEPER =
             List.of("zookeeper.connect", "inter.broker.protocol.version", "log.message.format.version");
     private static final KafkaImage OFFICIAL_IMAGE = KafkaImage.of("apache/kafka");
-    private static final Set<String> EXTRA_PROPERTY_VARIABLES = Set.of("KAFKA_CONTROLLER_LISTENER_NAMES", "KAFKA_MIN_INSYNC_REPLICAS");
+    private static final Set<String> EXTRA_PROPERTY_VARIABLES =
+            Set.of("KAFKA_CONTROLLER_LISTENER_NAMES", "KAFKA_MIN_INSYNC_REPLICAS");
 
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {

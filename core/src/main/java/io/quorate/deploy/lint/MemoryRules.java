@@ -40,7 +40,8 @@ final class MemoryRules implements Rules {
         }
     }
 
-    private static void checkHeap(KafkaNode node, Yaml limit, boolean usesKubernetesUnits, LintFindingCollector findings) {
+    private static void checkHeap(
+            KafkaNode node, Yaml limit, boolean usesKubernetesUnits, LintFindingCollector findings) {
         Optional<Long> memory = quantity(limit.textOr(""), usesKubernetesUnits);
         LintedSetting options = node.variables.get("KAFKA_HEAP_OPTS");
         if (memory.isEmpty() || (options != null && options.value().isEmpty()) || !node.isComplete) {
@@ -53,8 +54,8 @@ final class MemoryRules implements Rules {
         if (options != null && configuredHeap.isEmpty()) {
             return; // a percentage, for example
         }
-        String what = (configuredHeap.isPresent() ? "the heap is " : "KAFKA_HEAP_OPTS is not set, so the heap is ") + (heap >> 20)
-                + " MiB";
+        String what = (configuredHeap.isPresent() ? "the heap is " : "KAFKA_HEAP_OPTS is not set, so the heap is ")
+                + (heap >> 20) + " MiB";
         String fix = "Give the heap a quarter to a half of the memory";
         if (heap >= memory.get()) {
             findings.error(

@@ -42,8 +42,8 @@ final class PodRules implements Rules {
                 findings.error(
                         LintRule.K21,
                         service.place(service.document().at("metadata", "name")),
-                        "service " + service.name() + " gives the pods of " + workload.name() + " the variable " + portVariable
-                                + ", " + harm,
+                        "service " + service.name() + " gives the pods of " + workload.name() + " the variable "
+                                + portVariable + ", " + harm,
                         "Set enableServiceLinks: false in the pods of " + workload.name());
             } else if (!headless && stock.get().image.property(portVariable).isPresent()) {
                 harmless.add(service);

@@ -95,7 +95,8 @@ final class StorageRules implements Rules {
                     "the image declares a volume at " + imageVolume + ", which hides the one at "
                             + mount.get().path() + ": records are lost "
                             + (isPod(node) ? "with the pod" : "after docker compose down"),
-                    withDataMoveAdvice(node, "mount the volume at " + imageVolume + (isPod(node) ? ", with a subPath" : "")),
+                    withDataMoveAdvice(
+                            node, "mount the volume at " + imageVolume + (isPod(node) ? ", with a subPath" : "")),
                     findings);
         } else if (mount.get().kind() == Mount.Kind.TEMPORARY) {
             report(

@@ -110,7 +110,8 @@ final class ZooKeepers implements Rules {
         List<String> hosts = hosts(node);
         LintedSetting connect = node.settings.get(CONNECT);
         boolean isStartedByImage = connect != null && connect.ofImage() && hosts.contains("127.0.0.1");
-        return isStartedByImage || (!hosts.isEmpty() && services(node, found).keySet().containsAll(hosts));
+        return isStartedByImage
+                || (!hosts.isEmpty() && services(node, found).keySet().containsAll(hosts));
     }
 
     @Override

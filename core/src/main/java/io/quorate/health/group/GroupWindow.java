@@ -193,7 +193,8 @@ final class GroupWindow {
         }
 
         Optional<LagTime> behind() {
-            return Optional.ofNullable(behind).map(time -> unreadableEnd == null ? time : new LagTime(time.atLeast(), false));
+            return Optional.ofNullable(behind)
+                    .map(time -> unreadableEnd == null ? time : new LagTime(time.atLeast(), false));
         }
 
         /**

@@ -31,6 +31,7 @@ final class ReadRetry {
     private static final Duration MAX_BOOTSTRAP_WAIT = Duration.ofSeconds(40);
     /** Only an upper bound, for the repeats that outlast a frozen broker. Other reads end after two or three attempts. */
     private static final int MAX_ATTEMPTS = 16;
+
     private static final IntervalFunction BACKOFF = IntervalFunction.ofRandomized(Duration.ofMillis(50));
     /** Just above the longest pause of {@code BACKOFF}. A read is repeated only if more than this is left of the overall deadline. */
     private static final Duration MAX_BACKOFF = Duration.ofMillis(76);

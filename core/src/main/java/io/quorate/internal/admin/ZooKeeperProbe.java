@@ -51,6 +51,7 @@ final class ZooKeeperProbe {
 
     /** How often the brokers and topics are read again while a probe is waiting. */
     private static final Duration METADATA_INTERVAL = Duration.ofSeconds(5);
+
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(30);
     /** The brokers' default {@code connections.max.idle.ms}. A connection that seems to last longer may have been dropped silently. */
     private static final Duration BROKER_IDLE_TIMEOUT = Duration.ofMinutes(10);

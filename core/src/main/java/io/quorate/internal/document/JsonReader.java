@@ -59,6 +59,7 @@ public final class JsonReader {
     private final Map<String, String> stringCache = new HashMap<>();
     /** The first exception with which a translator has refused a value of this document. */
     private @Nullable IllegalArgumentException firstFailure;
+
     private int valueCount;
     private long characterCount;
 

@@ -122,7 +122,9 @@ final class DeletionReader {
                     long lastStable = Objects.requireNonNull(lastStableOffsets.get(partition));
                     // A negative result means that all records are older. In either case, delete no further than the
                     // last stable offset, so as not to cut through an open transaction.
-                    lookup.value().ifPresent(firstKept -> deleteBefore.put(partition, firstKept < 0 ? lastStable : Math.min(firstKept, lastStable)));
+                    lookup.value()
+                            .ifPresent(firstKept -> deleteBefore.put(
+                                    partition, firstKept < 0 ? lastStable : Math.min(firstKept, lastStable)));
                     for (Gap gap : lookup.gaps()) {
                         if (lookup.value().isEmpty()) {
                             // The lookup gave no offset, which blocks the plan.
@@ -158,7 +160,8 @@ final class DeletionReader {
                 .map(Cut::partition)
                 .toList();
         List<Long> highestTimestamps = new ArrayList<>();
-        gaps.addAll(leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
+        gaps.addAll(leaders.listOffsets(
+                        OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
                 .forEachValueCollectingGaps(
                         partition -> "last write to " + partition, (partition, time) -> highestTimestamps.add(time)));
         Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
@@ -171,7 +174,8 @@ final class DeletionReader {
                 DeletionRules.activeGroups(topic, groups.orElse(Map.of()).values());
         TopicReaders readers = new TopicReaders(groups, TopicReaders.topics(calls));
         // The plan lists the active groups and those with unread records. Each other reader of the topic gets a note.
-        var idsWithUnreadRecords = groupsWithUnreadRecords.stream().map(AffectedGroup::groupId).collect(Collectors.toSet());
+        var idsWithUnreadRecords =
+                groupsWithUnreadRecords.stream().map(AffectedGroup::groupId).collect(Collectors.toSet());
         List<String> notesOnOtherGroups = readers.groupsReading(topic).stream()
                 .filter(id -> !activeGroupIds.contains(id) && !idsWithUnreadRecords.contains(id))
                 .map(id -> "group " + id + " has committed offsets in it, and may be running or run later")
@@ -182,7 +186,10 @@ final class DeletionReader {
                 activeGroupIds,
                 readers.deletionWarnings(topic),
                 // The time of the last write. Kafka reports -1 where there is no timestamp.
-                highestTimestamps.stream().filter(time -> time >= 0).max(Long::compare).map(Instant::ofEpochMilli),
+                highestTimestamps.stream()
+                        .filter(time -> time >= 0)
+                        .max(Long::compare)
+                        .map(Instant::ofEpochMilli),
                 now);
     }
 
@@ -194,7 +201,8 @@ final class DeletionReader {
     }
 
     /** Builds the plan that deletes the records before the given offset of each partition. An offset that is not allowed adds a problem. */
-    private RecordDeletionPlan plan(Map<TopicPartition, Long> deleteBefore, Map<TopicPartition, Long> lastStableOffsets) {
+    private RecordDeletionPlan plan(
+            Map<TopicPartition, Long> deleteBefore, Map<TopicPartition, Long> lastStableOffsets) {
         Map<TopicPartition, Long> starts = readOffsetsOrAddProblems(OffsetQuery.START, deleteBefore.keySet());
         List<Cut> cuts = new ArrayList<>();
         readOffsetsOrAddProblems(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {

@@ -138,13 +138,16 @@ final class AclEntryFormat {
                         + "' names no resource; write 'cluster: true', name a topic or group, or remove the ACL");
             }
             return new ResourcePattern(
-                    type, Resource.CLUSTER_NAME, patternType.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
+                    type,
+                    Resource.CLUSTER_NAME,
+                    patternType.equals("prefixed") ? PatternType.PREFIXED : PatternType.LITERAL);
         }
         return switch (patternType) {
             case "" -> AclText.pattern(type, name);
             case "literal" -> new ResourcePattern(type, name, PatternType.LITERAL);
             case "prefixed" -> new ResourcePattern(type, name, PatternType.PREFIXED);
-            default -> throw new IllegalArgumentException("pattern must be literal or prefixed, not '" + patternType + "'");
+            default ->
+                throw new IllegalArgumentException("pattern must be literal or prefixed, not '" + patternType + "'");
         };
     }
 

@@ -267,7 +267,10 @@ final class ReassignmentRun {
             context.throttle().resume(journalAtStart);
         } else {
             PlanRecords.write(
-                    context.journal(), context.plan(), begunAt, StoredPlan.forJournal(context.plan(), storedPlanFields));
+                    context.journal(),
+                    context.plan(),
+                    begunAt,
+                    StoredPlan.forJournal(context.plan(), storedPlanFields));
         }
         RunHistory.amend(
                 context.journal(), table, table.adopted().stream().mapToInt(step -> table.find(step.partition())));
@@ -348,9 +351,12 @@ final class ReassignmentRun {
         boolean hasUncheckedRecreatedTopic =
                 table.count(MoveState.SKIPPED_RECREATED) > 0 && drain.leaving().isEmpty();
         // Without a remainder, either the goal forbids no broker, which is fine, or the check was aborted.
-        boolean noReplicaMisplaced = remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
-        boolean movesSucceeded =
-                noMoveFailed() && leadersMeetGoal && !hasUncheckedRecreatedTopic && logDirRefusals.get().isEmpty();
+        boolean noReplicaMisplaced =
+                remainder.map(BrokerDrain.Remainder::isEmpty).orElse(!drain.applies());
+        boolean movesSucceeded = noMoveFailed()
+                && leadersMeetGoal
+                && !hasUncheckedRecreatedTopic
+                && logDirRefusals.get().isEmpty();
         boolean goalMet = movesSucceeded && noReplicaMisplaced && emptyLogDir() && checkPlacement();
         boolean endsOnDrainRequest = movesSucceeded && context.control().requested() == Stop.DRAIN;
         return carryOutStopRequest()

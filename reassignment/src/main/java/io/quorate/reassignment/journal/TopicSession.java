@@ -37,6 +37,7 @@ final class TopicSession implements JournalSession {
 
     /** The lapse count of the lease when a transaction last checked the ownership; see {@link #requireOwnership}. */
     private long checkedLapses;
+
     private boolean fenced;
 
     /** Whether {@link #written} may differ from the topic, after a failed write or {@link #forget}. Writes are then refused. */

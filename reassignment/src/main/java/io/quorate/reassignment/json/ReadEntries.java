@@ -24,10 +24,12 @@ final class ReadEntries {
 
     /** By entry: the index of its first replica in {@link #replicas}. The element after the last entry holds the number of replicas. */
     private int[] starts = new int[1025];
+
     private int[] replicas = new int[3072];
 
     /** Parallel to {@link #replicas}: the id of each replica's log dir. Null as long as no entry names a log dir. */
     private int @Nullable [] logDirOf;
+
     private int count;
     private long characters;
 

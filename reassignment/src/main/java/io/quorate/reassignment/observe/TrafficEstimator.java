@@ -138,7 +138,9 @@ final class TrafficEstimator {
                 && !config.value(COMPRESSION).orElse("producer").equals("producer")) {
             limitations.add(Kind.RECOMPRESSED, partition.topic());
         }
-        double measured = isPlain(config) ? log.bytesOfPlainLog(typicalBytesPerOffset) : log.bytesOfShrinkingLog(typicalBytesPerOffset);
+        double measured = isPlain(config)
+                ? log.bytesOfPlainLog(typicalBytesPerOffset)
+                : log.bytesOfShrinkingLog(typicalBytesPerOffset);
         double bytes = measured > 0 ? measured : (double) written * typicalBytesPerOffset;
         return Optional.of(
                 new TrafficRates.Rate(rounded(bytes / seconds), rounded(readPerSecond * bytes / (double) written)));

@@ -267,8 +267,8 @@ final class ApplicationFaults {
         groupsWithoutCommit.addAll(uncommitted);
         Set<String> busyTopics = Footprint.topics(run.awaitWrittenPartitions());
         if (!selected) {
-            rewindTargets.values()
-                    .removeIf(offsets -> offsets.keySet().stream().noneMatch(one -> busyTopics.contains(one.topic())));
+            rewindTargets.values().removeIf(offsets -> offsets.keySet().stream()
+                    .noneMatch(one -> busyTopics.contains(one.topic())));
         }
         List<Footprint.Partition> written = run.writtenSinceStart();
         // In the test's JVM, the output's callback may read any topic.
@@ -293,7 +293,9 @@ final class ApplicationFaults {
         }
         run.await(
                 CheckRun.COMMIT_WAIT,
-                () -> rewound(rewindTargets, groups.commits(rewindTargets.keySet())).size() == rewindTargets.size());
+                () -> rewound(rewindTargets, groups.commits(rewindTargets.keySet()))
+                                .size()
+                        == rewindTargets.size());
         return rewindTargets;
     }
 

@@ -49,6 +49,7 @@ final class Evidence {
 
     /** The written topics with one replica that {@link Coverage} blames on the application. */
     final Set<String> unreplicated = new TreeSet<>();
+
     int kills;
     int exits;
 

@@ -50,6 +50,7 @@ final class Ledger {
     private final List<Sent> items = new ArrayList<>();
     /** The pauses of each key, in phases that each begin with a fault. They are unrelated to the gaps of {@link Evidence}. */
     private final Gaps inputGaps;
+
     private final Gaps outputGaps;
     private final Activity activity;
     /** For each key, the time at which its newest delivered item was sent; -1 before the first delivery. */

@@ -83,14 +83,15 @@ final class Redeployment {
         Waiter.Condition eitherExited = () -> !second.isAlive() || !application.isAlive();
         Predicate<Member> isNew = member -> !oldMemberIds.contains(member.id());
         Duration limit = run.startUpTime().multipliedBy(2).plus(Liveness.PATIENCE);
-        boolean joined =
-                run.await(limit, () -> eitherExited.holds() || !groupsWith(isNew).isEmpty());
+        boolean joined = run.await(
+                limit, () -> eitherExited.holds() || !groupsWith(isNew).isEmpty());
         boolean secondGotPartitions = joined
                 && awaitWithBacklog(() -> eitherExited.holds()
                         || !groupsWith(isNew.and(member -> !member.partitions().isEmpty()))
                                 .isEmpty());
         // The second instance has partitions, but shares no group with the first, so nothing was handed over.
-        boolean sharesNoGroup = secondGotPartitions && Collections.disjoint(groupsWith(isNew), groupsWith(isNew.negate()));
+        boolean sharesNoGroup =
+                secondGotPartitions && Collections.disjoint(groupsWith(isNew), groupsWith(isNew.negate()));
         if (joined && !eitherExited.holds()) {
             requireProgress(isNew, eitherExited);
             // What the first instance has dropped is lost only once it has committed past it.

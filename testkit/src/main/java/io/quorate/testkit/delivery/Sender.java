@@ -63,6 +63,7 @@ final class Sender {
     volatile boolean firstKeyOnly;
     /** Only one in {@code SLOWDOWN} items is sent, while the application works off a backlog. */
     volatile boolean slow;
+
     volatile boolean yieldsRecordMetadata;
 
     /** The topics with {@code LogAppendTime}, whose timestamps do not show when a record was created. */

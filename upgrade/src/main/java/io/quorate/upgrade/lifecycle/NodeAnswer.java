@@ -103,7 +103,8 @@ final class NodeAnswer {
 
     /** The Java version of the next start. If only that of the running process is reported, returns it with a gap. */
     Optional<Observed<Integer>> javaVersion(int nodeId) {
-        Gap nextStartUnknown = new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
+        Gap nextStartUnknown =
+                new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
         return number("java").map(Observed::present).or(() -> number("runningJava")
                 .map(runningJava -> Observed.of(runningJava, List.of(nextStartUnknown))));
     }

@@ -67,7 +67,8 @@ final class PlanPage {
                                             p(
                                                     text
                                                             + ". Orange nodes are canaries. Waves are recomputed before every stop."),
-                                            div(new RollChart(withoutSkipped).draw(text)).withClass("scroll")))
+                                            div(new RollChart(withoutSkipped).draw(text))
+                                                    .withClass("scroll")))
                     .withClass("card"));
         }
         parts.add(finalization());

@@ -54,6 +54,7 @@ public final class MoveTable {
     private final Map<Integer, PartitionMove> adopted = new TreeMap<>();
     /** The routes that replace those derived from {@code moves}: after a reroute, an adoption, a resumption, or for a rollback. */
     private final Map<Integer, Route> routeOverrides = new HashMap<>();
+
     private final Map<Integer, String> details = new HashMap<>();
     private final Map<MoveState, Integer> counts = new EnumMap<>(MoveState.class);
 

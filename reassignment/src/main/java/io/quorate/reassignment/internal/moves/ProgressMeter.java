@@ -201,8 +201,8 @@ public final class ProgressMeter {
             moveBytes += adding(move, observed.route()).contains(node) ? replicaBytes : 0;
         }
         advance(move, moveBytes);
-        var progress =
-                new PartitionProgress(observed.name(), copying, stepBytes, maxSize * copying.size(), lag.sinceGain(nanos));
+        var progress = new PartitionProgress(
+                observed.name(), copying, stepBytes, maxSize * copying.size(), lag.sinceGain(nanos));
         copies.put(move, new Copy(progress, observed, leaderSize, sizes, lag, lag.fallsBehind(nanos)));
     }
 
@@ -375,7 +375,9 @@ public final class ProgressMeter {
      */
     private Optional<Duration> eta() {
         List<Flow> brokerFlows = flows().filter(flow -> flow != all).toList();
-        long mostBytesLeft = brokerFlows.stream().mapToLong(flow -> flow.total - flow.copied()).reduce(0, Math::max);
+        long mostBytesLeft = brokerFlows.stream()
+                .mapToLong(flow -> flow.total - flow.copied())
+                .reduce(0, Math::max);
         double seconds = Math.max(
                 all.secondsLeft().orElse(0),
                 brokerFlows.stream()

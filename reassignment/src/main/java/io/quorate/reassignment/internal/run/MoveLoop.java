@@ -222,7 +222,10 @@ public final class MoveLoop {
                 .forEach(holdReasons::add);
         uncancelled.stream().limit(3).forEach(holdReasons::add);
         List<Candidate> admitted = admit(
-                observation.standing(), inFlight, cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(), holdReasons);
+                observation.standing(),
+                inFlight,
+                cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(),
+                holdReasons);
         List<Candidate> chosen = claimBrokers(admitted, inFlight);
         checkReceivers(state, chosen, inFlight);
         holdReasons.addAll(context.claims().reasons());
@@ -452,7 +455,11 @@ public final class MoveLoop {
             inFlight.forEach(move -> large.addRunning(
                     move, table.bytes(move.number()), meter.writeRate(move.number()), brokers.online()));
             Decision decided = decision.decide(
-                    allowed, fullPoll.get(), gate.slots(context.limits().slots()), large, startRate.allowed(context.nanos()));
+                    allowed,
+                    fullPoll.get(),
+                    gate.slots(context.limits().slots()),
+                    large,
+                    startRate.allowed(context.nanos()));
             RunHistory.amend(
                     context.journal(),
                     table,
