@@ -68,6 +68,6 @@ class ImmutableValuesTest extends ImmutableValues {
 
     @Override
     protected Map<Class<?>, String> results() {
-        return Map.of(HealthMonitorBuilder.class, "monitor");
+        return Map.of(HealthMonitorBuilder.class, "buildMonitor");
     }
 }
