@@ -84,7 +84,7 @@ final class BackgroundCheck implements AutoCloseable {
                         "The start-up check failed in the background, and is repeated until it passes. {}",
                         e.getMessage());
             }
-            problem = Optional.of(new TopicsHealth(TopicReadiness.Status.DOWN, e.wrong()));
+            problem = Optional.of(new TopicsHealth(TopicReadiness.Status.DOWN, e.problem()));
         }
         return problem.isEmpty();
     }

@@ -8,6 +8,6 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 final class StartRefusedAnalyzer extends AbstractFailureAnalyzer<StartRefusedException> {
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, StartRefusedException cause) {
-        return new FailureAnalysis(cause.wrong(), cause.action(), cause);
+        return new FailureAnalysis(cause.problem(), cause.action(), cause);
     }
 }

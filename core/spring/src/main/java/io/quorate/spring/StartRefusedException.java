@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
 final class StartRefusedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
-    private final String wrong;
+    private final String problem;
     private final String action;
 
-    StartRefusedException(String wrong, String action) {
-        this(wrong, action, null);
+    StartRefusedException(String problem, String action) {
+        this(problem, action, null);
     }
 
-    StartRefusedException(String wrong, String action, @Nullable Throwable cause) {
-        super(Reasons.from(wrong + "\n\n" + action, wrong), cause);
-        this.wrong = wrong;
+    StartRefusedException(String problem, String action, @Nullable Throwable cause) {
+        super(Reasons.from(problem + "\n\n" + action, problem), cause);
+        this.problem = problem;
         this.action = action;
     }
 
-    String wrong() {
-        return wrong;
+    String problem() {
+        return problem;
     }
 
     String action() {

@@ -100,7 +100,7 @@ final class TopicMonitors implements AutoCloseable {
         try {
             return ClusterTopics.of(properties, context);
         } catch (StartRefusedException e) {
-            parts.add(() -> new TopicsHealth(TopicReadiness.Status.UNKNOWN, e.wrong()));
+            parts.add(() -> new TopicsHealth(TopicReadiness.Status.UNKNOWN, e.problem()));
             return List.of();
         }
     }

@@ -120,7 +120,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
             if (!check.mayContinueInBackground()) {
                 throw refusal;
             }
-            LOGGER.warn("{}\nThe application starts, and the check continues in the background.", refusal.wrong());
+            LOGGER.warn("{}\nThe application starts, and the check continues in the background.", refusal.problem());
             unreachable.add(admin.name());
             boolean leftToKafkaAdmin = check.leavesUnreachableClusterToSpring();
             // Withhold every topic until the cluster has been checked, or none if KafkaAdmin may try.

@@ -62,11 +62,10 @@ public record StartDecision(
             boolean onlySingleReplicas) {}
 
     /**
-     * Decides about the {@code standing} moves, which have no reassignment in flight. At most {@code maxMoves} of them start. Large
+     * Decides about the {@code idle} moves, which have no reassignment in flight. At most {@code maxMoves} of them start. Large
      * partitions with a single replica wait until no other move is left.
      */
-    public Decision decide(
-            List<ObservedMove> standing, PolledCluster view, Slots slots, LargeCopies large, int maxMoves) {
+    public Decision decide(List<ObservedMove> idle, PolledCluster view, Slots slots, LargeCopies large, int maxMoves) {
 
         boolean onlySingleReplicas = onlySingleReplicasAreLeft();
         Traffic traffic = traffic(view.ongoing(), onlySingleReplicas ? slots.forSingleReplicas() : slots);
@@ -76,8 +75,8 @@ public record StartDecision(
                 new LinkedHashMap<>(),
                 new LinkedHashSet<>(),
                 onlySingleReplicas);
-        DiskLedger ledger = disks.ledgerWithout(standing);
-        for (ObservedMove move : standing) {
+        DiskLedger ledger = disks.ledgerWithout(idle);
+        for (ObservedMove move : idle) {
             if (onlySingleReplicas || !isLargeSingleReplica(move.number())) {
                 addNextStep(move, view, ledger, found);
             }

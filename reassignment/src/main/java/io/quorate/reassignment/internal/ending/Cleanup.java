@@ -39,13 +39,13 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
                     context.throttle().wasRefused());
         }));
         List<String> cordons = retry("brokers may still be cordoned", () -> {
-            IntPredicate stays = broker -> !emptied.contains(broker);
+            IntPredicate staysInCluster = broker -> !emptied.contains(broker);
             if (JournalState.of(context.journal()).cordonsOwed().stream()
-                    .noneMatch(image -> stays.test(image.nodeId()))) {
+                    .noneMatch(image -> staysInCluster.test(image.nodeId()))) {
                 return new Attempt(List.of(), false);
             }
             var failures = Cordons.restore(
-                    context.gateway(), context.journal(), stays, online.get(), context.reporter()::warn);
+                    context.gateway(), context.journal(), staysInCluster, online.get(), context.reporter()::warn);
             return new Attempt(
                     List.copyOf(failures.keySet()), failures.values().stream().anyMatch(CallErrors::isFatal));
         });

@@ -50,14 +50,14 @@ public final class MoveTracker {
      * The moves of one poll, by what can be done about them.
      *
      * @param inFlight moves whose step is being copied
-     * @param standing moves that have nothing in flight and need another step
+     * @param idle moves that have nothing in flight and need another step
      * @param foreign moves whose partition is being reassigned to somewhere else
      * @param wedged moves whose reassignment adds and removes the same broker, and so never ends
      * @param settled moves that have reached a final state with this poll
      */
     public record Observation(
             List<ObservedMove> inFlight,
-            List<ObservedMove> standing,
+            List<ObservedMove> idle,
             List<ObservedMove> foreign,
             List<ObservedMove> wedged,
             List<Settled> settled) {
@@ -178,9 +178,9 @@ public final class MoveTracker {
                     if (confirmStable(move, observed.partition().replicas(), BUSY_LAG)) {
                         observation.settled().add(settle(move, MoveState.DRIFTED, describeDrift(observed)));
                     }
-                } else if (!mayBeOutdated(observed)) {
+                } else if (!deferIfOutdated(observed)) {
                     setState(move, MoveState.PENDING);
-                    observation.standing().add(observed);
+                    observation.idle().add(observed);
                 }
             }
             case IN_FLIGHT -> {
@@ -232,7 +232,7 @@ public final class MoveTracker {
      * the last request, or the old and new ones together, and a step from those could copy data back. So the requested replicas count at
      * once, and any others only once they are stable. The request is forgotten as soon as the replicas count.
      */
-    private boolean mayBeOutdated(ObservedMove observed) {
+    private boolean deferIfOutdated(ObservedMove observed) {
         int move = observed.number();
         Route route = observed.route();
         List<Integer> seen = observed.partition().replicas();

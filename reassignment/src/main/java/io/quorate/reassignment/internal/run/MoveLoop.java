@@ -199,9 +199,9 @@ public final class MoveLoop {
                     now);
         }
         observation.settled().forEach(this::reportSettled);
-        observation.standing().forEach(meter::recordReplicasToCopyBack);
+        observation.idle().forEach(meter::recordReplicasToCopyBack);
         observation.inFlight().forEach(meter::recordReplicasToCopyBack);
-        observation.standing().forEach(move -> meter.forgetCopy(move.number()));
+        observation.idle().forEach(move -> meter.forgetCopy(move.number()));
         state.logDirs().value().ifPresent(dirs -> measure(observation.inFlight(), dirs, now));
         brokers.setReceivedBytes(meter.received());
         List<ObservedMove> inFlight = new ArrayList<>(observation.inFlight());
@@ -222,7 +222,7 @@ public final class MoveLoop {
                 .forEach(holdReasons::add);
         uncancelled.stream().limit(3).forEach(holdReasons::add);
         List<Candidate> admitted = admit(
-                observation.standing(),
+                observation.idle(),
                 inFlight,
                 cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(),
                 holdReasons);
@@ -428,7 +428,7 @@ public final class MoveLoop {
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
-            List<ObservedMove> standing,
+            List<ObservedMove> idle,
             List<ObservedMove> inFlight,
             Optional<PolledCluster> fullPoll,
             List<String> holding) {
@@ -444,8 +444,8 @@ public final class MoveLoop {
             // While the time window is closed, only steps of a rollback that copy nothing may start. A rollback that
             // only restores the order of replicas must not keep a cancelled run alive until the window opens.
             List<ObservedMove> allowed = closedWindowReasons.isEmpty()
-                    ? standing
-                    : standing.stream()
+                    ? idle
+                    : idle.stream()
                             .filter(move -> isGoingBack()
                                     && move.partition()
                                             .replicas()

@@ -9,15 +9,15 @@ import java.util.Locale;
 
 /** Draws a {@link Chart} as a self-contained SVG document. */
 public final class TimelineSvg {
-    private static final int LEFT = 190;
-    private static final int PLOT = 760;
-    private static final int RIGHT = 210;
-    private static final int TOP = 74;
-    private static final int MARK_LINE = 16;
-    private static final int ROW = 40;
-    private static final int ACKS = 22;
-    private static final int READS = 8;
-    private static final int BOTTOM = 56;
+    private static final int LEFT_MARGIN = 190;
+    private static final int PLOT_WIDTH = 760;
+    private static final int RIGHT_MARGIN = 210;
+    private static final int HEADER_HEIGHT = 74;
+    private static final int MARK_LINE_HEIGHT = 16;
+    private static final int ROW_HEIGHT = 40;
+    private static final int ACK_BAR_HEIGHT = 22;
+    private static final int READ_BAR_HEIGHT = 8;
+    private static final int BOTTOM_MARGIN = 56;
     private static final int MAX_LABEL = 26;
     private static final List<Double> TICK_SECONDS =
             List.of(0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0, 300.0);
@@ -40,15 +40,15 @@ public final class TimelineSvg {
 
     private final Chart timeline;
     private final List<Chart.Mark> marks;
-    private final int top;
+    private final int firstRowTop;
     private final int height;
     private final StringBuilder out = new StringBuilder();
 
     private TimelineSvg(Chart timeline) {
         this.timeline = timeline;
         this.marks = timeline.marks();
-        this.top = TOP + marks.size() * MARK_LINE;
-        this.height = top + timeline.rows().size() * ROW + BOTTOM;
+        this.firstRowTop = HEADER_HEIGHT + marks.size() * MARK_LINE_HEIGHT;
+        this.height = firstRowTop + timeline.rows().size() * ROW_HEIGHT + BOTTOM_MARGIN;
     }
 
     public static String of(Chart timeline) {
@@ -56,7 +56,7 @@ public final class TimelineSvg {
     }
 
     private String draw() {
-        int width = LEFT + PLOT + RIGHT;
+        int width = LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN;
         add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\">%n",
                 width, height, width, height);
@@ -65,7 +65,7 @@ public final class TimelineSvg {
         drawAxis();
         List<Row> rows = timeline.rows();
         for (int index = 0; index < rows.size(); index++) {
-            drawRow(rows.get(index), top + index * ROW);
+            drawRow(rows.get(index), firstRowTop + index * ROW_HEIGHT);
         }
         drawMarks();
         return add("</svg>%n").toString();
@@ -74,7 +74,7 @@ public final class TimelineSvg {
     private void drawHeader() {
         add("<text class=\"title\" x=\"16\" y=\"26\">%s</text>%n", escape(timeline.title()));
         add("<text class=\"soft\" x=\"16\" y=\"45\">%s</text>%n", escape(timeline.subtitle()));
-        int at = LEFT + PLOT + 16;
+        int at = LEFT_MARGIN + PLOT_WIDTH + 16;
         drawLegendEntry("ack", "acknowledged", at, 18);
         drawLegendEntry("read", "delivered", at, 34);
         drawLegendEntry("gap", "none acknowledged", at, 50);
@@ -92,10 +92,10 @@ public final class TimelineSvg {
                 .filter(one -> seconds / one <= 12)
                 .findFirst()
                 .orElse(Math.ceil(seconds / 12 / 600) * 600);
-        int bottom = height - BOTTOM;
+        int bottom = height - BOTTOM_MARGIN;
         for (int tick = 0; tick * step <= seconds; tick++) {
             double x = x(Duration.ofNanos((long) (tick * step * 1e9)));
-            add("<line class=\"grid\" x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\"/>", x, top - 4, x, bottom);
+            add("<line class=\"grid\" x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\"/>", x, firstRowTop - 4, x, bottom);
             add(
                     "<text class=\"soft mid\" x=\"%.1f\" y=\"%d\">%s s</text>%n",
                     x,
@@ -106,7 +106,7 @@ public final class TimelineSvg {
         }
         add(
                 "<text class=\"soft\" x=\"%d\" y=\"%d\">One bar is %d ms; half height is the median of its row, full height twice that or more.%s</text>%n",
-                LEFT,
+                LEFT_MARGIN,
                 bottom + 38,
                 timeline.slice().toMillis(),
                 timeline.hiddenRows() == 0
@@ -118,14 +118,18 @@ public final class TimelineSvg {
         String name = row.name();
         String label = name.length() <= MAX_LABEL ? name : "…" + name.substring(name.length() - MAX_LABEL + 1);
         add("<g><title>%s</title>%n", escape(name));
-        add("<text class=\"end\" x=\"%d\" y=\"%d\">%s</text>%n", LEFT - 10, y + ACKS - 5, escape(label));
-        add("<rect class=\"lane\" x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"/>%n", LEFT, y, PLOT, ACKS);
+        add(
+                "<text class=\"end\" x=\"%d\" y=\"%d\">%s</text>%n",
+                LEFT_MARGIN - 10, y + ACK_BAR_HEIGHT - 5, escape(label));
+        add(
+                "<rect class=\"lane\" x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"/>%n",
+                LEFT_MARGIN, y, PLOT_WIDTH, ACK_BAR_HEIGHT);
         for (Chart.Gap gap : timeline.gaps(row)) {
             double from = x(timeline.slice().multipliedBy(gap.from()));
             double to = x(timeline.slice().multipliedBy(gap.from() + gap.slices()));
             add(
                     "<rect class=\"gap\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>%n",
-                    from, y, to - from, ACKS + READS + 2);
+                    from, y, to - from, ACK_BAR_HEIGHT + READ_BAR_HEIGHT + 2);
             // Label the gap only if it is wide enough, in pixels, for the text.
             if (to - from > 44) {
                 add(
@@ -135,10 +139,10 @@ public final class TimelineSvg {
                         timeline.slice().multipliedBy(gap.slices()).toNanos() / 1e9);
             }
         }
-        drawBars("ack", row.acknowledged(), y, ACKS);
-        drawBars("read", row.delivered(), y + ACKS + 2, READS);
+        drawBars("ack", row.acknowledged(), y, ACK_BAR_HEIGHT);
+        drawBars("read", row.delivered(), y + ACK_BAR_HEIGHT + 2, READ_BAR_HEIGHT);
         String faults = row.faults();
-        int beside = LEFT + PLOT + 12;
+        int beside = LEFT_MARGIN + PLOT_WIDTH + 12;
         add(
                 "<text class=\"soft\" x=\"%d\" y=\"%d\">longest gap %s</text>%n",
                 beside, y + (faults.isEmpty() ? 15 : 9), Texts.millis(row.longestGap()));
@@ -168,10 +172,12 @@ public final class TimelineSvg {
         for (int index = 0; index < marks.size(); index++) {
             Chart.Mark mark = marks.get(index);
             double x = x(mark.beganAfter());
-            int y = TOP + index * MARK_LINE;
-            add("<line class=\"mark\" x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\"/>", x, y - 8, x, height - BOTTOM);
+            int y = HEADER_HEIGHT + index * MARK_LINE_HEIGHT;
+            add(
+                    "<line class=\"mark\" x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\"/>",
+                    x, y - 8, x, height - BOTTOM_MARGIN);
             // Text that begins far to the right would end outside of the picture.
-            boolean toTheLeft = x > LEFT + PLOT * 0.75;
+            boolean toTheLeft = x > LEFT_MARGIN + PLOT_WIDTH * 0.75;
             add(
                     "<text class=\"marktext%s\" x=\"%.1f\" y=\"%d\">%.1f s %s</text>%n",
                     toTheLeft ? " end" : "",
@@ -184,7 +190,7 @@ public final class TimelineSvg {
 
     private double x(Duration after) {
         double whole = Math.max(1, timeline.duration().toNanos());
-        return LEFT + PLOT * Math.min(1, after.toNanos() / whole);
+        return LEFT_MARGIN + PLOT_WIDTH * Math.min(1, after.toNanos() / whole);
     }
 
     private StringBuilder add(String format, Object... values) {
