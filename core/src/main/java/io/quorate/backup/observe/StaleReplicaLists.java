@@ -35,7 +35,11 @@ final class StaleReplicaLists {
         return resolve(state, names -> describe(calls, names), time);
     }
 
-    /** Polls, because the broker that describes a topic may learn of the end later than the controller that lists reassignments. */
+    /**
+     * Polls, because the broker that describes a topic may learn of the end later than the controller that lists reassignments. A topic is
+     * described again until its replication factor is confirmed, or it cannot be described. A timeout is no error: the shortest lists that
+     * were seen are returned.
+     */
     static ClusterState resolve(ClusterState state, Function<Set<String>, Map<String, Topic>> describe, Time time) {
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));
         Set<String> suspects = topics.values().stream()

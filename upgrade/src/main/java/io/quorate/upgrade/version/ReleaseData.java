@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Reads the built-in {@link ReleaseTable} from the CSV resources beside this class. */
+/** Reads the built-in {@link ReleaseTable} from the CSV resources beside this class, once, when the table is first used. */
 final class ReleaseData {
     private ReleaseData() {}
 

@@ -20,8 +20,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Restores the throttles and cordons of a run that has ended, and records the end in the journal. {@code emptied} brokers stay cordoned:
- * they are about to go. {@code ReassignmentRun} calls it.
+ * Restores the throttles and the {@link Cordons} of a run that has ended, and records the end in the journal. The cordons of
+ * {@code emptied} brokers are left in place, because those brokers are about to leave the cluster. {@code ReassignmentRun} calls it.
  */
 public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Integer> emptied) {
     private static final int MAX_ATTEMPTS = 20;
@@ -62,7 +62,10 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
         return pending;
     }
 
-    /** FINISHED would drop the pending cordons too, so the run ends as CANCELLED, and drops only those of emptied brokers. */
+    /**
+     * Ends the run as CANCELLED, whatever its outcome, because FINISHED would make the journal forget the cordons that are still to be
+     * restored. Those of emptied brokers are recorded as restored although they are not, so that no later cleanup lifts them.
+     */
     private List<JournalRecord> endWithCordonsPending() {
         List<JournalRecord> records = new ArrayList<>();
         records.add(new JournalRecord.Ended(JournalRecord.Ended.Outcome.CANCELLED, context.now()));

@@ -33,7 +33,7 @@ public final class MoveTracker {
     private final MoveTable table;
     private final StableObservations<Integer> moves = new StableObservations<>();
     private final StableObservations<String> topics = new StableObservations<>();
-    /** The replicas that the last request for a move leads to, until a poll has shown them. */
+    /** The replicas that a poll is expected to show next: those of the last request, or those that {@link #deferIfOutdated} assumes. */
     private final Map<Integer, List<Integer>> requestedReplicas = new HashMap<>();
     /** The moves that every poll reads: those in flight, those that wait for other clients, and those whose state is not confirmed yet. */
     private final TreeSet<Integer> active = new TreeSet<>();
@@ -158,6 +158,7 @@ public final class MoveTracker {
     private void updateMove(ObservedMove observed, Observation observation) {
         int move = observed.number();
         Standing standing = observed.route().standing(observed.partition(), observed.ongoing());
+        // A reassignment that this run has taken over (see Adoption) is its own, wherever it leads.
         if (standing == Standing.FOREIGN && table.isAdopted(move, observed.reassignment())) {
             standing = Standing.IN_FLIGHT;
         }
@@ -228,9 +229,11 @@ public final class MoveTracker {
     }
 
     /**
-     * Whether the observed replicas may be outdated, so that no step must be based on them. A lagging broker shows the replicas from before
-     * the last request, or the old and new ones together, and a step from those could copy data back. So the requested replicas count at
-     * once, and any others only once they are stable. The request is forgotten as soon as the replicas count.
+     * Returns true, and has the next polls read the move again, if the observed replicas may be outdated, so that no step must be based on
+     * them. A lagging broker shows the replicas from before the last request, or the old and new ones together, and a step from those could
+     * copy data back. So the requested replicas count at once, and any others only once they are stable. If no request is known, the
+     * observed replicas count at once, unless they are too many: then the route's target is expected. The expectation is forgotten as soon
+     * as the replicas count.
      */
     private boolean deferIfOutdated(ObservedMove observed) {
         int move = observed.number();

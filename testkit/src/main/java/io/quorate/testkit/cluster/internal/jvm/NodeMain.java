@@ -74,7 +74,8 @@ public final class NodeMain {
             BufferedReader parent = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String asked = parent.readLine(); asked != null; asked = parent.readLine()) {
                 if (asked.equals(STOP)) {
-                    // This thread must still notice the parent's exit if the shutdown hangs.
+                    // This thread must still notice the parent's exit if the shutdown hangs. 143 is the exit code
+                    // of a process that SIGTERM has ended.
                     inBackground("quorate-stop", () -> Runtime.getRuntime().exit(143));
                 } else {
                     NodeMetric.answer(asked);
