@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The rules that need the cluster's state: C01 (racks), P07, G09, G11, S01, and those of {@link ClientTopicRules}. They run only if the audit
- * was given a state. P10 reports a rule that could not be checked.
+ * The rules that need the cluster's state: C01 (racks), P07, G09, G11, S01, and those of {@link ClientTopicRules}. They run only if the
+ * audit was given a state. P10 reports a rule that could not be checked.
  */
 final class ServerRules {
     private ServerRules() {}

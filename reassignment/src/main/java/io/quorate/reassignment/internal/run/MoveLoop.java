@@ -22,7 +22,6 @@ import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Observation;
 import io.quorate.reassignment.internal.moves.MoveTracker.Settled;
 import io.quorate.reassignment.internal.moves.ObservedMove;
-import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.run.ReassignmentRequests.Started;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
@@ -33,7 +32,6 @@ import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,10 +63,7 @@ public final class MoveLoop {
     private final StartDecision decision;
     private final ReassignmentRequests requests;
     private final StartRate startRate;
-    private final Set<TopicPartition> wedged = new HashSet<>();
-    /** Why own reassignments that can never end were not cancelled in the last poll. The stall timeout runs for them. */
-    private final List<String> uncancelled = new ArrayList<>();
-
+    private final FutileReassignments futile;
     private final StallWatch stalls;
     /** The brokers that send or receive copies. */
     private final RateClaims.Claim rateClaim;
@@ -119,6 +114,7 @@ public final class MoveLoop {
                 isGoingBack() ? Optional.of(context.control().stallTimeout()) : Optional.empty(),
                 context.limits().pace());
         this.requests = new ReassignmentRequests(context, table, tracker, disks);
+        this.futile = new FutileReassignments(reporter, requests, view, brokers, isGoingBack());
         this.startRate = new StartRate(context.limits().startsPerSecond(), context.nanos());
     }
 
@@ -205,7 +201,7 @@ public final class MoveLoop {
         state.logDirs().value().ifPresent(dirs -> measure(observation.inFlight(), dirs, now));
         brokers.setReceivedBytes(meter.received());
         List<ObservedMove> inFlight = new ArrayList<>(observation.inFlight());
-        inFlight.removeAll(cancelWhatCannotEnd(observation));
+        inFlight.removeAll(futile.cancel(observation));
         inFlight.removeAll(requests.cancelForSpace(disks.poll(cluster, inFlight, now)));
         List<String> holdReasons = new ArrayList<>(gate.reasons());
         disks.uncancelled().stream().limit(3).forEach(holdReasons::add);
@@ -220,7 +216,7 @@ public final class MoveLoop {
                                 .stream())
                 .limit(3)
                 .forEach(holdReasons::add);
-        uncancelled.stream().limit(3).forEach(holdReasons::add);
+        futile.uncancelled().stream().limit(3).forEach(holdReasons::add);
         List<Candidate> admitted = admit(
                 observation.idle(),
                 inFlight,
@@ -362,70 +358,6 @@ public final class MoveLoop {
         stalls.poll(now);
     }
 
-    /**
-     * Cancels and returns the run's own reassignments that are wedged, lead away from the target of a rollback, go to a lost broker or
-     * disk, or copy in vain. One with too few original replicas in sync is left alone. They are cancelled, and never overwritten with
-     * another target.
-     */
-    private List<ObservedMove> cancelWhatCannotEnd(Observation seen) {
-        List<ObservedMove> cancel = new ArrayList<>();
-        uncancelled.clear();
-        for (ObservedMove move : seen.wedged()) {
-            boolean own = move.route().own().containsAll(move.reassignment().replicas());
-            if (wedged.add(move.name())) {
-                reporter.report(new ReassignmentEvent.WedgeFound(move.name(), own));
-            }
-            // Without an original replica in sync, Kafka refuses the cancellation or elects uncleanly.
-            if (own && Ongoing.mayBeCancelled(move.partition(), move.reassignment(), 1)) {
-                cancel.add(move);
-            } else if (own) {
-                uncancelled.add(move.name() + " cannot be cancelled: none of its original replicas is in sync");
-            }
-        }
-        if (isGoingBack()) {
-            // A step of the forward run leads away from the rollback's target, so it was classified as foreign.
-            List<ObservedMove> own = seen.foreign().stream()
-                    .filter(move -> move.route().owns(move.reassignment()))
-                    .toList();
-            seen.foreign().removeAll(own);
-            own.stream().filter(this::mayBeCancelled).forEach(cancel::add);
-        }
-        cancel.addAll(reportCopiesToLostBrokers(seen.inFlight()));
-        // An adopted copy to a broker that this plan does not want would be deleted as soon as it is complete.
-        seen.inFlight().stream()
-                .filter(move -> move.copiesInVain() && mayBeCancelled(move) && !cancel.contains(move))
-                .forEach(cancel::add);
-        requests.cancel(cancel);
-        return cancel;
-    }
-
-    /** Reports and returns the copies to a lost broker or disk that may be cancelled. The controller would wait for them forever. */
-    private List<ObservedMove> reportCopiesToLostBrokers(List<ObservedMove> inFlight) {
-        Set<Integer> receivers = new HashSet<>();
-        inFlight.forEach(move -> receivers.addAll(move.reassignment().adding()));
-        Set<ObservedMove> all = new LinkedHashSet<>();
-        Set<Integer> lost = brokers.lost(receivers);
-        for (int broker : receivers) {
-            List<ObservedMove> copies = inFlight.stream()
-                    .filter(move -> move.reassignment().adding().contains(broker))
-                    .filter(move ->
-                            lost.contains(broker) || brokers.failedDisks().lostCopy(move.name(), broker))
-                    .filter(this::mayBeCancelled)
-                    .toList();
-            if (!copies.isEmpty()) {
-                all.addAll(copies);
-                var names = copies.stream().map(ObservedMove::name).toList();
-                reporter.report(new ReassignmentEvent.DestinationLost(broker, names));
-            }
-        }
-        return List.copyOf(all);
-    }
-
-    private boolean mayBeCancelled(ObservedMove move) {
-        int minIsr = view.minIsr(move.name().topic());
-        return Ongoing.mayBeCancelled(move.partition(), move.reassignment(), minIsr);
-    }
-
     /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
             List<ObservedMove> idle,
@@ -534,7 +466,8 @@ public final class MoveLoop {
         boolean waits = !isGoingBack()
                 && (context.control().isPaused()
                         || gate.opening() == HealthGate.Opening.CLOSED
-                        || table.count(MoveState.WAITING_FOR_OTHERS) > uncancelled.size());
+                        || table.count(MoveState.WAITING_FOR_OTHERS)
+                                > futile.uncancelled().size());
         return waits || context.control().closedWindow().isPresent() || stalls.awaitsRestart(brokers, context.nanos())
                 ? RunControl.WAITING
                 : List.of(table.counts(), meter.growth());
