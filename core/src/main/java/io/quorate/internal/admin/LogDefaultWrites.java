@@ -84,23 +84,31 @@ final class LogDefaultWrites {
     }
 
     /**
-     * Writes the pins of all other resources, and then the edits and the pins of this resource in one request. Returns the first error. If
-     * a pin of another resource fails, the edits are not sent.
+     * Writes the brokers' own pins of the retention, then the edits and the pins of this resource in one request, and last the pins of
+     * brokers that need only their own roll time. Stops at the first error, and returns it.
+     *
+     * <p>A pin is itself a dynamic log default. If a broker got only its roll time first, that would trigger the bug, and reset its
+     * retention until the cluster's pin arrives, or for good if that write fails. In this order, an error can only leave a broker with the
+     * cluster's longer roll time, which deletes nothing early.
      */
     Optional<KafkaException> applyWithPins(
             ConfigResource resource, Map<String, Optional<String>> edits, RetentionPins pins) {
         if (!pins.byResource().isEmpty()) {
             LOGGER.info("Pinning {} because of {}", pins, RetentionReset.BUG);
         }
-        Map<ConfigResource, Collection<AlterConfigOp>> pinsOfOtherResources = new HashMap<>();
-        for (String name : pins.byResource().keySet()) {
+        Map<ConfigResource, Collection<AlterConfigOp>> pinsBeforeEdits = new HashMap<>();
+        Map<ConfigResource, Collection<AlterConfigOp>> pinsAfterEdits = new HashMap<>();
+        pins.byResource().forEach((name, pinned) -> {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, name);
-            pinsOfOtherResources.put(broker, ConfigCalls.toAlterOperations(pins.editsWithPins(broker, Map.of())));
-        }
-        pinsOfOtherResources.remove(resource);
-        return writeAndGetFirstError(pinsOfOtherResources)
+            if (!broker.equals(resource)) {
+                (pinned.containsKey(RetentionReset.RETENTION_KEY) ? pinsBeforeEdits : pinsAfterEdits)
+                        .put(broker, ConfigCalls.toAlterOperations(pins.editsWithPins(broker, Map.of())));
+            }
+        });
+        return writeAndGetFirstError(pinsBeforeEdits)
                 .or(() -> writeAndGetFirstError(
-                        Map.of(resource, ConfigCalls.toAlterOperations(pins.editsWithPins(resource, edits)))));
+                        Map.of(resource, ConfigCalls.toAlterOperations(pins.editsWithPins(resource, edits)))))
+                .or(() -> writeAndGetFirstError(pinsAfterEdits));
     }
 
     private Optional<KafkaException> writeAndGetFirstError(Map<ConfigResource, Collection<AlterConfigOp>> changes) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
 import io.quorate.config.Configs;
+import io.quorate.fixture.OldRecords;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterBuilder;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,7 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Broker 2 needs a pin of its own before the cluster's defaults may change. */
+/** Broker 2 needs a pin of its own when the cluster's defaults change. */
 @Tag("full")
 class LogDefaultWritesIT {
     private static final ConfigResource SECOND = Configs.broker(2);
@@ -51,6 +53,29 @@ class LogDefaultWritesIT {
                     .containsExactlyInAnyOrder("message.max.bytes", RETENTION));
             Await.until(() ->
                     assertThat(describe(cluster, SECOND).get(RETENTION).value()).isEqualTo("3600000"));
+        }
+    }
+
+    @Test
+    void aPinOfTheRollTimeAloneDoesNotResetTheRetention() throws Exception {
+        TestClusterBuilder builder = TestCluster.builder()
+                .version("3.8.0")
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.broker(2).withProperty("log.roll.hours", "1"));
+        OldRecords.BROKER_PROPERTIES.forEach(builder::property);
+        try (TestCluster cluster = builder.start()) {
+            OldRecords old = OldRecords.on(cluster);
+
+            var failures = new LogDefaultWrites(new AdminCalls(cluster.admin(), Duration.ofSeconds(30)))
+                    .applyAndPinIfNeeded(Map.of(Configs.cluster(), set("message.max.bytes", "no number")));
+            assertThat(failures).containsOnlyKeys(Configs.cluster());
+            old.assertKept();
+
+            assertThat(write(cluster.admin(), "message.max.bytes")).isEmpty();
+            Await.until(() -> assertThat(
+                            describe(cluster, SECOND).get("log.roll.ms").value())
+                    .isEqualTo("3600000"));
+            old.assertKept();
         }
     }
 
