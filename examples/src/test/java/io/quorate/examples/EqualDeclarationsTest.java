@@ -54,7 +54,7 @@ class EqualDeclarationsTest {
             "AccessGrant.all",
             "ResetRequest.awaitsStop",
             "ResetRequest.origin",
-            "ResetRequest.done");
+            "ResetRequest.acknowledged");
 
     private final Predicate<String> filter = String::isEmpty;
     private final Predicate<Object> recordFilter = Objects::nonNull;
