@@ -39,6 +39,7 @@ class NamesInTextsTest {
             "spring.kafka.jaas.login-module",
             "spring.kafka.jaas.options",
             "streams.num.standby.replicas",
+            "main.consumer.isolation.level",
             "dedicated.mode.enable.internal.rest");
 
     @Test
