@@ -32,7 +32,7 @@ class ZooKeepersTest {
     void knownImagesWithoutTheirVariableAreReported() {
         assertThat(List.of(
                         "image: zookeeper",
-                        "image: docker.io/library/zookeeper:3.8",
+                        "image: registry.example.com/library/zookeeper:3.8",
                         "image: mirror.example.com/zookeeper:3.8",
                         "image: mirror.example.com/hub/confluentinc/cp-zookeeper:7.6.1",
                         "image: bitnami/zookeeper:3.8",
