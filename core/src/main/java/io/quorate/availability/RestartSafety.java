@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * together with another voter. All other nodes must be running. No other tool may hold a {@link io.quorate.cluster.Claim} (an expiring
  * lock) on the cluster or on any node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is
  * safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, the conditions on voters do not apply, and
- * ZooKeeper itself is not checked. Instead, the stop is unsafe if another listed broker did not respond, if another broker hosts replicas
- * but is not listed, or if the controller did not answer the request for the reassignments.
+ * ZooKeeper itself is not checked. Instead, the stop is unsafe if another listed broker did not respond, or if the controller did not
+ * answer the request for the reassignments.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * <p>Partitions without a replica on the nodes to be stopped are ignored, whatever their state. If a partition has a replica on those nodes
  * and is already under min ISR, the stop is unsafe, because it would delay the partition's recovery.
  *
- * <p>The check handles four other situations as follows:
+ * <p>The check handles six other situations as follows:
  *
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
@@ -48,7 +48,12 @@ import java.util.stream.Stream;
  *       at the first node that does not come back: the change may be bad. Checking only the ISRs would not always halt the restart: with
  *       {@code min.insync.replicas=1}, the next node could look safe to stop while the previous one is still down. If a broker is down on
  *       purpose, pass it as {@code alreadyDown} to {@link #check(ClusterState, Set, Set, AvailabilityPolicy)}. If it is permanently lost,
- *       unregister it.
+ *       move its replicas and unregister it.
+ *   <li><b>Fenced brokers are not listed</b>, as with ZooKeeper, or with brokers or kafka-clients before 4.0: a broker that hosts replicas
+ *       but is not listed counts as fenced. A broker without replicas goes unnoticed while it is down.
+ *   <li><b>The active controller has just changed</b>, and does not know yet how far behind another broker is: that broker counts as down
+ *       if it did not respond to the request for its configs or its log dirs. A denied request is a response. If the state includes
+ *       neither section, the broker counts as running until Kafka fences it.
  *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Stopping another voter would leave
  *       only three caught up, so one more failure during the restart would lose the quorum. The lagging voter either catches up within
  *       seconds or needs attention. {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
@@ -67,7 +72,7 @@ public final class RestartSafety {
      * Checks whether a set of nodes can be down at the same time, under {@link AvailabilityPolicy#DEFAULT}.
      *
      * @param state the observed state, which must include brokers, topics, topic configs and the quorum. For a ZooKeeper cluster, it must
-     *     include broker configs
+     *     include broker configs. With KRaft, they reveal a broker that died together with the active controller
      * @param nodes node ids of brokers and controllers
      * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty
@@ -94,13 +99,18 @@ public final class RestartSafety {
         Set<Integer> meantToBeDown = new TreeSet<>(nodes);
         meantToBeDown.addAll(alreadyDown);
         List<UnsafeReason> reasons = new ArrayList<>();
+        Set<Integer> unlisted = findUnlistedBrokersWithReplicas(state);
         for (int node : new TreeSet<>(nodes)) {
             var inQuorum = state.quorum().value().flatMap(quorum -> quorum.replica(node));
-            if (state.broker(node).isEmpty() && inQuorum.isEmpty()) {
+            if (state.broker(node).isEmpty() && inQuorum.isEmpty() && !unlisted.contains(node)) {
                 reasons.add(new UnsafeReason.UnknownNode(node));
             }
         }
         Set<Integer> down = findAndReportOtherDownBrokers(state, meantToBeDown, reasons);
+        unlisted.stream()
+                .filter(node -> !meantToBeDown.contains(node))
+                .forEach(node -> reasons.add(new UnsafeReason.NodeDown(node)));
+        down.addAll(unlisted);
         down.addAll(meantToBeDown);
         if (ZooKeeperMode.isKnownZooKeeperCluster(state)) {
             addZooKeeperReasons(state, down, reasons);
@@ -117,33 +127,77 @@ public final class RestartSafety {
         return reasons.isEmpty() ? new Verdict.Safe() : new Verdict.Unsafe(reasons);
     }
 
-    /** Returns the brokers that are fenced or behind the metadata log without being meant to be down, and adds a reason for each. */
+    /**
+     * Returns the brokers that only the replica lists show to be down. Where fenced brokers are listed, there are none, because an unlisted
+     * broker was unregistered on purpose. The quorum's observers are no evidence: they include controllers, and brokers that were removed.
+     */
+    private static Set<Integer> findUnlistedBrokersWithReplicas(ClusterState state) {
+        Set<Integer> hosts = new TreeSet<>();
+        boolean omitsFencedBrokers = ZooKeeperMode.isKnownZooKeeperCluster(state)
+                || state.brokers().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
+        if (!omitsFencedBrokers || state.brokers().value().isEmpty()) {
+            return hosts;
+        }
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            for (int index = 0; index < topic.partitionCount(); index++) {
+                for (int position = 0; position < topic.replicationFactor(index); position++) {
+                    hosts.add(topic.replica(index, position));
+                }
+            }
+        }
+        hosts.removeIf(node -> state.broker(node).isPresent());
+        return hosts;
+    }
+
+    /** Returns the listed brokers that are down without being meant to be, and adds a reason for each. */
     private static Set<Integer> findAndReportOtherDownBrokers(
             ClusterState state, Set<Integer> meantToBeDown, List<UnsafeReason> reasons) {
-        // Kafka does not list fenced brokers before 4.0, so that gap is tolerated.
+        // Kafka does not list fenced brokers before 4.0. That gap is tolerated, because the replica lists show them.
         addGapReasons(state.brokers(), Gap.Kind.UNSUPPORTED, reasons);
-        Optional<MetadataQuorum> quorum = state.quorum().value();
         Set<Integer> down = new TreeSet<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
-            int node = broker.nodeId();
-            Optional<Duration> silent = quorum.flatMap(
-                            found -> found.replica(node).flatMap(found::behindLeader))
-                    .filter(behind -> behind.compareTo(QuorumImpact.TOLERANCE) > 0);
-            if (!meantToBeDown.contains(node) && (broker.fenced() || silent.isPresent())) {
-                down.add(node);
-                reasons.add(
-                        broker.fenced()
-                                ? new UnsafeReason.NodeDown(node)
-                                : new UnsafeReason.SilentNode(node, silent.get()));
+            if (!meantToBeDown.contains(broker.nodeId())) {
+                findSignOfBeingDown(state, broker).ifPresent(reason -> {
+                    down.add(broker.nodeId());
+                    reasons.add(reason);
+                });
             }
         }
         return down;
     }
 
-    /** With ZooKeeper, no quorum shows a silent broker or a missing controller, and a broker that is down is not listed. */
+    private static Optional<UnsafeReason> findSignOfBeingDown(ClusterState state, Broker broker) {
+        int node = broker.nodeId();
+        if (broker.fenced()) {
+            return Optional.of(new UnsafeReason.NodeDown(node));
+        }
+        Optional<Duration> lag =
+                state.quorum().value().flatMap(quorum -> quorum.replica(node).flatMap(quorum::behindLeader));
+        if (lag.isPresent()) {
+            return lag.filter(behind -> behind.compareTo(QuorumImpact.TOLERANCE) > 0)
+                    .map(behind -> new UnsafeReason.SilentNode(node, behind));
+        }
+        // A new active controller knows no node's lag until that node fetches from it, which a dead one never does.
+        return findUnansweredRequest(state, node).map(UnsafeReason.NotObserved::new);
+    }
+
+    /** Returns the gap of a request that timed out, unless the broker responded to the other one: log dirs can be slow to describe. */
+    private static Optional<Gap> findUnansweredRequest(ClusterState state, int node) {
+        Set<String> subjects = Set.of("configs of broker " + node, "log dirs of broker " + node);
+        List<Gap> gaps = Stream.concat(state.brokerConfigs().gaps().stream(), state.logDirs().gaps().stream())
+                .filter(gap -> subjects.contains(gap.subject()))
+                .toList();
+        boolean hasResponded = state.brokerConfigs().orElse(Map.of()).containsKey(node)
+                || state.logDirs().orElse(Map.of()).containsKey(node)
+                || gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        return gaps.stream()
+                .filter(gap -> !hasResponded && gap.kind() == Gap.Kind.UNREACHABLE)
+                .findFirst();
+    }
+
+    /** With ZooKeeper, no quorum shows a silent broker or a missing controller. */
     private static void addZooKeeperReasons(ClusterState state, Set<Integer> knownDown, List<UnsafeReason> reasons) {
-        Set<Integer> online = state.onlineBrokers();
-        Set<String> ofOthers = online.stream()
+        Set<String> ofOthers = state.onlineBrokers().stream()
                 .filter(node -> !knownDown.contains(node))
                 .map(node -> "configs of broker " + node)
                 .collect(Collectors.toSet());
@@ -152,13 +206,6 @@ public final class RestartSafety {
                         state.reassignments().gaps().stream())
                 .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
-        Set<Integer> hosts = new TreeSet<>();
-        for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            topic.partitions().forEach(partition -> hosts.addAll(partition.replicas()));
-        }
-        hosts.stream()
-                .filter(node -> !online.contains(node) && !knownDown.contains(node))
-                .forEach(node -> reasons.add(new UnsafeReason.NodeDown(node)));
     }
 
     private static void addQuorumReasons(

@@ -85,6 +85,73 @@ class RestartSafetyTest {
         assertThat(RestartSafety.check(state, Set.of(4)).isSafe()).isTrue();
     }
 
+    /** Brokers 1 and 4 share a partition. The active controller has not heard from broker 4, which is no voter. */
+    private static ClusterState.Builder justAfterAFailover() {
+        return healthy(4, 1, topic("orders", partition(0, List.of(1, 4), List.of(1, 4)))).toBuilder()
+                .quorum(Observed.present(quorum(3)));
+    }
+
+    @Test
+    void aBrokerWithAnUnknownLagThatDoesNotRespondIsDown() {
+        Gap configs = gap("configs of broker 4");
+        Gap logDirs = gap("log dirs of broker 4");
+        UnsafeReason offline = new UnsafeReason.PartitionOffline(ORDERS_0, List.of(1, 4));
+        ClusterState withConfigs = justAfterAFailover()
+                .brokerConfigs(Observed.of(Map.of(), List.of(configs)))
+                .build();
+        ClusterState withLogDirs = justAfterAFailover()
+                .logDirs(Observed.of(Map.of(), List.of(logDirs)))
+                .build();
+
+        assertThat(RestartSafety.check(withConfigs, Set.of(1)).reasons())
+                .containsExactly(new UnsafeReason.NotObserved(configs), offline);
+        assertThat(RestartSafety.check(withLogDirs, Set.of(1)).reasons())
+                .containsExactly(new UnsafeReason.NotObserved(logDirs), offline);
+        assertThat(RestartSafety.check(withConfigs, Set.of(4)).reasons()).isEmpty();
+        assertThat(RestartSafety.check(withConfigs, Set.of(2), Set.of(4), AvailabilityPolicy.DEFAULT)
+                        .reasons())
+                .isEmpty();
+    }
+
+    @Test
+    void aBrokerThatRespondsOrFollowsTheMetadataLogIsRunning() {
+        Gap denied = new Gap("configs of broker 4", Gap.Kind.DENIED, "denied");
+        ClusterState slowDisks = justAfterAFailover()
+                .logDirs(Observed.of(Map.of(), List.of(gap("log dirs of broker 4"))))
+                .build();
+
+        assertThat(List.of(
+                        justAfterAFailover(),
+                        slowDisks.toBuilder().brokerConfigs(Observed.present(Map.of(4, minIsr(1)))),
+                        slowDisks.toBuilder().brokerConfigs(Observed.of(Map.of(), List.of(denied))),
+                        slowDisks.toBuilder().quorum(Observed.present(quorum(4)))))
+                .allSatisfy(state -> assertThat(
+                                RestartSafety.check(state.build(), Set.of(1)).reasons())
+                        .isEmpty());
+    }
+
+    static Stream<Gap> anUnlistedBrokerWithReplicasIsDownWhereFencedBrokersAreNotListed() {
+        return Stream.of(
+                new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "UnsupportedVersionException"),
+                Gap.ofOldClient("fenced brokers", "4.0", "3.9.1"));
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void anUnlistedBrokerWithReplicasIsDownWhereFencedBrokersAreNotListed(Gap fenced) {
+        ClusterState unregistered = healthy(3, 1, topic("orders", partition(0, List.of(1, 2, 4), List.of(1, 2))));
+        ClusterState state = unregistered.toBuilder()
+                .brokers(Observed.of(unregistered.brokers().orElseThrow(), List.of(fenced)))
+                .build();
+
+        assertThat(RestartSafety.check(state, Set.of(2)).reasons()).containsExactly(new UnsafeReason.NodeDown(4));
+        assertThat(RestartSafety.check(state, Set.of(4)).reasons()).isEmpty();
+        assertThat(RestartSafety.check(state, Set.of(2), Set.of(4), AvailabilityPolicy.DEFAULT)
+                        .reasons())
+                .isEmpty();
+        assertThat(RestartSafety.check(unregistered, Set.of(2)).reasons()).isEmpty();
+    }
+
     @Test
     void keepsAVoterToSpareWhereThereAreFiveOfThem() {
         MetadataQuorum oneBehind = quorum(

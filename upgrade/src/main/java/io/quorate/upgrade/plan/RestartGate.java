@@ -52,6 +52,7 @@ public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
                 .claims(Observed.present(List.of())) // a run takes a claim of its own before each stop
                 // The plan has judged these sections, and the user may have overridden what it found.
                 .brokerConfigs(Observed.present(state.brokerConfigs().orElse(Map.of())))
+                .logDirs(Observed.present(state.logDirs().orElse(Map.of())))
                 .reassignments(Observed.present(state.reassignments().orElse(List.of())))
                 .build();
         return new GateVerdict(

@@ -9,6 +9,7 @@ import io.quorate.availability.RestartSafety;
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.plan.GateReason.Kind;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
@@ -94,6 +95,29 @@ class RestartGateTest {
             assertThat(RestartSafety.check(state, Set.of(2), Set.of(4, 5), AvailabilityPolicy.DEFAULT)
                             .reasons())
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void withKraftTheGateLeavesToThePlanWhatRestartSafetyRefuses() {
+        ClusterState sound = healthy().state();
+        ClusterState lost = healthy()
+                .partition("t", List.of(1, 2, 3, 5), List.of(1, 2, 3))
+                .builder()
+                .brokers(Observed.of(
+                        sound.brokers().orElseThrow(), List.of(new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "3.9"))))
+                .build();
+        ClusterState unanswered = sound.toBuilder()
+                .quorum(sound.quorum()
+                        .map(quorum -> new MetadataQuorum(quorum.leadership(), quorum.voters(), List.of(), Map.of())))
+                .brokerConfigs(Observed.present(Map.of()))
+                .logDirs(Observed.of(
+                        Map.of(), List.of(new Gap("log dirs of broker 4", Gap.Kind.UNREACHABLE, "timed out"))))
+                .build();
+
+        for (ClusterState state : List.of(lost, unanswered)) {
+            assertThat(RestartSafety.check(state, Set.of(2)).reasons()).hasSize(1);
+            assertThat(kinds(state, RestartPolicy.DEFAULT, Set.of(2), NONE)).isEmpty();
         }
     }
 
