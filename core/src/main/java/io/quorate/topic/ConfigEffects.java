@@ -28,13 +28,15 @@ import org.apache.kafka.common.config.ConfigResource;
 final class ConfigEffects {
     /**
      * Groups of other configs on which the risk of an edit may depend. A group becomes a premise of the step if the risks differ without
-     * it. Each size is a group of its own, so that a change of one size makes only those plans stale that depend on it.
+     * it. Each limit of segments or batches is a group of its own, so that its change makes only those plans stale that depend on it.
      */
     private static final List<Set<String>> CONTEXTS = List.of(
             ConfigRisk.contextKeys().stream()
-                    .filter(key -> !key.equals(EffectiveConfigs.SEGMENT_BYTES))
+                    .filter(key ->
+                            !key.equals(EffectiveConfigs.SEGMENT_BYTES) && !key.equals(EffectiveConfigs.SEGMENT_MS))
                     .collect(Collectors.toUnmodifiableSet()),
             Set.of(EffectiveConfigs.SEGMENT_BYTES),
+            Set.of(EffectiveConfigs.SEGMENT_MS),
             Set.of(EffectiveConfigs.MAX_MESSAGE_BYTES));
 
     private final Topic topic;

@@ -103,6 +103,7 @@ public record ConfigRisk(Risk risk, String reason) {
                 EffectiveConfigs.REMOTE_STORAGE,
                 EffectiveConfigs.TIMESTAMP_TYPE,
                 EffectiveConfigs.SEGMENT_BYTES,
+                EffectiveConfigs.SEGMENT_MS,
                 "retention.ms",
                 "retention.bytes");
     }

@@ -4,6 +4,7 @@ package io.quorate.topic;
 import static io.quorate.topic.EffectiveConfigs.CLEANUP_POLICY;
 import static io.quorate.topic.EffectiveConfigs.REMOTE_STORAGE;
 import static io.quorate.topic.EffectiveConfigs.SEGMENT_BYTES;
+import static io.quorate.topic.EffectiveConfigs.SEGMENT_MS;
 import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
 
 import io.quorate.cluster.Partition;
@@ -11,7 +12,10 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -31,6 +35,9 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     static final String LEAVES_COMPACT =
             "an application that requires cleanup.policy=compact, as Kafka Connect does for"
                     + " its internal topics, fails at its next start";
+
+    private static final String GROWS_TO_SIZE_LIMIT = "without compaction the log may grow to retention.bytes, which"
+            + " then deletes the oldest records, even the latest record of a key";
 
     static final String UNKNOWN = "Quorate does not know this config, so it assumes the worst";
 
@@ -91,15 +98,15 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 safe("it applies only to local copies of segments that the remote tier has");
             case "delete.retention.ms" -> compaction(key, "tombstones are deleted before slow consumers read them");
             case "min.compaction.lag.ms" -> compaction(key, "compaction removes records that are currently retained");
-            case "max.compaction.lag.ms", "min.cleanable.dirty.ratio" ->
-                safe("it only changes when compaction runs; the latest record of each key is kept");
+            case "max.compaction.lag.ms" -> lagMayCloseSegmentsEarlier(key) ? segments(key) : compactionSchedule();
+            case "min.cleanable.dirty.ratio" -> compactionSchedule();
             case "max.message.bytes", "max.decompressed.message.bytes" -> acceptance(key);
             case "errors.deadletterqueue.group.enable" ->
                 after.is(key, "true")
                         ? safe("it only lets share groups write to the topic")
                         : risk(Risk.PRODUCER_BREAK, "share groups can no longer write undeliverable records to it");
             case "compression.type" -> compression(key);
-            case SEGMENT_BYTES, "segment.ms" -> segments(key);
+            case SEGMENT_BYTES, SEGMENT_MS -> segments(key);
             case "segment.index.bytes" ->
                 mayBeLower(key) && after.limit(key).orElse(0) < MIN_INDEX_BYTES
                         ? risk(
@@ -140,6 +147,19 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         return before.mayCompact() && after.mayCompact()
                 ? retention(key, loss)
                 : safe("it has no effect unless cleanup.policy includes compact");
+    }
+
+    private static List<ConfigRisk> compactionSchedule() {
+        return safe("it only changes when compaction runs; the latest record of each key is kept");
+    }
+
+    /** Kafka closes a segment of a compacted topic after the lower of segment.ms and max.compaction.lag.ms. */
+    private boolean lagMayCloseSegmentsEarlier(String key) {
+        return before.mayCompact()
+                && after.mayCompact()
+                && mayExpireBy("retention.bytes")
+                && mayBeLower(key)
+                && after.limit(key).orElse(0) < before.limit(SEGMENT_MS).orElse(EffectiveConfigs.UNLIMITED);
     }
 
     /** Judges a limit on the size or the timestamp of the records that brokers accept. */
@@ -231,21 +251,38 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (before.is(CLEANUP_POLICY, "compact")) {
             return warning((after.is(CLEANUP_POLICY, "") ? NO_CLEANUP + "; " : "") + LEAVES_COMPACT);
         }
-        return after.is(CLEANUP_POLICY, "") && !before.is(CLEANUP_POLICY, "")
-                ? warning(NO_CLEANUP)
-                : safe("no currently retained record is deleted");
+        if (after.is(CLEANUP_POLICY, "") && !before.is(CLEANUP_POLICY, "")) {
+            return warning(NO_CLEANUP);
+        }
+        if (before.compacts() && !after.compacts()) {
+            if (after.expiresBySize()) {
+                return warning(GROWS_TO_SIZE_LIMIT);
+            }
+            if (after.limit("retention.bytes").orElse(0) != EffectiveConfigs.UNLIMITED) {
+                return warning("a config is unknown, so retention by size may apply; " + GROWS_TO_SIZE_LIMIT);
+            }
+        }
+        return safe("no currently retained record is deleted");
     }
 
-    static boolean leavesCompact(TopicStep step) {
+    /** Returns the warning about a step's change of cleanup.policy, as far as the values that the step records show one. */
+    static Optional<String> cleanupPolicyWarning(TopicStep step) {
         if (!(step instanceof TopicStep.AlterConfigs alter)) {
-            return false;
+            return Optional.empty();
         }
-        String policy = alter.removed().contains(CLEANUP_POLICY)
-                ? alter.before().get(InheritedConfigs.recordedDefaultName(CLEANUP_POLICY))
-                : alter.set().get(CLEANUP_POLICY);
-        return policy != null
-                && !ConfigType.same(CLEANUP_POLICY, policy, "compact")
-                && new EffectiveConfigs(alter.before()).is(CLEANUP_POLICY, "compact");
+        Map<String, String> values = new HashMap<>(alter.before());
+        values.putAll(alter.set());
+        alter.removed()
+                .forEach(key -> values.compute(
+                        key, (removed, override) -> alter.before().get(InheritedConfigs.recordedDefaultName(removed))));
+        EffectiveConfigs before = new EffectiveConfigs(alter.before());
+        EffectiveConfigs after = new EffectiveConfigs(values);
+        if (before.is(CLEANUP_POLICY, "compact") && !after.mayBe(CLEANUP_POLICY, "compact")) {
+            return Optional.of(LEAVES_COMPACT);
+        }
+        return before.compacts() && !after.compacts() && after.expiresBySize()
+                ? Optional.of(GROWS_TO_SIZE_LIMIT)
+                : Optional.empty();
     }
 
     private boolean beginsToExpire() {

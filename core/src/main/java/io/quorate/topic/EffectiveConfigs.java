@@ -15,6 +15,7 @@ record EffectiveConfigs(Map<String, String> values) {
     static final String TIMESTAMP_TYPE = "message.timestamp.type";
     static final String MAX_MESSAGE_BYTES = "max.message.bytes";
     static final String SEGMENT_BYTES = "segment.bytes";
+    static final String SEGMENT_MS = "segment.ms";
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final String LOCAL = "local.";
@@ -63,6 +64,11 @@ record EffectiveConfigs(Map<String, String> values) {
 
     boolean mayBeTiered() {
         return mayBe(REMOTE_STORAGE, "true");
+    }
+
+    /** Whether {@code retention.bytes} certainly applies, and is a limit. */
+    boolean expiresBySize() {
+        return expires() && limit("retention.bytes").orElse(UNLIMITED) != UNLIMITED;
     }
 
     boolean retainsForever() {

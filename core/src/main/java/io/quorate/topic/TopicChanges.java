@@ -116,8 +116,10 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
                 .filter(TopicStep.GrowPartitions.class::isInstance)
                 .flatMap(step -> PlannedSteps.streamsWarning(steps, step.topic()).stream());
         Stream<String> compaction = steps.stream()
-                .filter(ConfigRules::leavesCompact)
-                .map(step -> "topic " + step.topic() + ": " + ConfigRules.LEAVES_COMPACT);
+                .flatMap(step ->
+                        ConfigRules.cleanupPolicyWarning(step)
+                                .map(warning -> "topic " + step.topic() + ": " + warning)
+                                .stream());
         return Finding.of(
                 List.of(),
                 Stream.concat(

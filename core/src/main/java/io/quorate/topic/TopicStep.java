@@ -133,7 +133,9 @@ public sealed interface TopicStep {
                     .append(inherits(key))
                     .append(','));
             return text.substring(0, text.length() - 1)
-                    + (ConfigRules.leavesCompact(this) ? "; warning: " + ConfigRules.LEAVES_COMPACT : "");
+                    + ConfigRules.cleanupPolicyWarning(this)
+                            .map(warning -> "; warning: " + warning)
+                            .orElse("");
         }
 
         /** Names every default if brokers differ, because the change may shorten the retention on only one of them. */

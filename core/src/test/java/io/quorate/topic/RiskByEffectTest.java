@@ -151,6 +151,54 @@ class RiskByEffectTest {
     }
 
     @Test
+    void aLowerCompactionLagDependsOnTheSegmentTimeThatMakesItHarmless() {
+        Map<String, ConfigValue> found = Map.of(
+                "cleanup.policy", Seen.set("compact,delete"),
+                "max.compaction.lag.ms", Seen.set(86_400_000),
+                "segment.ms", Seen.set(60_000),
+                "segment.bytes", Seen.set(100 << 20),
+                "retention.bytes", Seen.set(10 << 20));
+        TopicReport report = TopicValidationTest.report(
+                new Seen().topic("a", 1, found).state(),
+                TopicPolicy.named("a").config("max.compaction.lag.ms", "3600000"));
+
+        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before())
+                .containsEntry("segment.ms", "60000");
+    }
+
+    @Test
+    void droppingCompactionWarnsOnlyUnderRetentionBySize() {
+        String warning = "the log may grow to retention.bytes";
+        for (int limit : List.of(-1, 6_000_000)) {
+            for (String to : List.of("delete", "compact")) {
+                Map<String, ConfigValue> found =
+                        Map.of("cleanup.policy", Seen.set("compact,delete"), "retention.bytes", Seen.set(limit));
+                TopicReport report = TopicValidationTest.report(
+                        new Seen().topic("a", 1, found).state(),
+                        TopicPolicy.named("a").config("cleanup.policy", to));
+                TopicChanges plan = plan(report);
+
+                assertThat(plan.leftOut()).isEmpty();
+                assertThat(List.of(
+                                plan.describe(),
+                                plan.explain(report).describe(),
+                                plan.findings().toString()))
+                        .allMatch(text -> text.contains(warning) == (limit > 0 && to.equals("delete")));
+            }
+        }
+    }
+
+    @Test
+    void anUnknownRetentionBySizeIsAWarningForChangesOfCompaction() {
+        var topic = new Seen().topic("a", 1, Map.of()).state().topic("a").orElseThrow();
+
+        assertThat(List.of(
+                        ConfigRisk.of(topic, "cleanup.policy", "compact,delete", "delete"),
+                        ConfigRisk.of(topic, "max.compaction.lag.ms", "1000", "100")))
+                .allMatch(risk -> risk.risk() == Risk.SAFE && risk.warning().isPresent());
+    }
+
+    @Test
     void leavingCompactIsAWarningButNeedsNoConsent() {
         for (String from : List.of("compact", "compact,delete")) {
             for (String to : List.of("delete", "compact,delete", "compact", "")) {

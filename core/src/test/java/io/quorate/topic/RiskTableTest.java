@@ -44,6 +44,12 @@ class RiskTableTest {
             lower retention.* | DATA_LOSS | cleanup.policy=compact min.compaction.lag.ms=9 > min.compaction.lag.ms=1 | cleanup.policy=compact > max.compaction.lag.ms=1
             lower segment.bytes | DATA_LOSS | retention.bytes=1073741823 > segment.bytes=2097152 | retention.bytes=1073741824 > segment.bytes=2097152
             lower segment.bytes | DATA_LOSS | retention.bytes=9000000 > segment.ms=60000 | retention.bytes=9000000 segment.bytes=2097152 > segment.ms=60000
+            on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 > max.compaction.lag.ms=604799999 | cleanup.policy=compact,delete retention.bytes=9000000 > max.compaction.lag.ms=604800000
+            on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=1073741823 > max.compaction.lag.ms=1 | cleanup.policy=compact,delete retention.bytes=1073741824 > max.compaction.lag.ms=1
+            on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 max.compaction.lag.ms=5 > max.compaction.lag.ms=4 | cleanup.policy=compact,delete retention.bytes=9000000 max.compaction.lag.ms=5 > max.compaction.lag.ms=6
+            on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 > max.compaction.lag.ms=1 segment.ms=999999999 | retention.bytes=9000000 > max.compaction.lag.ms=1
+            on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=0 > max.compaction.lag.ms=1 | cleanup.policy=compact retention.bytes=0 > max.compaction.lag.ms=1
+            cleanup.policy from | SAFE | cleanup.policy=compact,delete retention.bytes=9000000 > cleanup.policy=delete | cleanup.policy=compact,delete > cleanup.policy=delete
             cleanup.policy gains delete | DATA_LOSS | cleanup.policy=compact > cleanup.policy=delete | cleanup.policy=compact retention.ms=-1 > cleanup.policy=delete
             cleanup.policy gains compact | DATA_LOSS PRODUCER_BREAK | > cleanup.policy=compact | cleanup.policy=compact,delete > cleanup.policy=compact
             remote.storage.enable off | DATA_LOSS | remote.storage.enable=true > remote.storage.enable=false remote.log.delete.on.disable=true | remote.storage.enable=true > remote.log.delete.on.disable=true

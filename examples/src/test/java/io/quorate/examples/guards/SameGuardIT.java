@@ -102,6 +102,10 @@ class SameGuardIT {
             cleanup.policy=compact | min.cleanable.dirty.ratio | log.cleaner.min.cleanable.ratio | 0.1 |
             compression.type=zstd | compression.type | | producer |
             cleanup.policy=compact | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 1000 |
+            cleanup.policy=compact,delete retention.bytes=1500000 | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 3600000 | DATA_LOSS
+            cleanup.policy=compact,delete retention.bytes=1500000 | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 604800000 |
+            cleanup.policy=compact,delete retention.bytes=1500000000 | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 3600000 |
+            retention.bytes=1500000 | max.compaction.lag.ms | log.cleaner.max.compaction.lag.ms | 3600000 |
             | message.timestamp.type | log.message.timestamp.type | LogAppendTime | PRODUCER_BREAK
             message.timestamp.type=LogAppendTime | message.timestamp.type | | CreateTime | PRODUCER_BREAK
             | compression.type | compression.type | zstd | PRODUCER_BREAK
@@ -113,7 +117,12 @@ class SameGuardIT {
     void aTopicConfigHasOneVerdict(
             @Nullable String has, String key, @Nullable String brokerKey, String value, @Nullable String names)
             throws Exception {
-        String topic = create(has == null ? Map.of() : Map.of(has.split("=", 2)[0], has.split("=", 2)[1]));
+        String topic = create(
+                has == null
+                        ? Map.of()
+                        : Stream.of(has.split(" "))
+                                .map(pair -> pair.split("=", 2))
+                                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
         try {
             Set<Risk> risks = risks(names);
             TopicReport report =
@@ -199,6 +208,33 @@ class SameGuardIT {
         assertThat(described.all().get().values())
                 .extracting(config -> config.get("segment.bytes").value())
                 .containsExactly("536870912");
+    }
+
+    @Order(5)
+    @ParameterizedTest
+    @CsvSource({"6000000, true", "-1, false"})
+    void droppingCompactionWarnsOnlyUnderRetentionBySize(String limit, boolean warns) throws Exception {
+        String topic = create(Map.of("cleanup.policy", "compact,delete", "retention.bytes", limit));
+        ConfigPlan update =
+                quorate.configs().plan(ConfigUpdate.of(Configs.topic(topic)).set("cleanup.policy", "delete"));
+        Map<String, ConfigBackup> saved = Map.of(topic, ConfigBackup.of(Map.of("cleanup.policy", "delete")));
+        RestorePlan restore = quorate.restore()
+                .plan(
+                        empty.toBuilder()
+                                .configs(ConfigScope.TOPIC, Observed.present(saved))
+                                .build(),
+                        RestoreOptions.defaults());
+        TopicChanges changes = quorate.topics()
+                .plan(
+                        quorate.topics()
+                                .observe(declared(TopicPolicy.named(topic).cleanupPolicy("delete"))),
+                        Mode.RECONCILE_SAFE);
+
+        assertThat(List.of(update.describe(), restore.describe(), changes.describe()))
+                .allMatch(text -> text.contains("the log may grow to retention.bytes") == warns);
+        assertThat(update.risks()).isEmpty();
+        assertThat(restore.writes()).hasSize(1);
+        assertThat(quorate.topics().applyPlan(changes).isSuccess()).isTrue();
     }
 
     private static void assertVerdict(ConfigScope scope, String name, String key, String value, Set<Risk> risks) {
