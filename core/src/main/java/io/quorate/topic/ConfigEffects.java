@@ -169,7 +169,7 @@ final class ConfigEffects {
                 allEdits.forEach(other -> apply(other, defaults, after));
                 apply(edit, defaults, after); // two patterns may declare different values
                 ConfigRisk.between(topic, edit.key(), before, after)
-                        .forEach(risk -> risks.putIfAbsent(risk.risk(), risk));
+                        .forEach(risk -> risks.merge(risk.risk(), risk, ConfigEffects::preferWarning));
                 EffectiveConfigs result = new EffectiveConfigs(after);
                 boolean unused = new EffectiveConfigs(before).ignores(edit.key()) && result.ignores(edit.key());
                 changesUsedValue |= !unused && !result.is(edit.key(), value(edit.key()));
@@ -188,6 +188,11 @@ final class ConfigEffects {
             risks.remove(Risk.SAFE);
         }
         return List.copyOf(risks.values());
+    }
+
+    /** A change may be harmless under one broker's defaults, and have a warning under another's. */
+    private static ConfigRisk preferWarning(ConfigRisk first, ConfigRisk later) {
+        return first.warning().isEmpty() && later.warning().isPresent() ? later : first;
     }
 
     private Map<String, String> effective(Map<String, String> defaults) {

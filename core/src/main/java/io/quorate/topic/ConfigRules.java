@@ -36,8 +36,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             "an application that requires cleanup.policy=compact, as Kafka Connect does for"
                     + " its internal topics, fails at its next start";
 
-    private static final String GROWS_TO_SIZE_LIMIT = "without compaction the log may grow to retention.bytes, which"
+    private static final String GROWS_TO_SIZE_LIMIT = "the log may grow to retention.bytes, which"
             + " then deletes the oldest records, even the latest record of a key";
+
+    private static final String DROPS_COMPACTION = "without compaction, " + GROWS_TO_SIZE_LIMIT;
 
     static final String UNKNOWN = "Quorate does not know this config, so it assumes the worst";
 
@@ -72,6 +74,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
 
     static final Set<String> OF_COMPACTION = Set.of("delete.retention.ms", "min.compaction.lag.ms");
 
+    /** A higher value of these lets compaction run later. */
+    private static final Set<String> DELAY_COMPACTION =
+            Set.of("min.compaction.lag.ms", "max.compaction.lag.ms", "min.cleanable.dirty.ratio");
+
     /** These change cost and speed, but not which records a client can write or read. */
     static final Pattern TUNING = Pattern.compile(
             "(compression|segment|flush|local\\.retention|remote)\\..+"
@@ -86,6 +92,31 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (after.value(key).filter(value -> before.is(key, value)).isPresent()) {
             return safe("the effective value stays the same");
         }
+        List<ConfigRisk> risks = ofChangedValue(key);
+        boolean isSafe = risks.stream().allMatch(risk -> risk.risk() == Risk.SAFE);
+        return isSafe ? sizeRetentionWarning(key).map(ConfigRules::warning).orElse(risks) : risks;
+    }
+
+    /** Returns the warning about a tuning change that may make a known retention.bytes delete records sooner. */
+    private Optional<String> sizeRetentionWarning(String key) {
+        if (!after.expiresBySize()) {
+            return Optional.empty();
+        }
+        boolean isBelowSegmentSize = after.limit("retention.bytes").orElse(0)
+                < before.limit(SEGMENT_BYTES).orElse(Integer.MAX_VALUE);
+        boolean closesEarlier = key.equals("segment.index.bytes")
+                ? mayBeLower(key)
+                : key.equals("segment.jitter.ms") && mayBeHigher(key);
+        if (closesEarlier && isBelowSegmentSize) {
+            return Optional.of(
+                    "segments may close earlier, and retention.bytes, which is smaller than they are, then takes effect sooner");
+        }
+        return after.compacts() && DELAY_COMPACTION.contains(key) && mayBeHigher(key)
+                ? Optional.of("if compaction runs later, " + GROWS_TO_SIZE_LIMIT)
+                : Optional.empty();
+    }
+
+    private List<ConfigRisk> ofChangedValue(String key) {
         if (HARMLESS.contains(key)) {
             return safe("it affects only new segments and requests");
         }
@@ -256,10 +287,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         }
         if (before.compacts() && !after.compacts()) {
             if (after.expiresBySize()) {
-                return warning(GROWS_TO_SIZE_LIMIT);
+                return warning(DROPS_COMPACTION);
             }
             if (after.limit("retention.bytes").orElse(0) != EffectiveConfigs.UNLIMITED) {
-                return warning("a config is unknown, so retention by size may apply; " + GROWS_TO_SIZE_LIMIT);
+                return warning("a config is unknown, so retention by size may apply; " + DROPS_COMPACTION);
             }
         }
         return safe("no currently retained record is deleted");
@@ -281,7 +312,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             return Optional.of(LEAVES_COMPACT);
         }
         return before.compacts() && !after.compacts() && after.expiresBySize()
-                ? Optional.of(GROWS_TO_SIZE_LIMIT)
+                ? Optional.of(DROPS_COMPACTION)
                 : Optional.empty();
     }
 
@@ -368,6 +399,10 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
             return after.ratio(key).orElse(0.0) < before.ratio(key).orElse(1.0);
         }
         return after.limit(key).orElse(0) < before.limit(key).orElse(EffectiveConfigs.UNLIMITED);
+    }
+
+    private boolean mayBeHigher(String key) {
+        return new ConfigRules(topic, after, before).mayBeLower(key);
     }
 
     private static List<ConfigRisk> safe(String reason) {
