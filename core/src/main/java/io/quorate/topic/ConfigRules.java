@@ -402,7 +402,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     }
 
     private boolean mayBeHigher(String key) {
-        return new ConfigRules(topic, after, before).mayBeLower(key);
+        return new ConfigRules(topic, /* before= */ after, /* after= */ before).mayBeLower(key);
     }
 
     private static List<ConfigRisk> safe(String reason) {
