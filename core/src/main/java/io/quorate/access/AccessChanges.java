@@ -45,6 +45,8 @@ import org.apache.kafka.common.acl.AclBinding;
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If the policy declares
  *       no ACL for the resource, the removal needs an {@link AccessConsent} that names the resource and accepts {@link Risk#UNKNOWN_OWNER}.
+ *   <li>If the caller needs one of the last ACLs of the cluster resource, they are all removed together, after every other step. The plan
+ *       warns that this is refused unless a broker then shows that the caller may use resources without ACLs.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for
@@ -71,7 +73,8 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Finds the steps that would lock the caller out of the cluster, given the cluster's current ACLs.
+     * Finds the steps that would lock the caller out of the cluster, given the cluster's current ACLs. A cluster resource that may be
+     * open without ACLs counts as open here; applying the plan tests that before it removes the last ACLs.
      *
      * @param now the current access state
      * @param caller the principal that will apply the changes

@@ -72,6 +72,10 @@ import org.slf4j.LoggerFactory;
  * {@link AccessConsent} that names the ACL's principal and the risk {@code AVAILABILITY}. You also need this consent if someone deletes the
  * resource's ACLs after planning; without it, the step that creates the ACL is refused as stale.
  *
+ * <p>A caller who is no super user keeps control of a cluster resource without ACLs only if that config is true. Before it removes the last
+ * ACLs of that resource, the reconciler therefore describes an unused topic name that no ACL covers. If a broker denies that, or if there
+ * is no such name, the removal of the ALLOW ACLs is refused. The test assumes that all brokers and controllers have the same value.
+ *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
  * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on
  * that ACL. When ACLs are compared, a CIDR range is assumed to overlap every other host. If you construct an {@link AccessChanges} yourself
@@ -235,8 +239,10 @@ public final class AccessReconciler {
         }
         AccessState now = observe();
         requireCluster(changes, now.clusterId());
-        List<AccessStepResult> results =
-                new AccessRun(new AccessWrites(new AdminCalls(admin, callTimeout))::write, now, changes).apply(caller);
+        AdminCalls calls = new AdminCalls(admin, callTimeout);
+        List<AccessStepResult> results = new AccessRun(
+                        new AccessWrites(calls)::write, () -> OpenAccessProbe.findObjection(calls, now), now, changes)
+                .apply(caller);
         awaitReportedByBrokers(
                 results.stream()
                         .filter(AccessStepResult::isDone)

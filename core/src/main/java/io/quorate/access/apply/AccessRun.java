@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -28,12 +29,21 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Applies one plan for {@link AccessReconciler}: refuses stale steps, then creates ACLs, changes quotas, and removes ACLs last. */
 final class AccessRun {
     private final Function<List<AccessStep>, List<AccessStepResult>> writer;
+    private final Supplier<Optional<String>> objectionToOpenAccess;
     private final AccessState now;
     private final AccessChanges changes;
     private final Map<AccessStep, AccessStepResult> results = new HashMap<>();
 
-    /** The writer gets steps of one type at a time. It may apply them in any order, and fail for any of them. */
-    AccessRun(Function<List<AccessStep>, List<AccessStepResult>> writer, AccessState now, AccessChanges changes) {
+    /**
+     * @param writer gets steps of one type at a time. It may apply them in any order, and fail for any of them
+     * @param objectionToOpenAccess the answer of {@link OpenAccessProbe}; asked only if the caller's control of the cluster depends on it
+     */
+    AccessRun(
+            Function<List<AccessStep>, List<AccessStepResult>> writer,
+            Supplier<Optional<String>> objectionToOpenAccess,
+            AccessState now,
+            AccessChanges changes) {
+        this.objectionToOpenAccess = objectionToOpenAccess;
         this.writer = writer;
         this.now = now;
         this.changes = changes;
@@ -41,6 +51,15 @@ final class AccessRun {
 
     List<AccessStepResult> apply(Caller caller) {
         LockOut lockOut = changes.lockOut(now, caller);
+        // The two verdicts differ only if the plan leaves the cluster resource without ACLs.
+        LockOut lockOutIfClosed =
+                changes.lockOut(new AccessState(now.clusterId(), now.access(), AccessState.WithoutAcls.DENIED), caller);
+        boolean needsOpenAccess =
+                lockOut.steps().isEmpty() && !lockOutIfClosed.steps().isEmpty();
+        Optional<String> objection = needsOpenAccess ? objectionToOpenAccess.get() : Optional.empty();
+        objection.ifPresent(
+                why -> lockOutIfClosed.steps().forEach(step -> recordResult(stale(step, describeLockOut(why)))));
+        Predicate<AccessStep> goesLast = step -> needsOpenAccess && objection.isEmpty() && isRemovalFromCluster(step);
         StepStates states = new StepStates(now.access());
         changes.steps()
                 .forEach(step -> resultWithoutWrite(step, states, lockOut).ifPresent(this::recordResult));
@@ -52,14 +71,63 @@ final class AccessRun {
         if (results.values().stream().allMatch(result -> result.isDone() || !(result.step() instanceof CreateAcl))) {
             // ALLOW ACLs go first, because a DENY ACL must stay until the unwanted ALLOW ACLs that it restricts are
             // gone.
-            writeOrRefuse(step -> step instanceof RemoveAcl removed
-                    && removed.acl().entry().permissionType() == AclPermissionType.ALLOW);
-            writeOrRefuse(RemoveAcl.class::isInstance);
+            writeOrRefuse(goesLast.negate().and(AccessRun::isRemovalOfAllow));
+            writeOrRefuse(goesLast.negate().and(RemoveAcl.class::isInstance));
+            removeTogetherOrRefuse(pendingSteps(goesLast));
         }
         pendingSteps(step -> true)
                 .forEach(step -> recordResult(stale(
                         step, "no ACL was removed, because some could not be created; fix that, and plan again")));
         return changes.steps().stream().map(results::get).toList();
+    }
+
+    private static String describeLockOut(String objection) {
+        return Reasons.typed(
+                "no ACL would be left on the cluster resource, which may lock the caller out: " + objection
+                        + "; keep an ACL that gives the caller 'operate', or apply it as a super user (Caller.superUser() or --as super-user)."
+                        + " To open the cluster to all principals instead, first add an ACL that allows User:* ALL on it, and keep that one",
+                OutdatedPlanException::new);
+    }
+
+    private static boolean isRemovalFromCluster(AccessStep step) {
+        return step instanceof RemoveAcl removed && removed.acl().pattern().resourceType() == ResourceType.CLUSTER;
+    }
+
+    private static boolean isRemovalOfAllow(AccessStep step) {
+        return step instanceof RemoveAcl removed && removed.acl().entry().permissionType() == AclPermissionType.ALLOW;
+    }
+
+    /**
+     * Removes the last ACLs of the cluster resource, all or none. Any ACL that stayed after the caller's own ALLOW would keep the resource
+     * closed to the caller. Kafka authorizes a request once, so they go in one call, in which a DENY need not wait for an ALLOW.
+     */
+    private void removeTogetherOrRefuse(List<AccessStep> removals) {
+        if (removals.isEmpty()) {
+            return;
+        }
+        Map<AccessStep, String> waiting = changes.waiting(
+                now,
+                Stream.concat(doneSteps().stream(), removals.stream().filter(AccessRun::isRemovalOfAllow))
+                        .toList());
+        Optional<String> reason =
+                removals.stream().filter(waiting::containsKey).map(waiting::get).findFirst();
+        if (reason.isPresent()) {
+            String advice = Reasons.typed("; plan again", OutdatedPlanException::new);
+            removals.forEach(step -> recordResult(stale(step, Reasons.from(reason.get() + advice, advice))));
+            return;
+        }
+        // A long list takes several requests, so the ALLOW ACLs are at its end.
+        writer.apply(removals.stream()
+                        .sorted(Comparator.comparing(AccessRun::isRemovalOfAllow))
+                        .toList())
+                .forEach(this::recordResult);
+    }
+
+    private List<AccessStep> doneSteps() {
+        return results.values().stream()
+                .filter(AccessStepResult::isDone)
+                .map(AccessStepResult::step)
+                .toList();
     }
 
     /** The result of a step that is already applied or must be refused. Empty if the step is still to be written. */
@@ -99,11 +167,7 @@ final class AccessRun {
         if (open.isEmpty()) {
             return Map.of();
         }
-        List<AccessStep> done = results.values().stream()
-                .filter(AccessStepResult::isDone)
-                .map(AccessStepResult::step)
-                .toList();
-        Map<AccessStep, String> waiting = changes.waiting(now, done);
+        Map<AccessStep, String> waiting = changes.waiting(now, doneSteps());
         // A long list takes several requests. ACLs on the cluster resource go first, so that the caller's own
         // permissions arrive together with that resource's first ACL.
         List<AccessStep> safe = open.stream()

@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
@@ -62,7 +63,7 @@ class AclSafetyProperties {
                             + plan.describe())
                     .isEmpty();
         });
-        new AccessRun(writer, random.state(acls), plan).apply(caller);
+        new AccessRun(writer, Optional::empty, random.state(acls), plan).apply(caller);
     }
 
     @Property(tries = 300)
@@ -74,7 +75,8 @@ class AclSafetyProperties {
         AccessChanges plan =
                 random.policy().validate(random.state(acls)).plan(Mode.RECONCILE, consents, Caller.superUser());
 
-        assertThat(new AccessRun(writer(random, acls, 0, () -> {}), random.state(acls), plan).apply(Caller.superUser()))
+        assertThat(new AccessRun(writer(random, acls, 0, () -> {}), Optional::empty, random.state(acls), plan)
+                        .apply(Caller.superUser()))
                 .allMatch(result -> result.outcome() == Outcome.DONE);
 
         KafkaAuthorizer brokers = random.isOpen ? open : closed;
@@ -96,7 +98,8 @@ class AclSafetyProperties {
         AccessChanges plan =
                 random.policy().validate(random.state(acls)).plan(Mode.RECONCILE, random.consents(0.7), caller);
 
-        assertThat(new AccessRun(writer(random, acls, 0, () -> {}), random.state(acls), plan).apply(caller))
+        assertThat(new AccessRun(writer(random, acls, 0, () -> {}), Optional::empty, random.state(acls), plan)
+                        .apply(caller))
                 .allMatch(result -> result.outcome() == Outcome.DONE);
     }
 
