@@ -33,7 +33,8 @@ public sealed interface TopicStep {
             implements TopicStep {
         /**
          * Quorate chooses the replication factor when it creates the topic. It chooses {@code max(3, min.insync.replicas + 1)}, capped at
-         * the number of brokers. If the cluster's default replication factor is higher than that choice, the default is used.
+         * the number of brokers that accept new replicas, which a cordoned broker does not. If the cluster's default replication factor is
+         * higher than that choice, the default is used.
          */
         public static final int CHOSEN = 0;
 

@@ -7,6 +7,7 @@ import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.Reply;
+import io.quorate.internal.admin.UsableReplicas;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
@@ -145,8 +146,11 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
 
     /** Creates the topic with up to three replicas, waits until its configs can be read, and returns its cleanup policy. */
     private String createAndAwait() {
-        int replicas =
-                Math.max(1, Math.min(3, calls.cluster().describe().get().nodes().size()));
+        int brokers = calls.cluster().describe().get().nodes().size();
+        return UsableReplicas.createWithUpTo(Math.max(1, Math.min(3, brokers)), this::createAndAwait);
+    }
+
+    private String createAndAwait(int replicas) {
         Map<String, String> configs = new HashMap<>(PINNED_CONFIGS);
         configs.put(CLEANUP_POLICY, COMPACT);
         configs.put("min.insync.replicas", String.valueOf(Math.max(1, replicas - 1)));

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 
 /**
  * The one rule that chooses the replication factor and {@code min.insync.replicas} of a new topic where its policy does not: three and
- * two, fewer replicas on a smaller cluster, and never less than the cluster's defaults. A default that cannot be read might be higher,
+ * two, fewer replicas if fewer brokers are usable, and never less than the cluster's defaults. A default that cannot be read might be higher,
  * so it is left alone.
  *
  * @param replicationFactor {@link Create#CLUSTER_DEFAULT} to leave it to the cluster
@@ -25,7 +25,7 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
     /**
      * What is known about the cluster.
      *
-     * @param brokers registered brokers, including stopped ones; exact up to {@link #REPLICAS} + 1
+     * @param brokers registered brokers, including stopped and cordoned ones; exact up to {@link #REPLICAS} + 1
      */
     record Defaults(OptionalInt replicationFactor, OptionalInt minIsr, int brokers) {
         static final Defaults UNKNOWN = new Defaults(OptionalInt.empty(), OptionalInt.empty(), 0);
@@ -57,6 +57,11 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
         }
         choices.add(new ReplicaChoice(factor, OptionalInt.empty()));
         if (choosesFactor && factor != Create.CLUSTER_DEFAULT) {
+            // The controller places no replica on a cordoned broker, so it may accept fewer than there are brokers. The
+            // default comes after every factor that may exceed it.
+            for (int fewer = factor - 1; fewer > cluster.replicationFactor().orElse(1); fewer--) {
+                choices.add(new ReplicaChoice(fewer, OptionalInt.empty()));
+            }
             choices.add(new ReplicaChoice(Create.CLUSTER_DEFAULT, OptionalInt.empty()));
         } else if (choosesFactor && cluster.replicationFactor().isEmpty()) {
             // Brokers before 2.4 do not accept a request for the default replication factor.

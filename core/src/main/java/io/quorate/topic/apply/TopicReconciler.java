@@ -78,8 +78,8 @@ import org.slf4j.LoggerFactory;
  * counts against a controller mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set
  * only on the brokers. To find such a value, the reconciler also reads a broker's configs, which needs {@code DESCRIBE_CONFIGS} on the
  * cluster. If neither the {@code validateOnly} request nor the broker's configs reveal the defaults, the reconciler sets no min ISR, so the
- * new topic inherits the default. The topic then gets one replica on each broker if the cluster has up to three brokers, and the default
- * replication factor otherwise.
+ * new topic inherits the default. The topic then gets one replica on each usable broker if the cluster has up to three brokers, and the
+ * default replication factor otherwise.
  *
  * <p>While a topic is being reassigned by any client, the reconciler adds no partitions to it, and compares the declared replication factor
  * with the one that the topic will have afterwards. A partition may be in a reassignment if it has more replicas than declared and one of

@@ -6,6 +6,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.Reply;
+import io.quorate.internal.admin.UsableReplicas;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.client.Consumers;
 import io.quorate.internal.connection.Diagnoses;
@@ -105,9 +106,11 @@ public final class KafkaCanary implements Canary {
             return existing.get();
         }
         int brokerCount = calls.cluster().describe().get().nodes().size();
-        AdminErrors.throwFirst(calls.topics()
-                .create(List.of(new NewTopic(topic, brokerCount, (short) Math.min(3, brokerCount))), WriteMode.APPLY));
-        return brokerCount;
+        return UsableReplicas.createWithUpTo(Math.min(3, brokerCount), replicas -> {
+            AdminErrors.throwFirst(calls.topics()
+                    .create(List.of(new NewTopic(topic, brokerCount, (short) replicas)), WriteMode.APPLY));
+            return brokerCount;
+        });
     }
 
     @Override
