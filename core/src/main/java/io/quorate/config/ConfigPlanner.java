@@ -12,15 +12,21 @@ import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Risk;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -101,18 +107,22 @@ final class ConfigPlanner {
                                 .getOrDefault(ElrImpact.CONFIG, Optional.empty())
                                 .or(() -> valueAfterRemoval(ElrImpact.CONFIG)),
                         List.of(risk))));
+        Set<String> warnings = new LinkedHashSet<>();
         if (Resources.isBrokers(resource)) {
             seen.brokers().forEach(this::addBrokerEffects);
             TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
+            warnings.addAll(topics.warnings());
             notes.addAll(LogDefaultNotes.describePinsAndBugs(basis.pins(), seen.state()));
             warnOfThreadCounts();
             if (resource.isDefault() && basis.writes().containsKey(ElrImpact.CONFIG)) {
                 MinIsrReplay.warningIfAffected(seen.state()).ifPresent(notes::add);
             }
         } else if (Resources.isTopic(resource)) {
-            effects.addAll(TopicEffects.ofTopicChange(seen, basis));
+            TopicEffects topic = TopicEffects.ofTopicChange(seen, basis);
+            effects.addAll(topic.effects());
+            warnings.addAll(topic.warnings());
         } else {
             basis.redactedWrites()
                     .forEach((key, value) -> effects.add(new ConfigPlan.Effect(
@@ -122,14 +132,23 @@ final class ConfigPlanner {
                             value.or(() -> valueAfterRemoval(key)),
                             List.of())));
         }
-        effects.stream()
-                .flatMap(effect -> effect.warnings().stream().map(warning -> effect.key() + ": " + warning))
+        Stream.concat(
+                        effects.stream().flatMap(effect -> effect.warnings().stream()
+                                .map(warning -> effect.key() + ": " + warning)),
+                        warnings.stream())
                 .distinct()
                 .forEach(notes::add);
         basis.change().edits().forEach(this::addNoteForEdit);
         basis.irreversibleKeys()
                 .forEach(key -> notes.add(
                         "the current value of " + key + " cannot be read, so the change cannot be rolled back"));
+    }
+
+    /** This risk goes with the effects on brokers, because a new effect on unobserved topics would change the facts of stored plans. */
+    private Optional<ConfigRisk> electionRiskOfUnobservedTopics() {
+        return InheritedConfigs.gapThatMayHideTopics(seen.state())
+                .filter(gap -> TopicEffects.mayTurnOnElectionsForAllTopics(seen, basis))
+                .map(gap -> new ConfigRisk(Risk.DATA_LOSS, ControllerElections.RISK_TO_UNOBSERVED_TOPICS));
     }
 
     private void warnOfThreadCounts() {
@@ -204,10 +223,14 @@ final class ConfigPlanner {
             }
             if (basis.writes().containsKey(key)) {
                 boolean keepsEffectiveValue = shadowed || Values.certainlyEquals(from, to.map(ConfigValue::value));
-                List<ConfigRisk> risks =
-                        ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value));
-                effects.add(new ConfigPlan.Effect(
-                        "broker " + nodeId, key, from, to, keepsEffectiveValue ? List.of() : risks));
+                List<ConfigRisk> risks = new ArrayList<>(
+                        keepsEffectiveValue
+                                ? List.of()
+                                : ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value)));
+                if (key.equals(ControllerElections.CONFIG)) {
+                    electionRiskOfUnobservedTopics().ifPresent(risks::add);
+                }
+                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, risks));
             }
         });
     }

@@ -88,6 +88,7 @@ final class ConfigReads {
         Config config = readConfig(resource);
         List<String> notes = new ArrayList<>();
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
+        Set<Integer> unreachable = new TreeSet<>();
         if (resource.equals(Resources.CLUSTER)) {
             List<Gap> gaps = readBrokers(state.onlineBrokers(), brokers);
             if (brokers.isEmpty()) {
@@ -109,11 +110,13 @@ final class ConfigReads {
         } else if (Resources.isBrokers(resource)) {
             brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
         } else if (Resources.isTopic(resource)) {
-            Set<Integer> hosts = new TreeSet<>(state.onlineBrokers());
-            hosts.retainAll(state.topic(resource.name())
+            Set<Integer> hosts = new TreeSet<>(state.topic(resource.name())
                     .map(topic -> InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()))
                     .orElse(Set.of()));
+            unreachable.addAll(hosts);
+            hosts.retainAll(state.onlineBrokers());
             List<Gap> gaps = readBrokers(hosts, brokers);
+            unreachable.removeIf(nodeId -> hosts.contains(nodeId) && !isUnreachable(nodeId, gaps));
             // An empty value is a removal, after which the topic inherits the defaults of these brokers.
             if (change.edits().containsValue(Optional.<String>empty())) {
                 gaps.stream().findFirst().ifPresent(gap -> notes.add("a default is unknown: " + gap.describe()));
@@ -128,7 +131,7 @@ final class ConfigReads {
                     .findFirst()
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));
         }
-        return new ObservedConfigs(resource, config, state, brokers, notes);
+        return new ObservedConfigs(resource, config, state, brokers, notes, unreachable);
     }
 
     /**
@@ -172,15 +175,25 @@ final class ConfigReads {
                 config,
                 before.state(),
                 brokers,
-                gaps.stream().map(Gap::describe).toList());
+                gaps.stream().map(Gap::describe).toList(),
+                Set.of());
     }
 
     private List<Gap> readBrokers(Set<Integer> nodeIds, Map<Integer, BrokerValues> into) {
         return calls.configs()
                 .describeBrokersWithSynonyms(nodeIds)
                 .forEachValueCollectingGaps(
-                        nodeId -> "configs of broker " + nodeId,
-                        (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
+                        ConfigReads::brokerSubject, (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
+    }
+
+    private static String brokerSubject(int nodeId) {
+        return "configs of broker " + nodeId;
+    }
+
+    private static boolean isUnreachable(int nodeId, List<Gap> gaps) {
+        return gaps.stream()
+                .anyMatch(gap ->
+                        gap.kind() == Gap.Kind.UNREACHABLE && gap.subject().equals(brokerSubject(nodeId)));
     }
 
     private ClusterState observeClusterFor(ConfigUpdate change, boolean reachesTopics) {

@@ -54,6 +54,10 @@ import org.apache.kafka.common.config.ConfigResource;
  * inherits the default. However, if the principal lacks {@code DESCRIBE} on an internal topic, Quorate cannot see the topic at all and
  * cannot protect it: if you pass {@code Risk.DATA_LOSS}, the new default is applied even if that topic could lose data.
  *
+ * <p>The defaults of a broker that is down may differ from those that a topic's description shows, and a KRaft controller decides on unclean
+ * elections by its own settings. What a change to a topic risks because of these needs consent only while a partition has no live leader.
+ * Otherwise the plan has a note.
+ *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
  * {@code log.retention.ms} and {@code log.roll.ms} to the durations now in effect, and says so in a note. Quorate writes these two configs

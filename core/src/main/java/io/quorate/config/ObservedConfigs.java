@@ -7,6 +7,7 @@ import io.quorate.cluster.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -16,13 +17,15 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param config the resource's configs, with synonyms
  * @param brokers the configs of the brokers that the change affects, by id
  * @param notes remarks from the read, such as brokers that did not respond
+ * @param unreachableBrokers the brokers of a topic that are down, or did not respond
  */
 record ObservedConfigs(
         ConfigResource resource,
         Config config,
         ClusterState state,
         Map<Integer, BrokerValues> brokers,
-        List<String> notes) {
+        List<String> notes,
+        Set<Integer> unreachableBrokers) {
 
     Optional<ConfigValue> own(String key) {
         return Values.own(resource, config, key);

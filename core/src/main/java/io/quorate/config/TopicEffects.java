@@ -3,15 +3,19 @@ package io.quorate.config;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.internal.config.change.InheritedChange.Defaults;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,8 @@ import java.util.function.Function;
 final class TopicEffects {
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
     private final Set<String> refusals = new LinkedHashSet<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> topicsWithElectionRisk = new HashSet<>();
     private final ConfigUpdate change;
 
     private TopicEffects(ConfigUpdate change) {
@@ -35,6 +41,11 @@ final class TopicEffects {
 
     Collection<ConfigPlan.Effect> effects() {
         return effects;
+    }
+
+    /** The warnings of all effects, as notes. Effects that differ only in their warnings are equal, so {@link #effects} may lack some. */
+    Collection<String> warnings() {
+        return warnings;
     }
 
     /** Why no consent is enough: one of Kafka's internal topics would inherit a value that loses its state. */
@@ -63,7 +74,51 @@ final class TopicEffects {
                         defaultsByBroker,
                         unlistedBrokerDefaults)
                 .forEach(all::addInheritedEffect);
+        if (mayTurnOnElectionsForAllTopics(observed, basis)) {
+            ControllerElections.inheritingTopics(observed.state())
+                    .forEach(topic -> all.addElectionByController(topic, basis));
+        }
         return all;
+    }
+
+    /** Whether a change of the cluster's defaults or of one node may turn on unclean elections in the controller. */
+    static boolean mayTurnOnElectionsForAllTopics(ObservedConfigs observed, ConfigPlanBasis basis) {
+        String key = ControllerElections.CONFIG;
+        if (!basis.writes().containsKey(key)) {
+            return false;
+        }
+        if (observed.resource().isDefault()) {
+            return ControllerElections.mayTurnOn(
+                    observed.state(),
+                    observed.own(key).map(ConfigValue::value),
+                    basis.writes().getOrDefault(key, Optional.empty()));
+        }
+        return observed.brokers().values().stream()
+                .map(BrokerValues::settings)
+                .anyMatch(node -> ControllerElections.mayTurnOnAtNode(
+                        node.strongestValue("process.roles").map(ConfigValue::value),
+                        node.effectiveValue(key).map(ConfigValue::value),
+                        node.withEdits(Resources.level(observed.resource()), basis.redactedWrites())
+                                .effectiveValue(key)
+                                .map(ConfigValue::value)));
+    }
+
+    /** Adds an effect for a topic that is at risk, or a warning, unless the defaults of the topic's brokers already gave it a risk. */
+    private void addElectionByController(Topic topic, ConfigPlanBasis basis) {
+        String key = ControllerElections.CONFIG;
+        String subject = "topic " + topic.name();
+        ConfigRisk risk = ConfigRisk.ofElectionByController(topic);
+        if (!topicsWithElectionRisk.contains(topic.name())) {
+            risk.warning()
+                    .ifPresentOrElse(
+                            warning -> warnings.add(key + ": " + warning),
+                            () -> addEffect(
+                                    subject,
+                                    key,
+                                    Optional.empty(),
+                                    basis.redactedWrites().getOrDefault(key, Optional.empty()),
+                                    List.of(risk)));
+        }
     }
 
     private void addInheritedEffect(InheritedChange inherited) {
@@ -73,6 +128,9 @@ final class TopicEffects {
                 ? "hidden or unreadable topics"
                 : "topic " + topic + (inherited.areOverridesKnown() ? "" : " (its configs could not be read)");
         ConfigPlan.Effect effect = addEffect(subject, key, inherited.before(), inherited.after(), inherited.risks());
+        if (key.equals(ControllerElections.CONFIG) && !effect.risks().isEmpty()) {
+            topicsWithElectionRisk.add(topic);
+        }
         if (effect.risks().containsKey(Risk.DATA_LOSS)) {
             InternalTopics.objectionToConfigChange(topic, key, inherited.after().map(ConfigValue::value))
                     .ifPresent(reason -> refusals.add(
@@ -85,9 +143,10 @@ final class TopicEffects {
 
     /**
      * Compares the topic's effective configs before and after a change of its overrides, once for each distinct set of defaults among the
-     * brokers of its replicas. An empty set of defaults stands for a broker that was not read.
+     * brokers of its replicas. An empty set of defaults stands for a broker that was not read. Its effect shows the
+     * described values, because the facts of stored plans contain those, and also has the risks of the worst case.
      */
-    static Collection<ConfigPlan.Effect> ofTopicChange(ObservedConfigs observed, ConfigPlanBasis basis) {
+    static TopicEffects ofTopicChange(ObservedConfigs observed, ConfigPlanBasis basis) {
         Topic topic = observed.topic().orElseThrow();
         Map<String, ConfigValue> described = new HashMap<>();
         observed.config().entries().forEach(entry -> Values.of(entry)
@@ -120,16 +179,56 @@ final class TopicEffects {
                 value.or(() -> Optional.ofNullable(valuesWithoutOverride.get(key)))
                         .ifPresent(known -> after.put(key, known));
             });
-            basis.writes()
-                    .keySet()
-                    .forEach(key -> all.addEffect(
-                            "topic " + topic.name(),
+            for (String key : basis.writes().keySet()) {
+                List<ConfigRisk> risks = new ArrayList<>(InheritedChange.assessRisks(topic, key, before, after));
+                if (key.equals(ControllerElections.CONFIG)
+                        && mayTurnOnElections(observed, described, after)
+                        && risks.stream().allMatch(risk -> risk.risk() == Risk.SAFE)) {
+                    risks.add(ConfigRisk.ofElectionByController(topic));
+                }
+                if (brokerDefaults.isEmpty()) {
+                    List<ConfigRisk> worst = InheritedChange.assessRisks(
+                            topic,
                             key,
-                            Optional.ofNullable(before.get(key)),
-                            Optional.ofNullable(after.get(key)),
-                            InheritedChange.assessRisks(topic, key, before, after)));
+                            InheritedConfigs.withoutInheritedValues(before, overrides.keySet()),
+                            InheritedConfigs.withoutInheritedValues(
+                                    after, InheritedChange.overrides(after).keySet()));
+                    risks.addAll(ConfigRisk.ofUnreadDefaults(
+                            withoutUnreachableLeaders(topic, observed.unreachableBrokers()),
+                            observed.brokers().keySet(),
+                            risks,
+                            worst));
+                }
+                all.addEffect(
+                        "topic " + topic.name(),
+                        key,
+                        Optional.ofNullable(before.get(key)),
+                        Optional.ofNullable(after.get(key)),
+                        risks);
+            }
         }
-        return all.effects;
+        return all;
+    }
+
+    private static boolean mayTurnOnElections(
+            ObservedConfigs observed, Map<String, ConfigValue> before, Map<String, ConfigValue> after) {
+        return ControllerElections.mayTurnOn(
+                observed.state(),
+                ControllerElections.sharedWithController(Optional.ofNullable(before.get(ControllerElections.CONFIG))),
+                ControllerElections.sharedWithController(Optional.ofNullable(after.get(ControllerElections.CONFIG))));
+    }
+
+    /** A broker that has died remains the leader until the controller notices. */
+    private static Topic withoutUnreachableLeaders(Topic topic, Set<Integer> unreachable) {
+        Topic.Builder copy = Topic.builder(topic.name());
+        topic.partitions()
+                .forEach(partition -> copy.partition(
+                        unreachable.contains(partition.leader())
+                                ? partition.toBuilder()
+                                        .leader(Partition.NO_LEADER)
+                                        .build()
+                                : partition));
+        return copy.build();
     }
 
     @CanIgnoreReturnValue
@@ -146,6 +245,7 @@ final class TopicEffects {
                         .filter(risk -> !(risk.isAssumed() && change.isUnchecked(key)))
                         .toList());
         effects.add(effect);
+        effect.warnings().forEach(warning -> warnings.add(key + ": " + warning));
         return effect;
     }
 }

@@ -35,6 +35,7 @@ final class ChangePlanning {
     private final List<TopicDrift> configDrifts = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
     private final Set<String> assumedUncompacted = new TreeSet<>();
+    private final Set<String> assumedLed = new TreeSet<>();
     private final Map<String, String> elrRisks = new TreeMap<>();
     private final Map<String, GrowthWarning> warnings = new TreeMap<>();
     private final Set<String> approvalTerms = new TreeSet<>();
@@ -116,7 +117,7 @@ final class ChangePlanning {
         dropRepairedRules();
         return new TopicChanges(
                 report.state().clusterId(),
-                PlannedSteps.withTopicBasis(steps, assumedUncompacted, elrRisks, warnings),
+                PlannedSteps.withTopicBasis(steps, assumedUncompacted, elrRisks, assumedLed, warnings),
                 leftOut);
     }
 
@@ -266,6 +267,9 @@ final class ChangePlanning {
                 edit.value().ifPresentOrElse(value -> set.put(edit.key(), value), () -> removed.add(edit.key())));
         made.forEach(edit -> ConfigEffects.eligibleLeadersRisk(report.state(), topic, edit.key())
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk().name())));
+        if (made.stream().anyMatch(effects::mayTurnOnElections) && !isAccepted(topic, Risk.DATA_LOSS)) {
+            assumedLed.add(topic);
+        }
         if (!made.isEmpty()) {
             steps.add(
                     new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));

@@ -4,7 +4,9 @@ package io.quorate.topic;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +67,7 @@ final class ConfigEffects {
         List<ConfigEdit> made = new ArrayList<>(edits);
         boolean dropped = true;
         while (dropped) {
-            made.forEach(edit -> risks.put(edit.drift(), risks(edit, made, Set.of())));
+            made.forEach(edit -> risks.put(edit.drift(), risksWithUnseenSettings(edit, made)));
             dropped = made.removeIf(edit -> risks.getOrDefault(edit.drift(), List.of()).stream()
                     .anyMatch(risk -> risk.risk() != Risk.SAFE && !accepted.test(risk.risk())));
         }
@@ -135,7 +137,7 @@ final class ConfigEffects {
                 && !inherited.unreadBrokersOf(topic).isEmpty()) {
             text.append("; the defaults of brokers ").append(inherited.unreadBrokersOf(topic));
             text.append(
-                    inherited.hasPartitionOnlyOnUnreadBrokers(topic)
+                    inherited.hasPartitionOnlyOnUnreadBrokers(topic) || hasOfflinePartitionOnUnreadBroker()
                             ? " could not be read, so the worst case is assumed"
                             : " could not be read, and are assumed to match the other brokers");
         }
@@ -193,6 +195,58 @@ final class ConfigEffects {
     /** A change may be harmless under one broker's defaults, and have a warning under another's. */
     private static ConfigRisk preferWarning(ConfigRisk first, ConfigRisk later) {
         return first.warning().isEmpty() && later.warning().isPresent() ? later : first;
+    }
+
+    /**
+     * Adds the risks that come from settings that were not read. They have no part in the {@link #premises}, which stored plans record and
+     * which must not differ when a partition loses its leader.
+     */
+    private List<ConfigRisk> risksWithUnseenSettings(ConfigEdit edit, List<ConfigEdit> allEdits) {
+        List<ConfigRisk> risks = new ArrayList<>(risks(edit, allEdits, Set.of()));
+        if (mayTurnOnElections(edit) && risks.stream().noneMatch(ConfigEffects::isRiskOfElection)) {
+            risks.add(ConfigRisk.ofElectionByController(topic));
+        }
+        // A start-up check does not ask for defaults, and so does not warn of them. describeDefaults names a broker
+        // that is down.
+        if (hasOfflinePartitionOnUnreadBroker()
+                || state.brokerConfigs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+            risks.addAll(
+                    ConfigRisk.ofUnreadDefaults(topic, inherited.readBrokers(), risks, worstRisks(edit, allEdits)));
+        }
+        if (risks.size() > 1) {
+            boolean needsConsent = risks.stream().anyMatch(risk -> risk.risk() != Risk.SAFE);
+            risks.removeIf(risk ->
+                    risk.risk() == Risk.SAFE && (needsConsent || risk.warning().isEmpty()));
+        }
+        return List.copyOf(risks);
+    }
+
+    private static boolean isRiskOfElection(ConfigRisk risk) {
+        return risk.risk() == Risk.DATA_LOSS || risk.risk() == Risk.DURABILITY;
+    }
+
+    /** Whether the edit may make a KRaft controller begin unclean elections for the topic. */
+    boolean mayTurnOnElections(ConfigEdit edit) {
+        return edit.key().equals(ControllerElections.CONFIG)
+                && ControllerElections.mayTurnOn(
+                        state,
+                        ControllerElections.sharedWithController(Optional.ofNullable(observedConfigs.get(edit.key()))),
+                        edit.value().or(() -> ControllerElections.clusterDefault(state)));
+    }
+
+    private boolean hasOfflinePartitionOnUnreadBroker() {
+        return InheritedConfigs.hasOfflinePartitionOnUnreadBroker(topic, inherited.readBrokers());
+    }
+
+    /** Returns the risks of one edit if no inherited value is known. */
+    private List<ConfigRisk> worstRisks(ConfigEdit edit, List<ConfigEdit> allEdits) {
+        Map<String, String> before = InheritedConfigs.withoutInheritedValues(
+                effective(Map.of()),
+                observedConfigs.keySet().stream().filter(this::isOverride).collect(Collectors.toSet()));
+        Map<String, String> after = new HashMap<>(before);
+        allEdits.forEach(other -> apply(other, Map.of(), after));
+        apply(edit, Map.of(), after);
+        return ConfigRisk.between(topic, edit.key(), before, after);
     }
 
     private Map<String, String> effective(Map<String, String> defaults) {

@@ -96,6 +96,31 @@ public record ConfigRisk(Risk risk, String reason) {
                 : Optional.of(new ConfigRisk(allLed ? Risk.DURABILITY : Risk.DATA_LOSS, impact.describe()));
     }
 
+    /**
+     * Assesses what a change of a topic's config risks in addition, because the defaults of one of its brokers were not read.
+     *
+     * @param topic the observed topic
+     * @param readBrokers the brokers whose defaults were read
+     * @param known the risks if the unread defaults are those that came with the topic's description
+     * @param worst the risks if all inherited values are unknown
+     * @return the risks that only the worst case has. They are {@linkplain #warning warnings}, unless a partition on an unread broker has
+     *     no leader
+     */
+    public static List<ConfigRisk> ofUnreadDefaults(
+            Topic topic, Set<Integer> readBrokers, List<ConfigRisk> known, List<ConfigRisk> worst) {
+        return UnseenSettingRules.ofUnreadDefaults(topic, readBrokers, known, worst);
+    }
+
+    /**
+     * Assesses a write that may turn on unclean elections in the controller, whatever the topic's brokers report.
+     *
+     * @param topic an observed topic that the write reaches
+     * @return {@link Risk#DATA_LOSS} if a partition has no leader, and otherwise a {@link #warning}
+     */
+    public static ConfigRisk ofElectionByController(Topic topic) {
+        return UnseenSettingRules.ofElectionByController(topic);
+    }
+
     /** {@return the names of the configs whose values are needed to assess changes to other configs} */
     public static Set<String> contextKeys() {
         return Set.of(

@@ -345,16 +345,15 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         topic.partitions().stream()
                 .filter(Partition::isOffline)
                 .findFirst()
-                .ifPresent(
-                        waiting -> risks.add(
-                                new ConfigRisk(
-                                        Risk.DATA_LOSS,
-                                        "partition " + waiting.index()
-                                                + " has no leader: an out-of-sync replica would be elected, losing the"
-                                                + " records that it lacks; if the brokers of the last ISR can be restarted, do that instead")));
+                .ifPresent(waiting -> risks.add(new ConfigRisk(Risk.DATA_LOSS, lossByElection(waiting))));
         risks.add(new ConfigRisk(
                 Risk.DURABILITY, "an out-of-sync replica may become leader and lose acknowledged records"));
         return risks;
+    }
+
+    static String lossByElection(Partition offline) {
+        return "partition " + offline.index() + " has no leader: an out-of-sync replica would be elected, losing the"
+                + " records that it lacks; if the brokers of the last ISR can be restarted, do that instead";
     }
 
     private List<ConfigRisk> minInSyncReplicas(String key) {

@@ -15,6 +15,7 @@ import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,9 +34,11 @@ final class Scene {
     final Map<Integer, BrokerValues> brokers = new TreeMap<>();
     final Map<String, Topic> topics = new TreeMap<>();
     final Map<String, ConfigSet> topicConfigs = new TreeMap<>();
+    final Set<Integer> unreachable = new HashSet<>();
     String clusterId = "here";
     TopicVisibility visibility = TopicVisibility.complete();
     int elr;
+    boolean usesKRaft;
     Config described = new Config(List.of());
 
     static ConfigEntry entry(String key, @Nullable String value, ConfigSource source) {
@@ -92,14 +95,17 @@ final class Scene {
         ClusterState state = ClusterState.builder(clusterId, Instant.EPOCH)
                 .topics(Observed.present(Map.copyOf(topics)))
                 .topicConfigs(Observed.present(Map.copyOf(topicConfigs)))
-                .features(Observed.present(new ClusterFeatures(Map.of(ElrImpact.FEATURE, elr))))
+                .features(Observed.present(new ClusterFeatures(
+                        usesKRaft
+                                ? Map.of(ElrImpact.FEATURE, elr, "metadata.version", 30)
+                                : Map.of(ElrImpact.FEATURE, elr))))
                 .topicVisibility(visibility)
                 .build();
         Config config = Resources.isBrokers(resource) && !resource.isDefault()
                 ? Objects.requireNonNull(brokers.get(Integer.valueOf(resource.name())))
                         .config()
                 : described;
-        return new ObservedConfigs(resource, config, state, new TreeMap<>(brokers), List.of());
+        return new ObservedConfigs(resource, config, state, new TreeMap<>(brokers), List.of(), Set.copyOf(unreachable));
     }
 
     ConfigPlan plan(ConfigUpdate update) {

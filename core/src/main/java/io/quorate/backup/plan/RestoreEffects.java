@@ -12,6 +12,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
@@ -47,6 +48,7 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                 risks.addAll(ConfigRisk.between(
                         topic, key, effectiveTopicConfigs(topic, topicDefaults(brokerConfigs(nodeId))), after));
             }
+            addRisksOfUnreadDefaults(topic, key, risks);
         } else if (name.equals(ConfigScope.EVERY_BROKER)) {
             // kafka-clients before 4.0 do not list a broker that is down, but a cluster default reaches it too. So add
             // every broker that has a replica. A broker with its own value for the key is not affected.
@@ -61,10 +63,58 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
         } else {
             addBrokerRisks(Integer.parseInt(name), key, value, risks);
         }
+        if (key.equals(ControllerElections.CONFIG)) {
+            addRisksOfElectionByController(scope, name, value, risks);
+        }
         return risks.stream()
                 .filter(risk -> risk.risk() != Risk.SAFE || risk.warning().isPresent())
                 .distinct()
                 .toList();
+    }
+
+    private void addRisksOfUnreadDefaults(Topic topic, String key, List<ConfigRisk> risks) {
+        Set<Integer> readBrokers =
+                target.state().brokerConfigs().orElse(Map.of()).keySet();
+        if (!readBrokers.containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))) {
+            Map<String, String> before = InheritedConfigs.withoutInheritedValues(
+                    effectiveTopicConfigs(topic, Map.of()),
+                    currentOverrides(TOPIC, topic.name()).keySet());
+            Map<String, String> after = new HashMap<>(before);
+            after.putAll(plannedWrites(TOPIC, topic.name()));
+            risks.addAll(ConfigRisk.ofUnreadDefaults(
+                    topic, readBrokers, risks, ConfigRisk.between(topic, key, before, after)));
+        }
+    }
+
+    /** Adds the risks of turning on unclean elections in the controller, unless the brokers' values have already shown that risk. */
+    private void addRisksOfElectionByController(ConfigScope scope, String name, String value, List<ConfigRisk> risks) {
+        ClusterState state = target.state();
+        String key = ControllerElections.CONFIG;
+        boolean mayTurnOn;
+        if (scope == TOPIC || name.equals(ConfigScope.EVERY_BROKER)) {
+            Optional<String> before = Optional.ofNullable(
+                            currentOverrides(scope, name).get(key))
+                    .or(() -> Optional.ofNullable(
+                            currentOverrides(BROKER, ConfigScope.EVERY_BROKER).get(key)));
+            mayTurnOn = ControllerElections.mayTurnOn(state, before, Optional.of(value));
+        } else {
+            Map<String, String> node = brokerConfigs(Integer.parseInt(name));
+            mayTurnOn = ControllerElections.mayTurnOnAtNode(
+                    Optional.ofNullable(node.get("process.roles")),
+                    Optional.ofNullable(node.get(key)),
+                    Optional.of(value));
+        }
+        if (!mayTurnOn || risks.stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS)) {
+            return;
+        }
+        boolean isShown = risks.stream().anyMatch(risk -> risk.risk() == Risk.DURABILITY);
+        (scope == TOPIC ? state.topic(name).stream() : ControllerElections.inheritingTopics(state).stream())
+                .map(ConfigRisk::ofElectionByController)
+                .filter(risk -> !isShown || risk.risk() != Risk.SAFE)
+                .forEach(risks::add);
+        if (scope != TOPIC && InheritedConfigs.gapThatMayHideTopics(state).isPresent()) {
+            risks.add(new ConfigRisk(Risk.DATA_LOSS, ControllerElections.RISK_TO_UNOBSERVED_TOPICS));
+        }
     }
 
     /** Adds the risks of setting a value on one broker: those for the broker itself, and those for each topic that inherits the value. */

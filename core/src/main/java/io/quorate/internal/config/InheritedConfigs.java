@@ -127,6 +127,19 @@ public final class InheritedConfigs {
         return nodeIds.isEmpty() || topic.replicaGap().isPresent() ? fallback : nodeIds;
     }
 
+    /** Returns whether the topic has a partition without a leader, with a replica on a broker that is not among those that were read. */
+    public static boolean hasOfflinePartitionOnUnreadBroker(Topic topic, Set<Integer> readBrokers) {
+        return topic.partitions().stream()
+                .anyMatch(partition -> partition.isOffline() && !readBrokers.containsAll(partition.replicas()));
+    }
+
+    /** Returns a topic's effective values without those that come from a broker, given the keys that are set on the topic itself. */
+    public static <V> Map<String, V> withoutInheritedValues(Map<String, V> effective, Set<String> overriddenKeys) {
+        Map<String, V> values = new HashMap<>(effective);
+        values.keySet().removeIf(key -> topicKeys().contains(key) && !overriddenKeys.contains(key));
+        return values;
+    }
+
     /** Returns the keys of all broker configs that topics inherit. */
     public static Set<String> brokerKeys() {
         return BROKER_KEYS_BY_TOPIC_KEY.values().stream().flatMap(List::stream).collect(Collectors.toSet());
@@ -209,6 +222,11 @@ public final class InheritedConfigs {
             all.add(Map.of());
         }
         return all;
+    }
+
+    /** Returns the brokers whose configs were read. */
+    public Set<Integer> readBrokers() {
+        return Set.copyOf(defaultsByBroker.keySet());
     }
 
     /** Returns the brokers that have a replica of the topic and whose configs were not read. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Broker and topic settings: which keys exist, which value applies, and which values are secret. Also what the settings reveal: a broker's
- * release, the use of tiered storage, and controller listeners without a login.
+ * release, the use of tiered storage, controller listeners without a login, and whether a write may turn on unclean elections.
  */
 @NullMarked
 package io.quorate.internal.config;

@@ -66,23 +66,41 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
      *
      * @param uncompacted the topics whose growth was planned on the premise that they are not compacted
      * @param elrRisks by topic, the name of the accepted risk to its eligible leader replicas (ELR)
+     * @param assumedLed the topics whose configs may turn on unclean elections, planned on the premise that every partition has a leader
      * @param warnings by topic, the warning about adding partitions to it
      */
     public static <S> List<S> withTopicBasis(
-            List<S> steps, Set<String> uncompacted, Map<String, String> elrRisks, Map<String, GrowthWarning> warnings) {
-        return withBasis(steps, new TopicBasis(Set.copyOf(uncompacted), Map.copyOf(elrRisks), Map.copyOf(warnings)));
+            List<S> steps,
+            Set<String> uncompacted,
+            Map<String, String> elrRisks,
+            Set<String> assumedLed,
+            Map<String, GrowthWarning> warnings) {
+        return withBasis(
+                steps,
+                new TopicBasis(
+                        Set.copyOf(uncompacted), Map.copyOf(elrRisks), Set.copyOf(assumedLed), Map.copyOf(warnings)));
     }
 
     /** Returns an immutable copy of some steps of a topic plan, with the basis and the approval of the whole plan. */
     public static <S> List<S> partOfTopicPlan(List<S> plan, List<S> steps) {
         return withApproval(
-                withTopicBasis(steps, topicsAssumedUncompacted(plan), acceptedElrRisks(plan), growthWarnings(plan)),
+                withTopicBasis(
+                        steps,
+                        topicsAssumedUncompacted(plan),
+                        acceptedElrRisks(plan),
+                        topicsAssumedLed(plan),
+                        growthWarnings(plan)),
                 () -> approvalOf(plan));
     }
 
     /** The accepted risks to eligible leader replicas; none if the list was not made by {@link #withTopicBasis}. */
     public static Map<String, String> acceptedElrRisks(List<?> steps) {
         return basisOf(steps, TopicBasis.class).map(TopicBasis::elrRisks).orElse(Map.of());
+    }
+
+    /** The topics whose step would need consent to data loss if a partition had no leader; none if the list was not made by {@link #withTopicBasis}. */
+    public static Set<String> topicsAssumedLed(List<?> steps) {
+        return basisOf(steps, TopicBasis.class).map(TopicBasis::assumedLed).orElse(Set.of());
     }
 
     /** The warning for each topic that grows; none if the list was not made by {@link #withTopicBasis}. */
@@ -106,7 +124,10 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
     }
 
     private record TopicBasis(
-            Set<String> uncompacted, Map<String, String> elrRisks, Map<String, GrowthWarning> warnings) {}
+            Set<String> uncompacted,
+            Map<String, String> elrRisks,
+            Set<String> assumedLed,
+            Map<String, GrowthWarning> warnings) {}
 
     /** The basis of the drifts in a topic report: for each topic that may grow, the warning about the groups that read it. */
     public record ReaderWarnings(Map<String, GrowthWarning> byTopic) {}

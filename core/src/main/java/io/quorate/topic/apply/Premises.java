@@ -6,7 +6,9 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Risk;
 import io.quorate.topic.TopicStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +90,15 @@ final class Premises {
             }
         });
         return changes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", changes) + "; plan again");
+    }
+
+    /** For a step that may turn on unclean elections, returns why it is refused: a partition has lost its leader since it was planned. */
+    static Optional<String> electionObjection(List<TopicStep> plan, Topic topic) {
+        return Optional.of(topic)
+                .filter(observed -> PlannedSteps.topicsAssumedLed(plan).contains(observed.name()))
+                .map(ConfigRisk::ofElectionByController)
+                .filter(risk -> risk.risk() == Risk.DATA_LOSS)
+                .map(risk -> risk.reason() + "; to accept that, plan again with consent to " + risk.risk());
     }
 
     private static boolean isAmong(String key, String value, List<String> values) {

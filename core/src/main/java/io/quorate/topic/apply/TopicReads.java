@@ -4,8 +4,10 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.poll.Poller;
@@ -115,7 +117,7 @@ final class TopicReads {
     TopicReport report(TopicPolicies policies, Mode mode) {
         TopicReport report = validate(policies, state(policies));
         Set<String> risky = report.violations().stream()
-                .filter(TopicReads::needsMoreToJudgeTheRisk)
+                .filter(drift -> needsMoreToJudgeTheRisk(drift) || pinsElectionsOfOfflineTopic(drift, report.state()))
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
         // A start-up check has read only what was declared, so it reads again if a risk depends on more.
@@ -183,6 +185,15 @@ final class TopicReads {
     private static boolean needsMoreToJudgeTheRisk(TopicDrift drift) {
         return drift instanceof TopicDrift.TooFewPartitions
                 || (drift instanceof TopicDrift.Config config && config.key().equals(ReplicaChoice.MIN_ISR));
+    }
+
+    /** The features show whether the cluster uses ZooKeeper, where such a pin needs no consent. */
+    private static boolean pinsElectionsOfOfflineTopic(TopicDrift drift, ClusterState state) {
+        return drift instanceof TopicDrift.Inherited inherited
+                && inherited.key().equals(ControllerElections.CONFIG)
+                && state.topic(drift.topic()).stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .anyMatch(Partition::isOffline);
     }
 
     /**
