@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,19 @@ class DefaultPaceTest {
         assertThat(result.timings().get(0).settle()).isGreaterThanOrEqualTo(MINUTE);
         assertThat(result.timings().get(1).settle()).isLessThan(MOMENT);
         assertThat(result.warnings()).singleElement().asString().contains("No records were written");
+    }
+
+    @Test
+    void doesNotBlameProducersIfTheFirstNodeLeadsNothing() {
+        cluster.highWatermark = cluster::nanos;
+        cluster.electionError = Optional.of(new PreferredLeaderNotAvailableException("not available"));
+
+        UpgradeResult result = roll(simulation);
+
+        assertThat(result.outcome()).isEqualTo(Outcome.ROLLED);
+        assertThat(result.warnings())
+                .anyMatch(text -> text.contains("not available"))
+                .noneMatch(text -> text.contains("producers"));
     }
 
     @Test

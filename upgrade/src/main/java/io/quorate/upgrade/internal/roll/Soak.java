@@ -34,8 +34,8 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>A restart or a patch release changes no protocol, and gets no soak. The {@link FollowerCheck} is enough.
  *   <li>With another release line, clients and the other brokers must be compatible with the node. That is proven when the high watermark
  *       of a partition that it leads advances: a producer has written to it, and every follower in the ISR has fetched from it. The soak
- *       ends then, or after a minute. If nobody writes to the node's partitions it is skipped, because waiting would show nothing.
- *       A resumed run does not know that, and waits the minute.
+ *       ends then, or after a minute. If the node leads no partition that is written to, it is skipped, because waiting would show nothing.
+ *       A resumed run does not know which are written to, and waits the minute.
  *   <li>A new protocol between brokers, a new message format, or a step between ZooKeeper and KRaft is hard or impossible to undo, and
  *       gets the full minute.
  * </ul>
@@ -130,11 +130,12 @@ public final class Soak {
         }
         Set<TopicPartition> partitionsInUse =
                 advancedPartitions(watermarksBeforeStop.orElseThrow(), watermarksAfterRestart.get());
-        // If nothing was written during the restart, there is no traffic to wait for.
+        partitionsInUse.retainAll(ledPartitions);
+        // If nothing was written during the restart, or the nodes lead none of those partitions, there is no traffic to
+        // wait for.
         if (partitionsInUse.isEmpty()) {
             return;
         }
-        partitionsInUse.retainAll(ledPartitions);
         if (!soakUntil(processWatch, () -> readHighWatermarks(partitionsInUse)
                 .filter(now ->
                         !advancedPartitions(watermarksAfterRestart.get(), now).isEmpty())
