@@ -11,6 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("sweep")
 class NodeLeftDownTest {
@@ -125,6 +128,32 @@ class NodeLeftDownTest {
 
         assertThat(simulation.start(plan).describe())
                 .contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 25})
+    void aCrashLoopInTheBrokerStateOfRecoveryTimesOut(int minutesPerProcess) {
+        bootsFor(Duration.ofHours(3));
+        recoversInANewProcessEvery(Duration.ofMinutes(minutesPerProcess), Integer.MAX_VALUE);
+
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "to rejoin the cluster: no progress for 10 min");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, 1", "3, 4"})
+    void aLongRecoveryAfterEarlierCrashesDoesNotTimeOut(int minutesPerProcess, int crashes) {
+        cluster.node(2).recovery = Duration.ofMinutes(90);
+        recoversInANewProcessEvery(Duration.ofMinutes(minutesPerProcess), crashes);
+
+        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(90));
+    }
+
+    private void recoversInANewProcessEvery(Duration lifetime, int crashes) {
+        simulation.lifecycle().brokerState = node -> {
+            cluster.node(node).starts = 2 + (int) Math.min(crashes, cluster.nanos() / lifetime.toNanos());
+            return Optional.of(2.0);
+        };
     }
 
     private void bootsFor(Duration duration) {

@@ -4,7 +4,10 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.NodeStep;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +20,8 @@ import java.util.regex.Pattern;
  * it gives up, and grants the whole timeout again if there is progress.
  *
  * <p>Without it, a healthy broker would time out during log recovery or catch-up, which can take hours. A measure of catch-up counts only
- * when it is lower than ever before in this wait, so a replica that never gains on its leader does time out.
+ * when it is lower than ever before in this wait, so a replica that never gains on its leader does time out. So does a broker that a
+ * supervisor restarts again and again during log recovery.
  */
 final class StartupProgress {
     /** {@code BrokerState} during log recovery with ZooKeeper. A KRaft broker usually recovers while it still reports STARTING. */
@@ -29,10 +33,13 @@ final class StartupProgress {
     private static final Pattern LOG_LOADING_LINE =
             Pattern.compile("Completed load of Log|Recovering unflushed segment");
 
+    /** A node may exit once, as in {@link NodeReadiness}. Further processes are suspected of a crash loop. */
+    private static final int TRUSTED_PROCESSES = 2;
+
     private final RunContext context;
     private final Map<String, Long> lowestByMeasure = new HashMap<>();
     private final Map<Integer, String> lastLoadingLineByNode = new HashMap<>();
-    private final Map<Integer, String> recoveringStartIdByNode = new HashMap<>();
+    private final Map<Integer, ProcessHistory> processesByNode = new HashMap<>();
 
     StartupProgress(RunContext context) {
         this.context = context;
@@ -54,11 +61,15 @@ final class StartupProgress {
         return advanced;
     }
 
-    /**
-     * Whether the broker is recovering its logs, by any of three signs: its {@code BrokerState}, a metric of logs left to recover, or a new
-     * line about loading in its server log.
-     */
+    /** Whether the broker is recovering its logs, and is not in a crash loop, in which each new process begins to recover them again. */
     private boolean pollLogRecovery(int nodeId) {
+        ProcessHistory processes = processesByNode.computeIfAbsent(nodeId, any -> new ProcessHistory());
+        context.lifecycle().status(nodeId).startId().ifPresent(processes::recordSighting);
+        return showsLogRecovery(nodeId) && !processes.isCrashLoop();
+    }
+
+    /** Looks for any of three signs: the {@code BrokerState}, a metric of logs left to recover, or a new line about loading in the server log. */
+    private boolean showsLogRecovery(int nodeId) {
         Optional<Double> brokerState = context.lifecycle()
                 .metric(nodeId, "kafka.server:type=KafkaServer,name=BrokerState", "Value")
                 .value();
@@ -68,18 +79,8 @@ final class StartupProgress {
         Optional<String> loadingLine = context.lifecycle().serverLog(nodeId).orElse(List.of()).stream()
                 .filter(text -> LOG_LOADING_LINE.matcher(text).find())
                 .reduce((earlier, later) -> later);
-        // The last two signs count only if the same process showed them before (each put returns what was observed
-        // last). A process that a supervisor restarts again and again loads its logs each time, which is no progress.
-        String startId = context.lifecycle().status(nodeId).startId().orElse("") + " ";
-        if (hasLogsToRecover(nodeId) && startId.equals(recoveringStartIdByNode.put(nodeId, startId))) {
-            return true;
-        }
-        String previousLine = loadingLine
-                .map(text -> lastLoadingLineByNode.put(nodeId, startId + text))
-                .orElse("");
-        return loadingLine.isPresent()
-                && previousLine.startsWith(startId)
-                && !previousLine.equals(startId + loadingLine.get());
+        Optional<String> previousLine = loadingLine.map(text -> lastLoadingLineByNode.put(nodeId, text));
+        return hasLogsToRecover(nodeId) || (previousLine.isPresent() && !previousLine.equals(loadingLine));
     }
 
     private boolean hasLogsToRecover(int nodeId) {
@@ -110,5 +111,31 @@ final class StartupProgress {
         Long previousLow = lowestByMeasure.get(measure);
         lowestByMeasure.merge(measure, value, Math::min);
         return previousLow != null && value < previousLow;
+    }
+
+    /** The processes of one broker that this wait has seen. A poll that finds no process, or cannot tell, changes nothing. */
+    private final class ProcessHistory {
+        private final Stopwatch sinceFirstSighting = new Stopwatch(context.time());
+        private String startId = "";
+        private int processCount;
+        private Duration lifetime = Duration.ZERO;
+        private Duration longestEarlierLifetime = Duration.ZERO;
+
+        void recordSighting(String seenStartId) {
+            if (seenStartId.equals(startId)) {
+                lifetime = sinceFirstSighting.elapsed();
+                return;
+            }
+            startId = seenStartId;
+            processCount++;
+            longestEarlierLifetime = Collections.max(List.of(longestEarlierLifetime, lifetime));
+            lifetime = Duration.ZERO;
+            sinceFirstSighting.restart();
+        }
+
+        /** A process that has outlived all earlier ones may have overcome their fault, so it is awaited. */
+        boolean isCrashLoop() {
+            return processCount > TRUSTED_PROCESSES && lifetime.compareTo(longestEarlierLifetime) <= 0;
+        }
     }
 }
