@@ -63,6 +63,9 @@ import org.jspecify.annotations.Nullable;
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";
 
+    /** The run id for a dry run, which stores nothing. */
+    private static final String NO_RUN = "";
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Pattern ERROR = Pattern.compile("\\b(ERROR|FATAL)\\b");
     private static final int MAX_ERROR_LINES = 100;
@@ -129,7 +132,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
         try {
             NodeSet set = resolveNodeSet(nodeId);
-            sets.dryRun(set, nodeId, installEdit(nodeId, version));
+            sets.dryRun(set, nodeId, installEdit(set, nodeId, version, NO_RUN));
             configs.requireNode(set, nodeId);
             return configs.readOwnFile(set, nodeId)
                     .map(file -> Observed.present(problems(file, version)))
@@ -143,7 +146,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     /** Reports any reason why {@link #install} would refuse the release. This method cannot check whether the image exists. */
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
-        Optional<String> refusal = findRefusal(nodeId, set -> sets.dryRun(set, nodeId, installEdit(nodeId, version)));
+        Optional<String> refusal =
+                findRefusal(nodeId, set -> sets.dryRun(set, nodeId, installEdit(set, nodeId, version, NO_RUN)));
         return refusal.isPresent() ? Observed.present(refusal) : BrokerLifecycle.super.installObstacle(nodeId, version);
     }
 
@@ -278,32 +282,39 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         withNodeSet(
                 nodeId,
                 "install " + version + " on",
-                set -> sets.edit(set, nodeId, fence, installEdit(nodeId, version)));
+                set -> sets.edit(set, nodeId, fence, installEdit(set, nodeId, version, fence.runId())));
     }
 
-    private StatefulSets.Edit installEdit(int nodeId, KafkaVersion version) {
-        return (template, annotations) -> new ImageHistory(annotations)
-                .install(template, version, () -> imageForRelease(nodeId, version, template));
+    private StatefulSets.Edit installEdit(NodeSet set, int nodeId, KafkaVersion version, String runId) {
+        return (template, annotations) -> {
+            ImageHistory history = new ImageHistory(annotations);
+            history.confirmImageOfEarlierRun(template, runId, image -> pod(set, nodeId)
+                    .filter(KafkaPod::isRunning)
+                    .flatMap(KafkaPod::template)
+                    .filter(running -> running.image().equals(image))
+                    .isPresent());
+            if (!history.tryInstall(template, version, runId, () -> imageForRelease(version, template))) {
+                throw StatefulSets.refusal(nodeId, explainUnknownImage(version, template));
+            }
+        };
     }
 
-    private String imageForRelease(int nodeId, KafkaVersion version, KafkaContainerSpec now) {
+    private Optional<String> imageForRelease(KafkaVersion version, KafkaContainerSpec now) {
         if (settings.image != null) {
-            return settings.image.apply(version);
+            return Optional.of(settings.image.apply(version));
         }
-        if (now.isBitnami()) {
-            throw StatefulSets.refusal(
-                    nodeId,
-                    now.image() + " is a Bitnami image, which has its own tags and does not read"
-                            + " KAFKA_* variables. Upgrade with its Helm chart, or set the"
-                            + " image with KubernetesLifecycleBuilder.image(...).");
-        }
-        return new KafkaImage(now.image())
-                .withRelease(version)
-                .map(KafkaImage::name)
-                .orElseThrow(() -> StatefulSets.refusal(
-                        nodeId,
-                        now.image() + " is pinned by a digest, or its tag is not a Kafka release. Set the image for "
-                                + version + " with KubernetesLifecycleBuilder.image(...)."));
+        return now.isBitnami()
+                ? Optional.empty()
+                : new KafkaImage(now.image()).withRelease(version).map(KafkaImage::name);
+    }
+
+    private static String explainUnknownImage(KafkaVersion version, KafkaContainerSpec now) {
+        return now.isBitnami()
+                ? now.image() + " is a Bitnami image, which has its own tags and does not read"
+                        + " KAFKA_* variables. Upgrade with its Helm chart, or set the"
+                        + " image with KubernetesLifecycleBuilder.image(...)."
+                : now.image() + " is pinned by a digest, or its tag is not a Kafka release. Set the image for "
+                        + version + " with KubernetesLifecycleBuilder.image(...).";
     }
 
     @Override

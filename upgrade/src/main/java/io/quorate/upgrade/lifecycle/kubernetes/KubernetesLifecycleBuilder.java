@@ -90,7 +90,7 @@ public final class KubernetesLifecycleBuilder {
 
     /**
      * Sets the mapping from release to image. By default, only the release in the current image's tag is replaced. The registry, the image
-     * name and any tag suffix, such as {@code -jammy}, are kept.
+     * name and any tag suffix, such as {@code -jammy}, are kept. If a run has installed a wrong image, correct the function and repeat the call.
      *
      * @param newImage a function that returns the image for a release. A rollback restores the previous image without calling the function
      * @return this builder
