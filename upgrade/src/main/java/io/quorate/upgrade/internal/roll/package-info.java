@@ -65,6 +65,8 @@
  * <tr><td>The gate refuses the stop</td><td>{@link PreStopCheck}</td>
  *     <td>waits, and blocks after
  *     {@code gateTimeout}</td><td>{@code RollingUpgradeTest.blocksInsteadOfForcingWhenAPartitionStaysOutOfSync}</td></tr>
+ * <tr><td>A partition is being reassigned</td><td>{@link PreStopCheck}</td>
+ *     <td>the same</td><td>{@code RollStopsTest.aReassignmentThatDoesNotEndBlocksTheNextStop}</td></tr>
  * <tr><td>Polls disagree on the next nodes or the quorum's epoch</td><td>{@link PreStopCheck}</td>
  *     <td>the same</td><td>{@code RollingUpgradeTest.stopsNothingWhileTheQuorumElectsAgainAndAgain}</td></tr>
  * <tr><td>Another node is silent, although Kafka still lists it</td><td>{@link SignsOfLife}</td>
@@ -78,6 +80,8 @@
  * <tr><td>Another tool holds a claim on a node</td><td>{@link NodeRoller}</td>
  *     <td>waits, and asks the gate
  *     again</td><td>{@code ApprovedRestartIT.waitsForAClaimRunsAsApprovedAndStartsItsNodeWhileClaimsAreOffline}</td></tr>
+ * <tr><td>The run has lost its claim</td><td>{@link NodeRoller}</td>
+ *     <td>blocks; a stopped node is started first</td><td>{@code RollStopsTest.aClaimThatIsLostBeforeTheStopKeepsTheNodeRunning}</td></tr>
  * <tr><td>A repair would stop a node with ephemeral storage</td><td>{@link StorageCheck}</td>
  *     <td>blocks until a further call overrides
  *     it</td><td>{@code FollowerCheckTest.theLastCopyOnEphemeralStorageIsStoppedOnlyByAFurtherCallWithConsent}</td></tr>
@@ -92,6 +96,10 @@
  *     <td>blocks, unless overridden</td><td>{@code RollbackMatrixTest.onlyAHarmfulRollbackIsRefused}</td></tr>
  * <tr><td>A first start in KRaft mode would lose records or listeners</td><td>{@link DynamicConfigsCheck}</td>
  *     <td>blocks</td><td>{@code MigrationKraftStartTest.noBrokerStartsWithKraftUntilTheRecordsAreSafe}</td></tr>
+ * <tr><td>The last poll objects to the stop</td><td>{@link NodeRoller}</td>
+ *     <td>waits at the gate again</td><td>{@code RollStopsTest.anObjectionInTheLastPollKeepsTheNodeRunning}</td></tr>
+ * <tr><td>The node's status stays unknown</td><td>{@link NodeRestart}</td>
+ *     <td>blocks</td><td>{@code RollStopsTest.aNodeWhoseStatusIsUnknownIsNeitherStoppedNorStarted}</td></tr>
  * <tr><td>A read that the run needs is denied, at this or a later step</td><td>{@code RequiredReads}</td>
  *     <td>blocks at once, with every node up</td><td>{@code FailedCallTest.aDenialEndsTheRunAtOnceWithEveryNodeUp}</td></tr>
  * </table>
@@ -130,6 +138,8 @@
  *     fails</td><td>{@code RollingUpgradeTest.putsTheOldReleaseBackOnTheFirstNodeThatCannotRunTheNewOne}</td></tr>
  * <tr><td>It is still loading logs or gaining on its leaders</td><td>{@link StartupProgress}</td>
  *     <td>waits beyond {@code nodeTimeout}</td><td>{@code NodeLeftDownTest.catchUpThatMakesProgressDoesNotTimeOut}</td></tr>
+ * <tr><td>Its process is replaced again and again while it loads logs</td><td>{@link StartupProgress}</td>
+ *     <td>counts that as no progress</td><td>{@code NodeLeftDownTest.aCrashLoopInTheBrokerStateOfRecoveryTimesOut}</td></tr>
  * <tr><td>It makes no progress for {@code nodeTimeout}</td><td>{@link NodeReadiness}, {@link StallTimer}</td>
  *     <td>reverts if it got requested settings and may stop, and otherwise
  *     blocks</td><td>{@code LostConnectionTest.aNodeThatIsSeenNotToJoinIsStillReverted}</td></tr>
@@ -139,6 +149,8 @@
  *     <td>reverts</td><td>{@code LockedOutTest.isRevertedWithoutWaitingForTheNodeTimeout}</td></tr>
  * <tr><td>Its authorizer has begun to deny the run</td><td>{@link AuthorizerLockout}</td>
  *     <td>reverts</td><td>{@code LockedOutTest.anAuthorizerThatBeginsToDenyIsRevertedToo}</td></tr>
+ * <tr><td>It rejoins with another release than the roll installs</td><td>{@link NodeReadiness}</td>
+ *     <td>blocks</td><td>{@code RollStopsTest.aNodeThatRejoinsWithTheWrongReleaseEndsTheRun}</td></tr>
  * <tr><td>It does not report the new settings</td><td>{@link NodeRoller}</td>
  *     <td>blocks; the next call restarts it if they still
  *     differ</td><td>{@code ReadBackTest.aSettingThatKafkaDoesNotReadEndsTheRunAtTheFirstNode}</td></tr>
@@ -167,6 +179,8 @@
  *     <td>reverts</td><td>{@code DefaultPaceTest.putsTheOldReleaseBackOnANodeThatEndsAsSoonAsItLeads}</td></tr>
  * <tr><td>A committed offset has moved backwards</td><td>{@link BaselineVerifier}</td>
  *     <td>blocks once; a repeated call accepts it</td><td>{@code ComparedOffsetsTest.blocksIfACommittedOffsetGoesBack}</td></tr>
+ * <tr><td>The canary topic cannot be written or read back</td><td>{@link BaselineVerifier}</td>
+ *     <td>blocks each call until it works</td><td>{@code RollStopsTest.aFailingCanaryTopicEndsEachCall}</td></tr>
  * <tr><td>There is no active controller after controllers were changed</td><td>{@link LostQuorum}, {@link NodeRevert}</td>
  *     <td>reverts controllers without the gate until the quorum
  *     returns</td><td>{@code LostQuorumTest.theRunRestoresAQuorumThatItBroke}</td></tr>
