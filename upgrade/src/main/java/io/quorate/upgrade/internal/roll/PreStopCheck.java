@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -200,15 +201,17 @@ final class PreStopCheck {
 
     /** Withdraws the wave that the metadata allows if a probe finds a reason against it. */
     private Poll confirmByProbes(Poll poll, ClusterState state) {
-        List<GateReason> reasons = poll.allowsStop() ? probeForObstacles(state, poll.nodes()) : List.of();
+        List<GateReason> reasons = poll.allowsStop() ? probeForObstacles(state, poll.nodes(), Set.of()) : List.of();
         return reasons.isEmpty()
                 ? poll
                 : new Poll(new NextWave(Optional.empty(), new GateVerdict(reasons)), poll.state());
     }
 
     /** Asks the nodes themselves for the reasons against a stop that the metadata does not show. */
-    private List<GateReason> probeForObstacles(ClusterState state, Set<Integer> nodes) {
-        List<GateReason> reasons = new ArrayList<>(new SignsOfLife(context, state, nodes).probeForSilentNodes());
+    private List<GateReason> probeForObstacles(ClusterState state, Set<Integer> nodes, Set<Integer> alreadyDown) {
+        Set<Integer> downTogether = new TreeSet<>(nodes);
+        downTogether.addAll(alreadyDown);
+        List<GateReason> reasons = new ArrayList<>(new SignsOfLife(context, state, downTogether).probeForSilentNodes());
         if (waitsForMoves()) {
             nodes.forEach(
                     node -> reasons.addAll(new UnfinishedCopies(context.gateway(), state).reasonsNotToStop(node)));
@@ -322,26 +325,27 @@ final class PreStopCheck {
      * repeated if it had to wait for a login, because a part of it is then out of date.
      */
     LastPoll pollBeforeStop(Set<Integer> nodes) {
-        int loginWaitsBefore = context.signals().loginWait().pauseCount();
-        LastPoll lastPoll = pollOnceBeforeStop(nodes);
-        return loginWaitsBefore == context.signals().loginWait().pauseCount() ? lastPoll : pollBeforeStop(nodes);
+        return pollBeforeStop(nodes, state -> Set.of());
     }
 
-    private LastPoll pollOnceBeforeStop(Set<Integer> nodes) {
+    /** Like {@link #pollBeforeStop(Set)}, beside other nodes of the wave. {@code findAlreadyDown} selects those that are not back yet. */
+    LastPoll pollBeforeStop(Set<Integer> nodes, Function<ClusterState, Set<Integer>> findAlreadyDown) {
+        int loginWaitsBefore = context.signals().loginWait().pauseCount();
+        LastPoll lastPoll = pollOnceBeforeStop(nodes, findAlreadyDown);
+        return loginWaitsBefore == context.signals().loginWait().pauseCount()
+                ? lastPoll
+                : pollBeforeStop(nodes, findAlreadyDown);
+    }
+
+    private LastPoll pollOnceBeforeStop(Set<Integer> nodes, Function<ClusterState, Set<Integer>> findAlreadyDown) {
         try {
             ClusterState state = minIsrExemption.applyTo(context.gateway().observe());
-            List<GateReason> reasons = new ArrayList<>(reasonsFromReassignments(state));
-            ClusterState stateForGate = state;
-            boolean isRepair = false;
-            for (int node : nodes) {
-                Optional<ClusterState> stateForRepair = new LostFollowers(context, node).stateForRepair(stateForGate);
-                stateForGate = stateForRepair.orElse(stateForGate);
-                isRepair |= stateForRepair.isPresent();
-            }
-            reasons.addAll(
-                    gate.check(stateForGate, new TreeSet<>(nodes), Set.of()).reasons());
+            Set<Integer> alreadyDown = findAlreadyDown.apply(state);
+            Optional<ClusterState> stateForRepair = stateForRepair(state, nodes);
+            boolean isRepair = stateForRepair.isPresent();
+            List<GateReason> reasons = reasonsFromMetadata(stateForRepair.orElse(state), nodes, alreadyDown);
             if (reasons.isEmpty()) {
-                reasons.addAll(probeForObstacles(state, nodes));
+                reasons.addAll(probeForObstacles(state, nodes, alreadyDown));
             }
             expectedQuorumEpoch = state.quorum()
                     .value()
@@ -351,10 +355,43 @@ final class PreStopCheck {
             return new LastPoll(
                     new GateVerdict(reasons),
                     isRepair ? PostStopCheck.disabled(context) : PostStopCheck.of(context, state, nodes),
-                    isRepair);
+                    isRepair,
+                    Optional.of(state));
         } catch (ClusterObservationException e) {
-            return new LastPoll(notObservedVerdict(e), PostStopCheck.disabled(context), false);
+            return new LastPoll(notObservedVerdict(e), PostStopCheck.disabled(context), false, Optional.empty());
         }
+    }
+
+    /**
+     * Returns the reasons against a stop, other than the gaps of this state. Unlike a poll, it probes the other nodes in spite of those
+     * gaps, because a blind stop is not held up by them.
+     */
+    List<GateReason> findObjections(ClusterState state, Set<Integer> nodes, Set<Integer> alreadyDown) {
+        List<GateReason> objections =
+                withoutGaps(reasonsFromMetadata(stateForRepair(state, nodes).orElse(state), nodes, alreadyDown));
+        return objections.isEmpty() ? withoutGaps(probeForObstacles(state, nodes, alreadyDown)) : objections;
+    }
+
+    static List<GateReason> withoutGaps(List<GateReason> reasons) {
+        return reasons.stream()
+                .filter(reason -> reason.kind() != GateReason.Kind.NOT_OBSERVED)
+                .toList();
+    }
+
+    /** Returns the state with the lost followers of these nodes counted as in sync, or empty if they have lost none. */
+    private Optional<ClusterState> stateForRepair(ClusterState state, Set<Integer> nodes) {
+        Optional<ClusterState> repaired = Optional.empty();
+        for (int node : nodes) {
+            Optional<ClusterState> next = new LostFollowers(context, node).stateForRepair(repaired.orElse(state));
+            repaired = next.isPresent() ? next : repaired;
+        }
+        return repaired;
+    }
+
+    private List<GateReason> reasonsFromMetadata(ClusterState state, Set<Integer> nodes, Set<Integer> alreadyDown) {
+        List<GateReason> reasons = new ArrayList<>(reasonsFromReassignments(state));
+        reasons.addAll(gate.check(state, new TreeSet<>(nodes), alreadyDown).reasons());
+        return reasons;
     }
 
     /**
@@ -363,8 +400,9 @@ final class PreStopCheck {
      * @param verdict whether the nodes may be stopped
      * @param postStopCheck the check to run after the stop. It is disabled for a repair, and if the cluster could not be read
      * @param isRepair whether the verdict counted lost followers as in sync
+     * @param state what the poll read; empty if the cluster could not be read at all
      */
-    record LastPoll(GateVerdict verdict, PostStopCheck postStopCheck, boolean isRepair) {}
+    record LastPoll(GateVerdict verdict, PostStopCheck postStopCheck, boolean isRepair, Optional<ClusterState> state) {}
 
     private static GateVerdict notObservedVerdict(ClusterObservationException e) {
         return new GateVerdict(List.of(GateReason.notObserved(e.gap())));

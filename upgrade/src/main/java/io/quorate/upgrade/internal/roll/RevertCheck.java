@@ -1,135 +1,209 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.internal.text.Reasons;
-import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunLogins;
+import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
+import io.quorate.upgrade.plan.NodeStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether failed nodes that still run may be stopped in order to revert them. {@link NodeRevert} asks before each revert, except
- * while the quorum is lost. A failed node may still hold replicas or a vote that the cluster cannot spare, so an unchecked revert could
+ * Decides whether a failed node may be restarted in order to revert it. {@link NodeRevert} asks when the node's turn comes, except while
+ * the quorum is lost. A failed node that still runs may hold replicas or a vote that the cluster cannot spare, so an unchecked revert could
  * cause an outage.
  *
- * <p>Normally the gate decides, as for every stop. The exception is a <em>blind</em> stop: if the nodes lock the run's client out, and the
- * cluster cannot be read without them, it is enough that the lifecycle reports every other node as running. In both cases the nodes must
- * also pass the {@link StorageCheck}. An instance serves one decision.
+ * <p>Normally the gate decides, as for every stop. The other nodes of the wave count as down until they are back. The exception is a
+ * <em>blind</em> stop: if the node locks the run's client out, and the lifecycle reports every other node as running, what cannot be read
+ * does not hold up the stop. What can be read still does, and an objection stands until a later read shows that it has passed. In both
+ * cases the node must also pass the {@link StorageCheck}. An instance serves one decision.
  */
 final class RevertCheck {
     /** How long the other brokers get to describe the cluster. */
     private static final Duration WAIT_BEFORE_BLIND_STOP = Duration.ofSeconds(20);
 
     private final RunContext context;
-    private final Set<Integer> nodes;
+    private final int node;
+    private final List<NodeStep> othersOfWave;
+    private final Set<Integer> revertedNodes;
+    private final ReadinessCriteria criteria;
     private final PreStopCheck preStopCheck;
+    private final LastKnownState lastKnownState;
     private final Stopwatch waited;
 
-    /** Whether any poll has read all that the gate needs. That rules out a blind stop. */
-    private boolean wasClusterRead;
+    /** The reasons against the stop, other than gaps, as of the latest poll that read anything. They rule out a blind stop. */
+    private List<GateReason> objections = List.of();
+
+    /** The other nodes of the wave that were not back in that poll. */
+    private Set<Integer> alreadyDown;
+
+    private Optional<String> storageObstacle = Optional.empty();
 
     /** Whether the latest poll counted followers that cannot reach a node as in sync; see {@link LostFollowers}. */
     private boolean isFollowerRepair;
 
     private boolean isBlindStop;
 
-    /** Whether the run's own login fails, through no fault of the nodes. That ends the wait, and is no reason for a blind stop. */
+    /** Whether the run's own login fails, through no fault of the node. That ends the wait, and is no reason for a blind stop. */
     private boolean isOwnLoginFailing;
 
-    RevertCheck(RunContext context, Set<Integer> nodes) {
+    /** {@code revertedNodes} are the nodes of the wave that this revert has restarted already. */
+    RevertCheck(
+            RunContext context,
+            int node,
+            List<NodeStep> wave,
+            Set<Integer> revertedNodes,
+            Set<String> outOfSyncBefore) {
         this.context = context;
-        this.nodes = nodes;
+        this.node = node;
+        this.othersOfWave = wave.stream().filter(step -> step.nodeId() != node).toList();
+        this.revertedNodes = revertedNodes;
+        this.alreadyDown = NodeSteps.ids(othersOfWave);
+        this.criteria = new ReadinessCriteria(context.plan().era(), outOfSyncBefore);
         this.preStopCheck = new PreStopCheck(context, new RecentPolls(context));
+        this.lastKnownState = new LastKnownState(context);
         this.waited = new Stopwatch(context.time());
     }
 
     /**
-     * Waits until the nodes may be stopped, for at most the gate's timeout. Returns empty if they may, or else the reason.
+     * Waits until the node may be restarted, for at most the gate's timeout. Returns empty if it may, or else the reason.
      * {@code basisWithoutGate} is what the {@link StorageCheck} is told if the gate has not allowed the stop by the real ISRs.
      */
-    Optional<String> awaitSafeStopOrObstacle(Basis basisWithoutGate) {
-        if (nodes.stream().allMatch(node -> context.status(node).isStopped())) {
-            return Optional.empty();
-        } else if (context.plan().nodeIds().size() == 1) {
-            // A cluster's only node has no other node to wait for.
-            return storageObstacle(basisWithoutGate);
-        }
+    Optional<String> awaitSafeRestartOrObstacle(Basis basisWithoutGate) {
         Optional<String> obstacle = context.poller()
                 .until(
                         "a safe stop of failed nodes",
-                        this::pollForObstacle,
+                        () -> pollGateAndStorage(basisWithoutGate),
                         found -> found.isEmpty()
                                 || waited.hasLasted(context.settings().gateTimeout())
                                 || context.signals().isAborted()
                                 || isOwnLoginFailing)
                 .last()
-                .map(why -> "Could not restore " + Text.named("node", nodes) + ", because a stop is not safe: " + why)
-                .or(() -> storageObstacle(isFollowerRepair || isBlindStop ? basisWithoutGate : Basis.GATE));
+                .map(why -> "Could not restore node " + node + ", because a stop is not safe: " + why)
+                .or(() -> storageObstacle);
         reportWaitingFor("");
         if (obstacle.isEmpty() && isBlindStop) {
             context.tracker()
                     .warn(
-                            "The cluster could not be read, so " + Text.named("node", nodes)
+                            "The cluster could not be read, so node " + node
                                     + " will be stopped and restored without a check of the ISRs. Every other node is running.");
         } else if (obstacle.isEmpty() && isFollowerRepair) {
-            LostFollowers.warnOfRepair(context, nodes);
+            LostFollowers.warnOfRepair(context, Set.of(node));
         }
         return obstacle;
     }
 
-    private Optional<String> storageObstacle(Basis basis) {
-        return nodes.stream()
-                .flatMap(node -> new StorageCheck(context, node).obstacleToStop(basis).stream())
-                .findFirst();
+    /** Returns the reason to go on waiting. If there is none, {@link #storageObstacle} decides. */
+    private Optional<String> pollGateAndStorage(Basis basisWithoutGate) {
+        StorageCheck storage = new StorageCheck(context, node);
+        if (context.status(node).isStopped()) {
+            // A node that is down needs no safe stop, only a start that discards no records.
+            isFollowerRepair = false;
+            storageObstacle = storage.obstacleToStart(basisWithoutGate, alreadyDown);
+            return Optional.empty();
+        } else if (context.plan().nodeIds().size() == 1) {
+            // A cluster's only node has no other node to wait for.
+            storageObstacle = storage.obstacleToStop(basisWithoutGate);
+            return Optional.empty();
+        }
+        Optional<String> reasonToWait = pollForObstacle();
+        if (reasonToWait.isPresent()) {
+            return reasonToWait;
+        }
+        storageObstacle = checkStorage(basisWithoutGate);
+        if (storageObstacle.isPresent() || isBlindStop) {
+            return Optional.empty();
+        }
+        // The check of the storage takes time, so the gate is asked once more, as in a normal restart. If the stop has
+        // only just become blind or a repair, the storage must also pass the stricter rules for that.
+        boolean wasFollowerRepair = isFollowerRepair;
+        reasonToWait = pollForObstacle();
+        if (reasonToWait.isEmpty() && !wasFollowerRepair && (isBlindStop || isFollowerRepair)) {
+            storageObstacle = checkStorage(basisWithoutGate);
+        }
+        return reasonToWait;
     }
 
-    /** Returns the gate's first objection. Returns empty if it has none, or if the conditions for a blind stop are met. */
+    private Optional<String> checkStorage(Basis basisWithoutGate) {
+        return new StorageCheck(context, node)
+                .obstacleToStop(isFollowerRepair || isBlindStop ? basisWithoutGate : Basis.GATE, alreadyDown);
+    }
+
+    /** Returns the gate's first reason against the stop. Returns empty if it has none, or if the conditions for a blind stop are met. */
     private Optional<String> pollForObstacle() {
-        PreStopCheck.LastPoll lastPoll = preStopCheck.pollBeforeStop(nodes);
+        PreStopCheck.LastPoll lastPoll = preStopCheck.pollBeforeStop(Set.of(node), this::updateAlreadyDown);
         isFollowerRepair = lastPoll.isRepair();
         List<GateReason> reasons = lastPoll.verdict().reasons();
-        wasClusterRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
+        lastPoll.state().ifPresent(state -> updateObjections(state, reasons));
         isOwnLoginFailing = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
                 && new RunLogins(context).isClientSideFailure();
         boolean isOverdue = waited.hasLasted(WAIT_BEFORE_BLIND_STOP)
                 || waited.hasLasted(context.settings().gateTimeout());
-        // A blind stop: no poll has read the cluster in time, the failed nodes keep the client out and so may be the
-        // cause, no other node is down, and the run's own login is not at fault.
-        if (!wasClusterRead
+        // A blind stop: only gaps speak against it, the failed node keeps the client out and so may be their cause, no
+        // other node is down, and the run's own login is not at fault.
+        isBlindStop = !reasons.isEmpty()
+                && objections.isEmpty()
                 && isOverdue
-                && areAllUnreachableBrokers()
+                && isUnreachableBroker()
                 && areOtherNodesRunning()
-                && !isOwnLoginFailing) {
-            isBlindStop = true;
+                && !isOwnLoginFailing;
+        if (isBlindStop) {
             return Optional.empty();
         }
-        Optional<String> firstReason = reasons.stream().findFirst().map(GateReason::describe);
-        firstReason.ifPresent(why -> reportWaitingFor("a safe stop of " + Text.named("node", nodes) + ": " + why));
+        Optional<String> firstReason = (objections.isEmpty() ? reasons : objections)
+                .stream().findFirst().map(GateReason::describe);
+        firstReason.ifPresent(why -> reportWaitingFor("a safe stop of node " + node + ": " + why));
         return firstReason;
+    }
+
+    private void updateObjections(ClusterState polled, List<GateReason> reasons) {
+        ClusterState lastKnown = lastKnownState.updateWith(polled);
+        objections = PreStopCheck.withoutGaps(reasons);
+        if (objections.isEmpty() && !reasons.isEmpty()) {
+            objections = preStopCheck.findObjections(lastKnown, Set.of(node), alreadyDown);
+        }
+    }
+
+    private Set<Integer> updateAlreadyDown(ClusterState state) {
+        alreadyDown = NodeSteps.ids(
+                othersOfWave.stream().filter(step -> !isBack(state, step)).toList());
+        return alreadyDown;
+    }
+
+    /** Kafka may still list the previous process of a broker that was just reverted, so the new one must have answered. */
+    private boolean isBack(ClusterState state, NodeStep step) {
+        return context.status(step.nodeId()).isRunning()
+                && (!revertedNodes.contains(step.nodeId())
+                        || !step.role().isBroker()
+                        || context.gateway().answers(step.nodeId(), SignsOfLife.PROBE_TIMEOUT))
+                // The criteria end the run at a denied read, but the failed node may be the one that denies it.
+                && RunStoppedException.firstDenial(state.quorum().gaps()).isEmpty()
+                && RunStoppedException.firstDenial(state.topics().gaps()).isEmpty()
+                && criteria.unmetConditions(state, step).isEmpty();
     }
 
     private void reportWaitingFor(String what) {
         context.tracker().setControl(context.tracker().progress().control(), what);
     }
 
-    /** Whether each of the nodes is a broker that does not answer the run's client, or denies it. */
-    private boolean areAllUnreachableBrokers() {
-        return nodes.stream()
-                .allMatch(node -> context.plan().brokerIds().contains(node)
-                        && (!context.gateway().answers(node, SignsOfLife.PROBE_TIMEOUT)
-                                || context.gateway()
-                                        .denial(node, SignsOfLife.PROBE_TIMEOUT)
-                                        .isPresent()));
+    /** Whether the node is a broker that does not answer the run's client, or denies it. */
+    private boolean isUnreachableBroker() {
+        return context.plan().brokerIds().contains(node)
+                && (!context.gateway().answers(node, SignsOfLife.PROBE_TIMEOUT)
+                        || context.gateway()
+                                .denial(node, SignsOfLife.PROBE_TIMEOUT)
+                                .isPresent());
     }
 
     private boolean areOtherNodesRunning() {
         return context.plan().nodeIds().stream()
-                .allMatch(node -> nodes.contains(node) || context.status(node).isRunning());
+                .allMatch(other -> other == node || context.status(other).isRunning());
     }
 }

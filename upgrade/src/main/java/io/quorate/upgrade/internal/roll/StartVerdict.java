@@ -78,6 +78,20 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                 storage);
     }
 
+    /** Like {@link #ofStorage}, for nodes that are down together, and so may not count as each other's copy. */
+    static StartVerdict ofStorages(RunContext context, Map<Integer, NextStart> storages) {
+        UpgradeRequest planned = context.plan().request();
+        return judgeStarts(
+                UpgradeSurvey.builder(readClusterState(context), context.plan().era())
+                        .versions(context.plan().versions()),
+                UpgradeRequest.restart()
+                        .onlyNodes(storages.keySet())
+                        .parallelism(planned.parallelism())
+                        .policy(planned.policy())
+                        .build(),
+                storages);
+    }
+
     /** Reads the cluster with its log dirs. Waits until the topics can be read, and accepts other gaps. */
     static ClusterState readClusterState(RunContext context) {
         return new RequiredReads(context).read("the topics", () -> {
@@ -110,13 +124,20 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                         .oldestRecords(state.topics().orElse(Map.of()).values())));
     }
 
-    /** Runs the checks without and then with the node's next start, and keeps the losses that only the second pass finds. */
     private static StartVerdict judgeStart(
             UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart nextStart) {
+        return judgeStarts(survey, request, Map.of(node, nextStart));
+    }
+
+    /** Runs the checks without and then with the next starts, and keeps the losses that only the second pass finds. */
+    private static StartVerdict judgeStarts(
+            UpgradeSurvey.Builder survey, UpgradeRequest request, Map<Integer, NextStart> nextStarts) {
+        Map<Integer, Observed<NextStart>> observedStarts = new TreeMap<>();
+        nextStarts.forEach((node, nextStart) -> observedStarts.put(node, Observed.present(nextStart)));
         List<String> lossesOfRequest = findingOf(runPreflight(survey, request), PreflightCheck.DATA_LOSS)
                 .map(PreflightFinding::saw)
                 .orElse(List.of());
-        PreflightReport report = runPreflight(survey.nextStarts(Map.of(node, Observed.present(nextStart))), request);
+        PreflightReport report = runPreflight(survey.nextStarts(observedStarts), request);
         Optional<PreflightFinding> loss = findingOf(report, PreflightCheck.DATA_LOSS);
         return new StartVerdict(
                 loss.stream()

@@ -85,6 +85,8 @@
  * <tr><td>A repair would stop a node with ephemeral storage</td><td>{@link StorageCheck}</td>
  *     <td>blocks until a further call overrides
  *     it</td><td>{@code FollowerCheckTest.theLastCopyOnEphemeralStorageIsStoppedOnlyByAFurtherCallWithConsent}</td></tr>
+ * <tr><td>Only ephemeral brokers of the wave have a partition's in-sync copies</td><td>{@link StorageCheck}</td>
+ *     <td>blocks, unless a plan consents</td><td>{@code CarefulRevertTest.aWaveKeepsOneCopyThatSurvivesItsRestart}</td></tr>
  * <tr><td>The node's file has a value that Kafka cannot parse</td><td>{@link NextStartCheck}</td>
  *     <td>blocks, unless
  *     overridden</td><td>{@code PendingEditsTest.noBrokerIsStoppedForAnUnparsableValueUnlessItIsReplacedIgnoredOrOverridden}</td></tr>
@@ -191,8 +193,14 @@
  * <tr><th>What is seen</th><th>Who decides</th><th>What is done</th><th>Test</th></tr>
  * <tr><td>The gate refuses the stop of the failed node</td><td>{@link RevertCheck}</td>
  *     <td>waits, and blocks without the revert</td><td>{@code LockedOutTest.isNotRevertedBesideADeadNodeButRolledBackLater}</td></tr>
+ * <tr><td>Parts of the cluster cannot be read, but the rest, or an earlier read, speaks against the stop</td><td>{@link RevertCheck},
+ *     {@link LastKnownState}</td>
+ *     <td>the same</td><td>{@code CarefulRevertTest.aLockedBrokerWithTheLastInSyncReplicaIsNotStopped}</td></tr>
+ * <tr><td>Several nodes of a wave have failed</td><td>{@link WaveFailures}, {@link NodeRevert}</td>
+ *     <td>restores those that are down, then judges each other one at its
+ *     turn</td><td>{@code CarefulRevertTest.theSecondNodeOfAWaveIsJudgedWhenItsTurnComes}</td></tr>
  * <tr><td>The cluster cannot be read without that broker, and all other nodes run</td><td>{@link RevertCheck}</td>
- *     <td>warns, and reverts without the gate</td><td>{@code LockedOutTest.isRevertedIfTheClusterCannotBeReadWithoutThatBroker}</td></tr>
+ *     <td>warns, and reverts in spite of the gaps</td><td>{@code LockedOutTest.isRevertedIfTheClusterCannotBeReadWithoutThatBroker}</td></tr>
  * <tr><td>The node's previous settings are unknown</td><td>{@link NodeRevert}</td>
  *     <td>puts back only its release, and
  *     blocks</td><td>{@code BadSettingsTest.aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted}</td></tr>

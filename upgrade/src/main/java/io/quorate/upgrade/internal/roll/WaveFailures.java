@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.upgrade.internal.run.RunSettings;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Runs the restarts of a wave for {@link NodeRoller}, and combines their failures. The runner throws only the first one, so a second node
+ * that has failed would be neither reported nor reverted.
+ */
+final class WaveFailures {
+    private WaveFailures() {}
+
+    /** Runs the restarts. Throws a {@link NodeFailedException} with all reasons if any node needs a revert, unless the run has detached. */
+    static void runAndCombine(RunSettings settings, List<Runnable> restarts) {
+        Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
+        try {
+            settings.runner()
+                    .runAll(restarts.stream()
+                            .<Runnable>map(restart -> () -> runAndRecordFailure(restart, failures))
+                            .toList());
+        } catch (NodeFailedException | RunStoppedException first) {
+            throw failures.size() > 1 && failures.contains(first) ? combine(List.copyOf(failures)) : first;
+        }
+    }
+
+    private static void runAndRecordFailure(Runnable restart, Queue<RuntimeException> failures) {
+        try {
+            restart.run();
+        } catch (NodeFailedException | RunStoppedException failure) {
+            failures.add(failure);
+            throw failure;
+        }
+    }
+
+    private static RuntimeException combine(List<RuntimeException> failures) {
+        List<NodeStep> failedSteps = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
+        for (RuntimeException failure : failures) {
+            if (failure instanceof NodeFailedException failed) {
+                failedSteps.addAll(failed.steps());
+                reasons.addAll(failed.reasons());
+            }
+        }
+        for (RuntimeException failure : failures) {
+            if (failure instanceof RunStoppedException stopped) {
+                if (stopped.outcome() != Outcome.BLOCKED) {
+                    return stopped;
+                }
+                stopped.reasons().stream()
+                        .filter(reason -> !reasons.contains(reason))
+                        .forEach(reasons::add);
+            }
+        }
+        return failedSteps.isEmpty()
+                ? new RunStoppedException(Outcome.BLOCKED, reasons)
+                : new NodeFailedException(failedSteps, reasons);
+    }
+}
