@@ -4,11 +4,13 @@ package io.quorate.upgrade.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.Time;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
@@ -38,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
@@ -112,6 +115,75 @@ class NodeEvidenceIT {
             assertThat(result.describe()).contains("BLOCKED", "refuses the login", "previous settings again");
         }
         assertNoBrokerHas(clientAuth, "required");
+    }
+
+    @Test
+    void aLockedBrokerIsNotStoppedBesideAFencedOneAlthoughASectionIsUnreadable() throws Exception {
+        CompletableFuture<Integer> locked = new CompletableFuture<>();
+        UpgradePlan plan;
+        try (Admin admin = Admin.create(cluster.clientConfig())) {
+            Upgrades upgrades = upgrades(withoutReassignmentsAfter(locked, admin), lifecycle)
+                    .gateTimeout(Duration.ofSeconds(30))
+                    .listener(atFirst(NodeStage.FAILED, node -> {
+                        // The lifecycle still reports a paused process as running.
+                        cluster.pause(node % 3 + 1);
+                        locked.complete(node);
+                        awaitFenced(node % 3 + 1, (node + 1) % 3 + 1);
+                    }));
+            plan = plan(upgrades, clientAuth, "required");
+            try {
+                UpgradeResult result = upgrades.start(plan).await(LIMIT);
+
+                assertThat(result.describe()).contains("BLOCKED", "a stop is not safe");
+                assertThat(cluster.properties(locked.getNow(0))).containsEntry(clientAuth, "required");
+            } finally {
+                if (locked.isDone()) {
+                    cluster.resume(locked.join() % 3 + 1);
+                }
+            }
+        }
+
+        try (Admin admin = Admin.create(cluster.clientConfig())) {
+            upgrades(admin, lifecycle).rollBack(plan).await(LIMIT).requireSuccess();
+        }
+        assertNoBrokerHas(clientAuth, "required");
+    }
+
+    private void awaitFenced(int node, int witness) {
+        Map<String, Object> config = new HashMap<>(cluster.clientConfig());
+        config.put(
+                "bootstrap.servers",
+                cluster.properties(witness)
+                        .getOrDefault("advertised.listeners", "")
+                        .replaceAll("^\\w+://|,.*", ""));
+        config.put("request.timeout.ms", "2000");
+        try (Admin admin = Admin.create(config)) {
+            assertThat(Poller.every(Duration.ofMillis(500), Time.system())
+                            .timeout(LIMIT)
+                            .until("a fenced broker", () -> isFenced(admin, node), fenced -> fenced)
+                            .isMet())
+                    .isTrue();
+        }
+    }
+
+    private static boolean isFenced(Admin admin, int node) {
+        return admin.describeCluster()
+                .nodes()
+                .toCompletionStage()
+                .handle((nodes, error) -> error == null && nodes.stream().noneMatch(listed -> listed.id() == node))
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Once a broker is locked, requests for the reassignments time out. All requests still go to the real client. */
+    private Admin withoutReassignmentsAfter(CompletableFuture<Integer> locked, Admin admin) {
+        return (Admin) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Admin.class},
+                (proxy, method, arguments) ->
+                        locked.isDone() && method.getName().equals("listPartitionReassignments")
+                                ? admin.listPartitionReassignments(new ListPartitionReassignmentsOptions().timeoutMs(0))
+                                : method.invoke(admin, arguments));
     }
 
     @Test
