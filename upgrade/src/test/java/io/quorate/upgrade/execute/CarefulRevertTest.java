@@ -188,6 +188,28 @@ class CarefulRevertTest {
         assertThat(result.describe()).contains(persistentReplicaLags ? "would lose records" : "FINISHED");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noReleaseIsInstalledThatCannotReadTheMetadata(boolean isFinalizedOutsideTheRun) {
+        Simulation simulation = Simulation.small();
+        SimulatedCluster cluster = simulation.cluster();
+        UpgradePlan plan = simulation.plan(request -> request.change(ConfigChange.setting("num.io.threads", "9")));
+        simulation.start(plan).requireSuccess();
+        if (isFinalizedOutsideTheRun) {
+            cluster.features.put("metadata.version", 30);
+        }
+        // Node 2 loses the setting, and fails in the restart that gives it back.
+        cluster.node(2).files.clear();
+        cluster.node(2).loaded.clear();
+        simulation.lifecycle().broken.add(2);
+
+        UpgradeResult result = simulation.start(plan);
+
+        assertThat(cluster.node(2).installed).isEqualTo(isFinalizedOutsideTheRun ? Simulation.NEW : Simulation.OLD);
+        assertThat(result.describe())
+                .contains(isFinalizedOutsideTheRun ? "present metadata.version" : "runs 3.9.2 again");
+    }
+
     /** Brokers 2 and 5 share a rack, and each has a partition together with brokers 1 and 3. */
     private static Simulation sixBrokers() {
         SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);

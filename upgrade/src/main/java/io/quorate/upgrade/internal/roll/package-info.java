@@ -201,6 +201,8 @@
  *     turn</td><td>{@code CarefulRevertTest.theSecondNodeOfAWaveIsJudgedWhenItsTurnComes}</td></tr>
  * <tr><td>The cluster cannot be read without that broker, and all other nodes run</td><td>{@link RevertCheck}</td>
  *     <td>warns, and reverts in spite of the gaps</td><td>{@code LockedOutTest.isRevertedIfTheClusterCannotBeReadWithoutThatBroker}</td></tr>
+ * <tr><td>The previous release cannot read the present {@code metadata.version}</td><td>{@link NodeRevert}</td>
+ *     <td>blocks without the revert</td><td>{@code CarefulRevertTest.noReleaseIsInstalledThatCannotReadTheMetadata}</td></tr>
  * <tr><td>The node's previous settings are unknown</td><td>{@link NodeRevert}</td>
  *     <td>puts back only its release, and
  *     blocks</td><td>{@code BadSettingsTest.aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted}</td></tr>
