@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.phase.FeatureFinalizer;
+import io.quorate.upgrade.internal.phase.MetadataInUse;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
@@ -243,6 +244,11 @@ final class RunOpening {
         }
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         previous.ifPresent(this::requireOnlyThisPlansReleases);
+        boolean isRunUnfinished = !journalOfPlan.isSettled();
+        previous.flatMap(release -> new MetadataInUse(context).protocolObstacleToRollback(release, isRunUnfinished))
+                .ifPresent(obstacle -> {
+                    throw refusal(ROLL_BACK, obstacle + (isRunUnfinished ? " Complete the run, or call abandon(reason)." : ""));
+                });
         // If the release stays the same, the rollback consists only of restoring settings, so they must be known for
         // every node that the run has changed.
         if (previous.equals(plan.request().target())) {

@@ -30,6 +30,7 @@ record ForwardRolls(RunContext context, BaselineVerifier verifier) {
         if (context.journal().nodesWithStopIntent().isEmpty()) {
             new Preconditions(context).requirePlanStillHolds();
         }
+        new MetadataInUse(context).requireDowngradeStillPossible();
         PinUpdates pins = new PinUpdates(context);
         pins.recordAndRaiseBeforeRolls();
         for (Roll roll : context.plan().rolls()) {

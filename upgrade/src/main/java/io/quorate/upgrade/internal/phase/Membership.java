@@ -124,6 +124,21 @@ record Membership(RunContext context) {
         }
     }
 
+    /**
+     * Warns of each voter that a rollback has left out because it joined after the plan was made. It never ends the run, because such a
+     * controller may be down or unknown to the lifecycle, and the other nodes must still get their rollback.
+     */
+    void warnOfAddedControllers(Optional<KafkaVersion> release) {
+        RequiredReads.tryOnce(() -> context.gateway().observeReplicas().quorum()).value().stream()
+                .flatMap(quorum -> quorum.voters().stream())
+                .map(voter -> voter.nodeId())
+                .filter(node -> !context.plan().nodeIds().contains(node)
+                        && context.plan().request().restarts(node))
+                .forEach(node -> context.tracker()
+                        .warn("Controller " + node + " joined after the plan was made, and was not rolled back. Check its settings"
+                                + release.map(version -> ", and that it runs " + version).orElse("") + "."));
+    }
+
     private Set<Integer> addedBrokers(ClusterState state) {
         Set<Integer> added = new TreeSet<>(state.onlineBrokers());
         added.removeAll(context.plan().nodeIds());
@@ -178,20 +193,30 @@ record Membership(RunContext context) {
         Map<Integer, NodeRole> roles = new TreeMap<>(plan.roles());
         roles.keySet().removeAll(removed);
         UnaryOperator<Roll> rollFitter = roll -> fitRoll(roll, removed, added);
-        return UpgradePlan.builder(plan.clusterId(), plan.era(), plan.request())
+        return builderOf(plan)
                 .versions(versions)
                 .roles(roles)
-                .path(plan.path())
                 .rolls(plan.rolls().stream().map(rollFitter).toList())
+                .rollback(
+                        fitRollback(plan.rollbackBeforeFinalization(), rollFitter),
+                        fitRollback(plan.rollbackAfterFinalization(), rollFitter))
+                .build()
+                .startingFrom(plan.previousSettings());
+    }
+
+    /** A builder with every part of the plan except its previous settings, which {@link UpgradePlan#startingFrom} must add again. */
+    static UpgradePlan.Builder builderOf(UpgradePlan plan) {
+        return UpgradePlan.builder(plan.clusterId(), plan.era(), plan.request())
+                .versions(plan.versions())
+                .roles(plan.roles())
+                .path(plan.path())
+                .rolls(plan.rolls())
                 .finalization(plan.finalization())
                 .pointOfNoReturn(plan.pointOfNoReturn())
                 .preflight(plan.preflight())
                 .pinChanges(plan.pinChanges())
                 .rounds(plan.rounds())
-                .rollback(
-                        fitRollback(plan.rollbackBeforeFinalization(), rollFitter),
-                        fitRollback(plan.rollbackAfterFinalization(), rollFitter))
-                .build();
+                .rollback(plan.rollbackBeforeFinalization(), plan.rollbackAfterFinalization());
     }
 
     /** Drops the removed brokers from their waves, and appends a wave for each added broker. */

@@ -128,6 +128,7 @@ public record Preconditions(RunContext context) {
                             plan.versions().get(node), survey.versions().get(node))
                     .ifPresent(violations::add);
         }
+        new MetadataInUse(context).describeOutdatedProtocolPin().ifPresent(violations::add);
         // The run lacks the sockets and endpoints with which the plan's observer asked the controllers, so a controller
         // that cannot be read counts as not migrating. A migration cannot have begun since the plan was made, because
         // none can begin in a KRaft cluster.

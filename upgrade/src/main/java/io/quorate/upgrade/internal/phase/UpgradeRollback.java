@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides which rollback of an upgrade or a restart is still possible, and performs it when the operator calls {@code rollBack}. The static
@@ -68,6 +69,11 @@ public final class UpgradeRollback {
      * @param state the cluster; empty if it could not be read, in which case the plan and the journal decide
      */
     public static Rollback availableRollback(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
+        return MetadataInUse.refuseIfLevelsUnsupported(chooseRollback(plan, journal, state), state);
+    }
+
+    /** Chooses between the plan's rollbacks before and after the finalization, or refuses both. */
+    private static Rollback chooseRollback(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
         int metadataVersion = state.flatMap(observed -> observed.features().value())
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
@@ -243,9 +249,12 @@ public final class UpgradeRollback {
                 && context.stoppedNodesOfRun().isEmpty()) {
             pins.rollBackShortenedPins();
         }
+        // Once the wait for snapshots is over, the levels have been lowered. Reading them again may need a node that is down.
+        boolean skipsLevels = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY)
+                && state.flatMap(observed -> observed.features().value()).isEmpty();
         for (RollbackStep step : possible.steps()) {
             context.tracker().enterPhase(RunPhase.ROLLING_BACK, step.describe());
-            if (step instanceof RollbackStep.LowerFeature lowerStep) {
+            if (step instanceof RollbackStep.LowerFeature lowerStep && !skipsLevels) {
                 lowerFeatureLevel(lowerStep);
             } else if (step instanceof RollbackStep.AwaitSnapshots) {
                 awaitSnapshots();
@@ -263,6 +272,10 @@ public final class UpgradeRollback {
         int level = reads.readFeatureLevel(step.feature());
         if (level <= step.toLevel()) {
             return;
+        }
+        // The level was raised again after an earlier wait began, so neither its offset nor its result counts any more.
+        if (context.journal().hasIntent(Action.ROLL, SNAPSHOT_WAIT_KEY)) {
+            context.journal().recordIntent(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
         }
         context.journal().recordIntent(Action.FEATURE, step.feature(), Map.of("to", String.valueOf(step.toLevel())));
         new RunClaims(context)
@@ -282,7 +295,7 @@ public final class UpgradeRollback {
      */
     private void awaitSnapshots() {
         // The offset is journaled once, so that a repeated call does not wait for a still later snapshot.
-        if (!context.journal().hasIntent(Action.ROLL, SNAPSHOT_WAIT_KEY)) {
+        if (!context.journal().intent(Action.ROLL, SNAPSHOT_WAIT_KEY).orElse(Map.of()).containsKey("offset")) {
             long highWatermark =
                     new RequiredReads(context).readQuorum().leadership().highWatermark();
             context.journal()
@@ -292,23 +305,36 @@ public final class UpgradeRollback {
                 .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
                 .map(values -> Long.parseLong(values.getOrDefault("offset", "0")))
                 .orElse(0L);
+        // If an earlier call has completed the wait, only a node that joined since can lack the snapshot. Neither the fixed time nor
+        // a node whose rollback has begun, and which may be down, is waited for again.
+        boolean wasCompleted = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY);
+        Set<Integer> nodes = context.plan().nodeIds();
+        if (wasCompleted) {
+            nodes.removeIf(this::hasBegunRollback);
+        }
         Set<Integer> unobservableNodes = new TreeSet<>();
         context.await(
                 "a metadata snapshot at or after offset " + requiredOffset + " on every node",
                 context.settings().snapshotWait(),
-                () -> pollMissingSnapshots(requiredOffset, unobservableNodes));
-        waitForUnobservableSnapshots(unobservableNodes);
-        context.journal().recordResult(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
+                () -> pollMissingSnapshots(nodes, requiredOffset, unobservableNodes));
+        if (!wasCompleted) {
+            waitForUnobservableSnapshots(unobservableNodes);
+            context.journal().recordResult(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
+        }
+    }
+
+    private boolean hasBegunRollback(int nodeId) {
+        return context.journal().hasIntent(Action.STOP, RunJournal.restartKey(Roll.Purpose.BACK.name(), nodeId));
     }
 
     /**
      * Describes each node whose newest snapshot ends before the offset. Replaces the content of the given set with the nodes whose
      * snapshots the lifecycle does not report.
      */
-    private List<String> pollMissingSnapshots(long requiredOffset, Set<Integer> unobservableNodes) {
+    private List<String> pollMissingSnapshots(Set<Integer> nodes, long requiredOffset, Set<Integer> unobservableNodes) {
         List<String> missing = new ArrayList<>();
         unobservableNodes.clear();
-        for (int node : context.plan().nodeIds()) {
+        for (int node : nodes) {
             Observed<OptionalLong> snapshot = context.lifecycle().latestMetadataSnapshot(node);
             if (snapshot.value().isEmpty()) {
                 unobservableNodes.add(node);
@@ -366,7 +392,8 @@ public final class UpgradeRollback {
                     && (!status.isRunning()
                             || new ReadBack(context, undoRoll)
                                     .describeDifferences(step.nodeId())
-                                    .isEmpty())) {
+                                    .isEmpty())
+                    && !restartsToCompleteStop(status)) {
                 unchanged.add(step.nodeId());
             }
         }
@@ -374,6 +401,37 @@ public final class UpgradeRollback {
         Membership membership = new Membership(context);
         membership.awaitAllUp();
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
+        membership.warnOfAddedControllers(undoRoll.version());
         new ReadBack(context, undoRoll).requireRollInEffect();
+    }
+
+    /**
+     * Whether an unchanged node is restarted because it may still be shutting down, and would then stay down after the rollback. The
+     * journal does not show whether a stop that has no result was sent. So if the gate objects, the node is only named in a warning:
+     * waiting for a restart that may be needless would hold up the nodes that need their rollback.
+     */
+    private boolean restartsToCompleteStop(NodeStatus status) {
+        RunJournal journal = context.journal();
+        int nodeId = status.nodeId();
+        boolean mayBeStopping = journal.interruptedNodes().contains(nodeId)
+                && Stream.of(Roll.Purpose.values())
+                        .map(purpose -> RunJournal.restartKey(purpose.name(), nodeId))
+                        .filter(restart -> !journal.hasResult(Action.STOP, restart))
+                        .flatMap(restart -> journal.intent(Action.STOP, restart).stream())
+                        .anyMatch(intent -> status.startId().orElse("").equals(intent.get("startId")));
+        if (!mayBeStopping) {
+            return false;
+        }
+        // An unreadable cluster is no objection here: the roll's own gate waits until it can be read.
+        boolean hasObjection = RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
+                .value()
+                .filter(state -> !context.plan().gate().check(state, Set.of(nodeId), Set.of()).isSafe())
+                .isPresent();
+        if (hasObjection) {
+            context.tracker()
+                    .warn("Node " + nodeId + " is unchanged and cannot be restarted safely now, but an earlier call may have"
+                            + " asked it to stop. If it exits, start it.");
+        }
+        return !hasObjection;
     }
 }

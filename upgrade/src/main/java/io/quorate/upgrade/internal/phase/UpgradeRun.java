@@ -238,7 +238,7 @@ public final class UpgradeRun {
         RunContext context = new Membership(plannedContext).fitPlanToCluster(mode);
         return switch (mode) {
             case ROLL -> {
-                new ForwardRolls(context, verifier).run();
+                new ForwardRolls(new MetadataInUse(context).withoutObsoleteProtocolPin(), verifier).run();
                 yield needsFinalization(context.plan()) ? Outcome.ROLLED : Outcome.FINISHED;
             }
             case FINALIZE -> {

@@ -11,6 +11,8 @@
  *
  * <ol>
  *   <li>{@link Preconditions} checks, before the first stop, that the plan still holds.
+ *   <li>{@link MetadataInUse} checks in every call that a downgrade is still possible. It also keeps the plan of a finalized ZooKeeper
+ *       upgrade from pinning the old protocol again.
  *   <li>{@link PinUpdates} raises retention pins: dynamic configs that repeat a time in the brokers' files, and would override its new
  *       value.
  *   <li>The nodes restart. For each, {@link ReleaseUpdate} has {@link PreviousSettings} save the old settings, then installs the release
@@ -35,7 +37,8 @@
  *
  * <ol>
  *   <li>Even before the baseline, nodes whose change broke the quorum or locked the run's client out are rolled back.
- *   <li>The journal and the feature levels decide which rollback is still possible.
+ *   <li>The journal and the feature levels decide which rollback is still possible. {@link MetadataInUse} rules out a release that does not
+ *       support the cluster's feature levels or inter-broker protocol.
  *   <li>{@link PinUpdates} raises the pins that the run has shortened. If a node must be repaired first, this comes last.
  *   <li>After a finalization, the feature levels are lowered, and the run waits for a new metadata snapshot on every node.
  *   <li>{@link RollbackRetention} checks that no broker would delete records when it starts.
