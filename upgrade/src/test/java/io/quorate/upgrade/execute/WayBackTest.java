@@ -115,12 +115,12 @@ class WayBackTest {
     void aRollbackIsRefusedIfAFeatureOutsideThePlanWasEnabled() {
         UpgradePlan plan = simulation.plan();
         simulation.start(plan).requireSuccess();
-        simulation.cluster().features.put("share.version", 1);
+        simulation.cluster().features.put("future.version", 1);
 
         assertThatThrownBy(() -> simulation.rollBack(plan))
                 .isInstanceOf(UpgradeRefusedException.class)
-                .hasMessageContaining("share.version");
-        simulation.cluster().features.put("share.version", 0);
+                .hasMessageContaining("future.version");
+        simulation.cluster().features.put("future.version", 0);
         simulation.rollBack(plan).requireSuccess();
     }
 
