@@ -247,7 +247,9 @@ final class RunOpening {
         boolean isRunUnfinished = !journalOfPlan.isSettled();
         previous.flatMap(release -> new MetadataInUse(context).protocolObstacleToRollback(release, isRunUnfinished))
                 .ifPresent(obstacle -> {
-                    throw refusal(ROLL_BACK, obstacle + (isRunUnfinished ? " Complete the run, or call abandon(reason)." : ""));
+                    throw refusal(
+                            ROLL_BACK,
+                            obstacle + (isRunUnfinished ? " Complete the run, or call abandon(reason)." : ""));
                 });
         // If the release stays the same, the rollback consists only of restoring settings, so they must be known for
         // every node that the run has changed.

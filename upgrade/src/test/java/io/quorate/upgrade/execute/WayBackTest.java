@@ -191,8 +191,14 @@ class WayBackTest {
         String key = "listener.security.protocol.map";
         String protocols = "TOOL:SSL,OUTER:SASL_SSL,QUORUM:PLAINTEXT";
         Map<String, String> settings = Map.of(
-                key, protocols, "inter.broker.listener.name", "TOOL", "controller.listener.names", "QUORUM",
-                "listeners", "TOOL://localhost:1,OUTER://:2,QUORUM://:4");
+                key,
+                protocols,
+                "inter.broker.listener.name",
+                "TOOL",
+                "controller.listener.names",
+                "QUORUM",
+                "listeners",
+                "TOOL://localhost:1,OUTER://:2,QUORUM://:4");
         cluster.nodes.values().forEach(node -> {
             node.files.putAll(settings);
             node.loaded.putAll(settings);
@@ -232,7 +238,8 @@ class WayBackTest {
     }
 
     private UpgradePlan planFor(KafkaVersion target) {
-        return UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.to(target)).build())
+        return UpgradePlanner.targeting(
+                        Simulation.careless(UpgradeRequest.to(target)).build())
                 .plan(simulation.survey());
     }
 

@@ -135,8 +135,10 @@ record Membership(RunContext context) {
                 .filter(node -> !context.plan().nodeIds().contains(node)
                         && context.plan().request().restarts(node))
                 .forEach(node -> context.tracker()
-                        .warn("Controller " + node + " joined after the plan was made, and was not rolled back. Check its settings"
-                                + release.map(version -> ", and that it runs " + version).orElse("") + "."));
+                        .warn("Controller " + node
+                                + " joined after the plan was made, and was not rolled back. Check its settings"
+                                + release.map(version -> ", and that it runs " + version)
+                                        .orElse("") + "."));
     }
 
     private Set<Integer> addedBrokers(ClusterState state) {

@@ -122,7 +122,8 @@ public record MetadataInUse(RunContext context) {
         context.tracker().note("The brokers already use the inter-broker protocol of " + target);
         List<Roll> rolls = plan.rolls().stream()
                 .map(roll -> roll.purpose() == Roll.Purpose.BINARIES
-                        ? new Roll(roll.purpose(), roll.version(), plan.request().change(), roll.waves())
+                        ? new Roll(
+                                roll.purpose(), roll.version(), plan.request().change(), roll.waves())
                         : roll)
                 .toList();
         return context.with(

@@ -249,7 +249,8 @@ public final class UpgradeRollback {
                 && context.stoppedNodesOfRun().isEmpty()) {
             pins.rollBackShortenedPins();
         }
-        // Once the wait for snapshots is over, the levels have been lowered. Reading them again may need a node that is down.
+        // Once the wait for snapshots is over, the levels have been lowered. Reading them again may need a node that is
+        // down.
         boolean skipsLevels = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY)
                 && state.flatMap(observed -> observed.features().value()).isEmpty();
         for (RollbackStep step : possible.steps()) {
@@ -295,7 +296,10 @@ public final class UpgradeRollback {
      */
     private void awaitSnapshots() {
         // The offset is journaled once, so that a repeated call does not wait for a still later snapshot.
-        if (!context.journal().intent(Action.ROLL, SNAPSHOT_WAIT_KEY).orElse(Map.of()).containsKey("offset")) {
+        if (!context.journal()
+                .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
+                .orElse(Map.of())
+                .containsKey("offset")) {
             long highWatermark =
                     new RequiredReads(context).readQuorum().leadership().highWatermark();
             context.journal()
@@ -305,7 +309,8 @@ public final class UpgradeRollback {
                 .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
                 .map(values -> Long.parseLong(values.getOrDefault("offset", "0")))
                 .orElse(0L);
-        // If an earlier call has completed the wait, only a node that joined since can lack the snapshot. Neither the fixed time nor
+        // If an earlier call has completed the wait, only a node that joined since can lack the snapshot. Neither the
+        // fixed time nor
         // a node whose rollback has begun, and which may be down, is waited for again.
         boolean wasCompleted = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY);
         Set<Integer> nodes = context.plan().nodeIds();
@@ -423,13 +428,18 @@ public final class UpgradeRollback {
             return false;
         }
         // An unreadable cluster is no objection here: the roll's own gate waits until it can be read.
-        boolean hasObjection = RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
+        boolean hasObjection = RequiredReads.tryOnce(
+                        () -> Observed.present(context.gateway().observe()))
                 .value()
-                .filter(state -> !context.plan().gate().check(state, Set.of(nodeId), Set.of()).isSafe())
+                .filter(state -> !context.plan()
+                        .gate()
+                        .check(state, Set.of(nodeId), Set.of())
+                        .isSafe())
                 .isPresent();
         if (hasObjection) {
             context.tracker()
-                    .warn("Node " + nodeId + " is unchanged and cannot be restarted safely now, but an earlier call may have"
+                    .warn("Node " + nodeId
+                            + " is unchanged and cannot be restarted safely now, but an earlier call may have"
                             + " asked it to stop. If it exits, start it.");
         }
         return !hasObjection;
