@@ -122,6 +122,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         }
         cluster.stopped(nodeId);
         node.running = false;
+        node.exitsAt = Optional.empty();
         misfortune.accept(nodeId);
         cluster.settle();
         if (order == SwapOrder.INSTALL_STOP_START) {
