@@ -55,10 +55,22 @@ record RestartHistory(RunContext context, Roll roll) {
                                 .toList());
     }
 
-    /** Whether the restart is recorded as done, and the node has not lost the roll's release or settings since. */
+    /**
+     * Whether the restart is recorded as done, and since then the node has neither lost the roll's release or settings, nor begun another
+     * restart that a rollback must take over.
+     */
     boolean isDone(NodeStep step) {
         return context.journal().hasResult(Action.TURN, restartKey(step))
+                && restartToTakeOver(step).isEmpty()
                 && matchesRoll(context.lifecycle().status(step.nodeId()));
+    }
+
+    /**
+     * In a rollback, returns the key of the node's unfinished restart, in whichever roll. A repeated forward call may have stopped a
+     * reverted node without updating it, which leaves the results of the revert in place.
+     */
+    private Optional<String> restartToTakeOver(NodeStep step) {
+        return roll.purpose() == Roll.Purpose.BACK ? context.journal().interruptedRestart(step.nodeId()) : Optional.empty();
     }
 
     /**
@@ -69,10 +81,8 @@ record RestartHistory(RunContext context, Roll roll) {
         List<NodeStep> stopped = new ArrayList<>();
         List<NodeStep> started = new ArrayList<>();
         for (NodeStep step : roll.steps()) {
-            // A rollback also takes over the nodes whose restart was interrupted in the forward roll.
             boolean isBegun = context.journal().hasIntent(Action.STOP, restartKey(step))
-                    || (roll.purpose() == Roll.Purpose.BACK
-                            && context.journal().interruptedNodes().contains(step.nodeId()));
+                    || restartToTakeOver(step).isPresent();
             if (doneNodes.contains(step.nodeId()) || !isBegun) {
                 continue;
             }
@@ -91,8 +101,9 @@ record RestartHistory(RunContext context, Roll roll) {
      * has been replaced, or no longer needs to be.
      */
     private boolean runsUpdatedProcess(NodeStep step, NodeStatus status) {
+        // The latest stop counts, because the process that it named may still be shutting down.
         Optional<String> startIdToStop = context.journal()
-                .intent(Action.STOP, restartKey(step))
+                .intent(Action.STOP, restartToTakeOver(step).orElse(restartKey(step)))
                 .map(values -> values.getOrDefault("startId", ""));
         return (!status.startId().equals(startIdToStop) || haveLostFollowersReturned(step))
                 && context.journal().hasResult(Action.SWAP, restartKey(step))

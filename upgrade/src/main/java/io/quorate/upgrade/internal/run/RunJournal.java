@@ -135,7 +135,7 @@ public final class RunJournal {
         IGNORED_DEFAULTS,
         /**
          * With a node id as the subject, the intent holds the static values that the broker is expected to start with, and precedes its
-         * stop. The result proves that the started broker was compared with them. Subjects with a prefix ({@code saved/}, {@code kept/},
+         * stop. The result proves that one start of the broker was accepted, and says nothing about a later start. Subjects with a prefix ({@code saved/}, {@code kept/},
          * {@code access/}) store values of the node's saved configuration, or values that must survive when that is restored.
          */
         EXPECTED_SETTINGS,
@@ -185,7 +185,8 @@ public final class RunJournal {
     private final Map<String, Map<String, String>> results = new HashMap<>();
     private final Set<String> approvals = new HashSet<>();
     private final Map<String, String> overrideReasonsByCheck = new HashMap<>();
-    private final Set<Integer> interruptedNodes = new TreeSet<>();
+    /** For each interrupted node, the subject of its latest {@code STOP} intent. */
+    private final Map<Integer, String> interruptedRestarts = new TreeMap<>();
     /** The values of the record that ended the latest call; empty if that call is still running or was killed. */
     private Map<String, String> endValues = Map.of();
 
@@ -218,7 +219,7 @@ public final class RunJournal {
                 results.clear();
                 approvals.clear();
                 overrideReasonsByCheck.clear();
-                interruptedNodes.clear();
+                interruptedRestarts.clear();
                 endValues = Map.of();
                 mode = Optional.empty();
                 outcome = Optional.empty();
@@ -244,7 +245,7 @@ public final class RunJournal {
             case RESULT -> {
                 results.put(actionKey(record), record.values());
                 if (record.value("action").equals(Action.TURN.name())) {
-                    interruptedNodes.remove(nodeIdInKey(actionKey(record)));
+                    interruptedRestarts.remove(nodeIdInKey(actionKey(record)));
                 }
             }
             case APPROVAL -> approvals.add(record.value("of"));
@@ -286,7 +287,7 @@ public final class RunJournal {
         if (action.equals(Action.STOP.name())) {
             // A restart begins. It may have been completed once already: a node is restarted again if it has lost what
             // the roll gave it.
-            interruptedNodes.add(nodeIdInKey(actionKey(record)));
+            interruptedRestarts.put(nodeIdInKey(actionKey(record)), record.value("of"));
             results.remove(actionKey(Action.TURN, record.value("of")));
         } else if (action.equals(Action.BACK_OUT.name())) {
             // A revert begins. It can undo a restart that was recorded as done: a controller may be reverted later in
@@ -387,7 +388,12 @@ public final class RunJournal {
 
     /** The nodes whose latest restart was begun and not recorded as done, in a new set. They may be running or down. */
     public synchronized Set<Integer> interruptedNodes() {
-        return new TreeSet<>(interruptedNodes);
+        return new TreeSet<>(interruptedRestarts.keySet());
+    }
+
+    /** The {@link #restartKey} of the node's latest restart, in whichever roll; empty unless the node is interrupted. */
+    public synchronized Optional<String> interruptedRestart(int nodeId) {
+        return Optional.ofNullable(interruptedRestarts.get(nodeId));
     }
 
     public synchronized Optional<Mode> mode() {
