@@ -70,7 +70,9 @@ record RestartHistory(RunContext context, Roll roll) {
      * reverted node without updating it, which leaves the results of the revert in place.
      */
     private Optional<String> restartToTakeOver(NodeStep step) {
-        return roll.purpose() == Roll.Purpose.BACK ? context.journal().interruptedRestart(step.nodeId()) : Optional.empty();
+        return roll.purpose() == Roll.Purpose.BACK
+                ? context.journal().interruptedRestart(step.nodeId())
+                : Optional.empty();
     }
 
     /**
