@@ -105,6 +105,33 @@ class FollowerCheckTest {
         simulation.start(simulation.restart(KEYSTORE, "right")).throwIfFailed();
     }
 
+    @ParameterizedTest
+    @CsvSource({"24, false", "300, true"})
+    void aBrokerIsRevertedOnlyIfAnEditSinceItsStartDeletesNoRecords(String hours, boolean isReverted) {
+        String key = "log.retention.hours";
+        runWith(key, "720");
+        cluster.oldestRecords.put("t2", cluster.now().minus(Duration.ofDays(10)));
+        isWriting = () -> {
+            if (!stalledSince.isEmpty()) {
+                cluster.node(2).files.put(key, hours);
+            }
+            return true;
+        };
+        UpgradePlan plan = simulation.restart(KEYSTORE, "wrong");
+
+        assertThat(simulation.start(plan).describe())
+                .contains(
+                        isReverted
+                                ? "Node 2 runs with its previous settings"
+                                : "Node 2 was not restored, because an edit");
+        assertThat(cluster.node(2).loaded).containsEntry(key, isReverted ? hours : "720");
+
+        isWriting = () -> true;
+        cluster.node(2).files.put(key, "720");
+        simulation.rollBack(plan).requireSuccess();
+        assertThat(cluster.node(2).loaded).doesNotContainKey(KEYSTORE);
+    }
+
     @Test
     void aFileThatWasReplacedInPlaceIsNotRevertedAndARepeatedCallRestartsItsBroker() {
         isWriting = () -> true;

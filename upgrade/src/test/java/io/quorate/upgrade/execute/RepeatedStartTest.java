@@ -70,6 +70,25 @@ class RepeatedStartTest {
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.OLD));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"24", "300"})
+    void aRevertNamesABrokerThatStartedWithAnEditAndIsDoneOnlyIfThatIsHarmless(String hours) {
+        boolean losesRecords = hours.equals("24");
+        cluster.losses.areExpected = losesRecords;
+        UpgradePlan plan = simulation.restart("replica.selector.class", SimulatedLifecycle.FATAL);
+        simulation.lifecycle().misfortune = node -> cluster.node(node).files.put(HOURS, hours);
+
+        String result = simulation.start(plan).describe();
+
+        assertThat(result)
+                .contains(
+                        "Broker 2 started with", losesRecords ? "Stop this broker at once" : "previous settings again");
+        simulation.lifecycle().misfortune = node -> {};
+        cluster.node(2).files.put(HOURS, "720");
+        simulation.rollBack(plan).requireSuccess();
+        assertThat(cluster.node(2).loaded).containsEntry(HOURS, losesRecords ? "720" : hours);
+    }
+
     private UpgradePlan restartThenEditAndStopBroker3(String hours) {
         UpgradePlan plan = simulation.restart("num.io.threads", "9");
         simulation.start(plan).requireSuccess();
@@ -88,5 +107,21 @@ class RepeatedStartTest {
         assertThatIllegalStateException().isThrownBy(call::run);
         simulation.lifecycle().misfortune = node -> {};
         assertThat(cluster.node(3).running).isFalse();
+    }
+
+    @Test
+    void aRollbackRestartsARevertedNodeThatARepeatedCallLeftShuttingDown() {
+        UpgradePlan plan = simulation.plan();
+        simulation.lifecycle().broken.add(2);
+        assertThat(simulation.start(plan).describe()).contains("Node 2 runs " + Simulation.OLD + " again");
+        simulation.lifecycle().broken.clear();
+        simulation.lifecycle().shutdown = Duration.ofMinutes(16);
+        assertThat(simulation.start(plan).describe()).contains("Node 2 did not stop");
+        simulation.lifecycle().shutdown = Duration.ZERO;
+
+        simulation.rollBack(plan).requireSuccess();
+
+        cluster.sleep(Duration.ofMinutes(20));
+        assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.OLD));
     }
 }

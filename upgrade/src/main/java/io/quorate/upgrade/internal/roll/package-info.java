@@ -203,6 +203,11 @@
  *     <td>warns, and reverts in spite of the gaps</td><td>{@code LockedOutTest.isRevertedIfTheClusterCannotBeReadWithoutThatBroker}</td></tr>
  * <tr><td>The previous release cannot read the present {@code metadata.version}</td><td>{@link NodeRevert}</td>
  *     <td>blocks without the revert</td><td>{@code CarefulRevertTest.noReleaseIsInstalledThatCannotReadTheMetadata}</td></tr>
+ * <tr><td>An edit of the running broker's file would delete records</td><td>{@link NextStartCheck}</td>
+ *     <td>blocks without the revert</td><td>{@code FollowerCheckTest.aBrokerIsRevertedOnlyIfAnEditSinceItsStartDeletesNoRecords}</td></tr>
+ * <tr><td>The reverted broker has unexpected values that delete records</td><td>{@link NextStartCheck}</td>
+ *     <td>blocks; the next call restarts
+ *     it</td><td>{@code RepeatedStartTest.aRevertNamesABrokerThatStartedWithAnEditAndIsDoneOnlyIfThatIsHarmless}</td></tr>
  * <tr><td>The node's previous settings are unknown</td><td>{@link NodeRevert}</td>
  *     <td>puts back only its release, and
  *     blocks</td><td>{@code BadSettingsTest.aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted}</td></tr>
