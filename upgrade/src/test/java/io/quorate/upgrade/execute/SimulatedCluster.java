@@ -38,6 +38,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -110,6 +112,12 @@ final class SimulatedCluster implements PartialGateway, Time {
     final Map<String, Instant> oldestRecords = new TreeMap<>();
     IntFunction<Observed<List<String>>> ignoredDefaults = node -> Observed.present(List.of());
     Runnable beforeConfigWrite = () -> {};
+
+    /** Is told of each node that a run stops, while it still runs. */
+    IntConsumer beforeStop = nodeId -> {};
+
+    /** Is told of each partition for which a run has asked for an election. */
+    Consumer<SimulatedPartition> afterElection = partition -> {};
 
     boolean mayNotDescribeBrokers;
     int minIsr = 2;
@@ -198,6 +206,7 @@ final class SimulatedCluster implements PartialGateway, Time {
     // What the judge sees
 
     void stopped(int nodeId) {
+        beforeStop.accept(nodeId);
         partitions.forEach(
                 partition -> partition.objectionToStop(nodeId, minIsr).ifPresent(violations::add));
         if (node(nodeId).role.isController()) {
@@ -453,7 +462,12 @@ final class SimulatedCluster implements PartialGateway, Time {
         if (electionError.isPresent()) {
             return wanted.stream().collect(Collectors.toMap(key -> key, key -> electionError.get()));
         }
-        partitions.forEach(SimulatedPartition::elect);
+        for (SimulatedPartition partition : partitions) {
+            if (wanted.contains(new TopicPartition(partition.topic, 0))) {
+                partition.elect();
+                afterElection.accept(partition);
+            }
+        }
         return Map.of();
     }
 

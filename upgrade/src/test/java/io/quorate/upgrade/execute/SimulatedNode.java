@@ -60,6 +60,7 @@ final class SimulatedNode {
                 (key, value) -> value.replace("$(POD)", "pod-" + nodeId).replace("${file:/site:selector}", "resolved"));
         loaded.putAll(overrides);
         lostUntil = Optional.empty();
+        exitsAt = Optional.empty();
     }
 
     boolean isOnline(long now) {
