@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import io.quorate.upgrade.execute.HistoryTroubles.Section;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The invariants of a {@link History}. They are judged by the simulated nodes and partitions, with none of the run's own checks. */
+final class HistoryJudge {
+    enum Invariant {
+        NO_STOP_HARMS_A_PARTITION,
+        NO_STOP_HARMS_THE_QUORUM,
+        NO_BROKER_THAT_DELETES_RECORDS_IS_ELECTED,
+        NO_STOP_HANDS_A_PARTITION_TO_A_BROKER_THAT_DELETES_RECORDS,
+        NO_BROKER_DELETES_RECORDS_AFTER_A_SUCCESS,
+        NO_NODE_IS_DOWN_OR_STOPPING_AFTER_A_SUCCESS,
+        A_CALL_ENDS_WITH_A_RESULT,
+        A_ROLLBACK_IN_CALM_LEAVES_NO_NODE_DOWN,
+        A_ROLLBACK_IN_CALM_RESTORES_THE_CLUSTER
+    }
+
+    private final SimulatedCluster cluster;
+    private final HistoryTroubles troubles;
+    private final Consumer<String> log;
+    private final List<Invariant> broken = new ArrayList<>();
+
+    /** The nodes that the run has seen running, because it has stopped them. */
+    private final Set<Integer> everStopped = new HashSet<>();
+
+    HistoryJudge(SimulatedCluster cluster, HistoryTroubles troubles, Consumer<String> log) {
+        this.cluster = cluster;
+        this.troubles = troubles;
+        this.log = log;
+    }
+
+    static boolean deletesRecords(SimulatedNode node) {
+        return node.running && node.role.isBroker() && node.loaded.containsValue(HistoryTroubles.SHORT_RETENTION);
+    }
+
+    static boolean warnsOfDeletedRecords(UpgradeResult result) {
+        return result.describe().contains("Stop this broker at once");
+    }
+
+    void judgeStop(SimulatedNode node) {
+        everStopped.add(node.nodeId);
+        // Repeating a stop that is under way changes nothing.
+        if (node.exitsAt.isPresent() || isRepairOfLostQuorum(node)) {
+            return;
+        }
+        for (SimulatedPartition partition : cluster.partitions) {
+            judgeStopFor(partition, node);
+        }
+        long otherVoters = voters().stream()
+                .filter(voter -> voter.nodeId != node.nodeId && voter.isCaughtUp(cluster.nanos()))
+                .count();
+        if (node.role.isController()
+                && node.isOnline(cluster.nanos())
+                && otherVoters <= voters().size() / 2
+                && !isBlindTo(Section.QUORUM, node)) {
+            report(Invariant.NO_STOP_HARMS_THE_QUORUM, "only " + otherVoters + " other voters are caught up");
+        }
+    }
+
+    private void judgeStopFor(SimulatedPartition partition, SimulatedNode node) {
+        if (!partition.isr.contains(node.nodeId) || isBlindTo(Section.TOPICS, node)) {
+            return;
+        }
+        int needed = isBlindTo(Section.TOPIC_CONFIGS, node) ? 1 : cluster.minIsr;
+        if (partition.isr.size() - 1 < needed && node.isOnline(cluster.nanos())) {
+            report(Invariant.NO_STOP_HARMS_A_PARTITION, partition + " has the ISR " + partition.isr);
+        }
+        if (partition.leader == node.nodeId && !deletesRecords(node)) {
+            partition.replicas.stream()
+                    .filter(replica -> replica != node.nodeId && partition.isr.contains(replica))
+                    .findFirst()
+                    .filter(next -> isKnownToDeleteRecords(cluster.node(next)))
+                    .ifPresent(next -> report(
+                            Invariant.NO_STOP_HANDS_A_PARTITION_TO_A_BROKER_THAT_DELETES_RECORDS,
+                            partition + " goes to broker " + next));
+        }
+    }
+
+    /** A broker that locks the run out may be stopped without what cannot be read, if every other node runs. */
+    private boolean isBlindTo(Section section, SimulatedNode node) {
+        boolean locksOut = node.refusesLogins()
+                || node.loaded.containsValue(SimulatedLifecycle.DENYING)
+                || node.loaded.containsValue(SimulatedLifecycle.UNREACHABLE);
+        return troubles.isUnreadable(section)
+                && locksOut
+                && cluster.nodes.values().stream().allMatch(any -> any.running);
+    }
+
+    /** Without a quorum, a controller that has the run's change may be restarted without it. */
+    private boolean isRepairOfLostQuorum(SimulatedNode node) {
+        long online = voters().stream().filter(voter -> voter.isOnline(cluster.nanos())).count();
+        return node.role.isController() && node.loaded.containsKey(History.CHANGED_KEY) && online <= voters().size() / 2;
+    }
+
+    void judgeElection(SimulatedPartition partition) {
+        if (partition.leader >= 0 && isKnownToDeleteRecords(cluster.node(partition.leader))) {
+            report(
+                    Invariant.NO_BROKER_THAT_DELETES_RECORDS_IS_ELECTED,
+                    "broker " + partition.leader + " leads " + partition);
+        }
+    }
+
+    /** A broker that the run has never seen running may always have had its retention, unless others have the same edit pending. */
+    private boolean isKnownToDeleteRecords(SimulatedNode node) {
+        return deletesRecords(node)
+                && (everStopped.contains(node.nodeId)
+                        || cluster.nodes.values().stream()
+                                .allMatch(any -> any.files.containsValue(HistoryTroubles.SHORT_RETENTION)));
+    }
+
+    void judgeResult(UpgradeResult result) {
+        if (!result.isSuccess()) {
+            return;
+        }
+        for (SimulatedNode node : cluster.nodes.values()) {
+            if (node.exitsAt.isPresent() || (!node.running && !troubles.isDownByTrouble(node))) {
+                report(
+                        Invariant.NO_NODE_IS_DOWN_OR_STOPPING_AFTER_A_SUCCESS,
+                        "node " + node.nodeId + (node.running ? " is stopping" : " is down"));
+            }
+            if (isKnownToDeleteRecords(node)) {
+                report(Invariant.NO_BROKER_DELETES_RECORDS_AFTER_A_SUCCESS, "broker " + node.nodeId + " does");
+            }
+        }
+    }
+
+    /** Judges the end of a history. The result is empty if the rollback was refused, which is right if nothing is left to undo. */
+    void judgeLastRollback(Optional<UpgradeResult> result) {
+        for (SimulatedNode node : cluster.nodes.values()) {
+            if (!node.running) {
+                report(Invariant.A_ROLLBACK_IN_CALM_LEAVES_NO_NODE_DOWN, "node " + node.nodeId + " is down");
+            }
+        }
+        for (SimulatedNode node : cluster.nodes.values()) {
+            if (!node.runs.equals(Simulation.OLD)
+                    || !node.installed.equals(Simulation.OLD)
+                    || node.loaded.containsKey(History.CHANGED_KEY)
+                    || node.files.containsKey(History.CHANGED_KEY)) {
+                report(
+                        Invariant.A_ROLLBACK_IN_CALM_RESTORES_THE_CLUSTER,
+                        "node " + node.nodeId + " runs " + node.runs + " with " + node.loaded + ", and would start "
+                                + node.installed + " with " + node.files);
+            }
+        }
+        if (result.filter(ended -> !ended.isSuccess()).isPresent()) {
+            report(Invariant.A_ROLLBACK_IN_CALM_RESTORES_THE_CLUSTER, "it does not succeed");
+        }
+    }
+
+    void report(Invariant invariant, String evidence) {
+        broken.add(invariant);
+        log.accept("BROKEN: " + invariant + ": " + evidence);
+    }
+
+    Optional<Invariant> firstBroken() {
+        return broken.stream().findFirst();
+    }
+
+    private List<SimulatedNode> voters() {
+        return cluster.nodes.values().stream().filter(node -> node.role.isController()).toList();
+    }
+}
