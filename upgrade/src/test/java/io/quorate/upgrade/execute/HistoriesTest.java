@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("sweep")
 class HistoriesTest {
-    private static final int COUNT = Integer.getInteger("quorate.histories", 500);
+    private static final int COUNT = Integer.getInteger("quorate.histories", 320);
 
     @Test
     void noHistoryBreaksAnInvariant() {

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.execute.HistoryTroubles.Section;
 import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,13 +25,15 @@ final class HistoryJudge {
         A_ROLLBACK_IN_CALM_RESTORES_THE_CLUSTER
     }
 
+    private static final Duration LONG_ELECTION = Duration.ofSeconds(40);
+
     private final SimulatedCluster cluster;
     private final HistoryTroubles troubles;
     private final Consumer<String> log;
     private final List<Invariant> broken = new ArrayList<>();
 
-    /** The nodes that the run has seen running, because it has stopped them. */
-    private final Set<Integer> everStopped = new HashSet<>();
+    /** The nodes that the run has seen running with the long retention, because it has stopped them. */
+    private final Set<Integer> seenWithLongRetention = new HashSet<>();
 
     HistoryJudge(SimulatedCluster cluster, HistoryTroubles troubles, Consumer<String> log) {
         this.cluster = cluster;
@@ -47,14 +50,20 @@ final class HistoryJudge {
     }
 
     void judgeStop(SimulatedNode node) {
-        everStopped.add(node.nodeId);
+        if (!deletesRecords(node)) {
+            seenWithLongRetention.add(node.nodeId);
+        }
         // Repeating a stop that is under way changes nothing.
-        if (node.exitsAt.isPresent() || isRepairOfLostQuorum(node)) {
+        if (node.exitsAt.isPresent()) {
             return;
         }
-        for (SimulatedPartition partition : cluster.partitions) {
-            judgeStopFor(partition, node);
+        if (!isBlindTo(Section.TOPICS, node)) {
+            cluster.partitions.forEach(partition -> judgeNextLeader(partition, node));
         }
+        if (isRepairOfLostQuorum(node)) {
+            return;
+        }
+        cluster.partitions.forEach(partition -> judgeRemainingIsr(partition, node));
         long otherVoters = voters().stream()
                 .filter(voter -> voter.nodeId != node.nodeId && voter.isCaughtUp(cluster.nanos()))
                 .count();
@@ -66,7 +75,7 @@ final class HistoryJudge {
         }
     }
 
-    private void judgeStopFor(SimulatedPartition partition, SimulatedNode node) {
+    private void judgeRemainingIsr(SimulatedPartition partition, SimulatedNode node) {
         if (!partition.isr.contains(node.nodeId) || isBlindTo(Section.TOPICS, node)) {
             return;
         }
@@ -74,6 +83,9 @@ final class HistoryJudge {
         if (partition.isr.size() - 1 < needed && node.isOnline(cluster.nanos())) {
             report(Invariant.NO_STOP_HARMS_A_PARTITION, partition + " has the ISR " + partition.isr);
         }
+    }
+
+    private void judgeNextLeader(SimulatedPartition partition, SimulatedNode node) {
         if (partition.leader == node.nodeId && !deletesRecords(node)) {
             partition.replicas.stream()
                     .filter(replica -> replica != node.nodeId && partition.isr.contains(replica))
@@ -95,10 +107,14 @@ final class HistoryJudge {
                 && cluster.nodes.values().stream().allMatch(any -> any.running);
     }
 
-    /** Without a quorum, a controller that has the run's change may be restarted without it. */
+    /**
+     * Without a quorum, a controller that has the run's change may be restarted without it. A lost quorum shows only in requests that time
+     * out, so one that has not responded for longer than an election takes counts as lost.
+     */
     private boolean isRepairOfLostQuorum(SimulatedNode node) {
         long online = voters().stream().filter(voter -> voter.isOnline(cluster.nanos())).count();
-        return node.role.isController() && node.loaded.containsKey(History.CHANGED_KEY) && online <= voters().size() / 2;
+        boolean isLost = online <= voters().size() / 2 || troubles.hasBeenUnreadableFor(Section.QUORUM, LONG_ELECTION);
+        return isLost && node.role.isController() && node.loaded.containsKey(History.CHANGED_KEY);
     }
 
     void judgeElection(SimulatedPartition partition) {
@@ -112,7 +128,7 @@ final class HistoryJudge {
     /** A broker that the run has never seen running may always have had its retention, unless others have the same edit pending. */
     private boolean isKnownToDeleteRecords(SimulatedNode node) {
         return deletesRecords(node)
-                && (everStopped.contains(node.nodeId)
+                && (seenWithLongRetention.contains(node.nodeId)
                         || cluster.nodes.values().stream()
                                 .allMatch(any -> any.files.containsValue(HistoryTroubles.SHORT_RETENTION)));
     }

@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +64,7 @@ final class HistoryTroubles {
     private final List<Pending> beginnings = new ArrayList<>();
     private final List<Pending> endings = new ArrayList<>();
     private final List<Section> unreadable = new ArrayList<>();
+    private final Map<Section, Long> unreadableSince = new EnumMap<>(Section.class);
     private final List<Integer> lagging = new ArrayList<>();
 
     /** For each node that something else than the run took down, the number of that process. */
@@ -172,6 +174,9 @@ final class HistoryTroubles {
             }
             case SECTION_UNREADABLE -> {
                 Section section = Section.values()[random.nextInt(Section.values().length)];
+                if (!isUnreadable(section)) {
+                    unreadableSince.put(section, cluster.nanos());
+                }
                 unreadable.add(section);
                 lastForAWhile(section + " is unreadable", () -> unreadable.remove(section));
             }
@@ -243,6 +248,10 @@ final class HistoryTroubles {
 
     boolean isUnreadable(Section section) {
         return unreadable.contains(section);
+    }
+
+    boolean hasBeenUnreadableFor(Section section, Duration time) {
+        return isUnreadable(section) && cluster.nanos() - unreadableSince.getOrDefault(section, 0L) >= time.toNanos();
     }
 
     private ClusterState.Builder hideUnreadableSections(ClusterState.Builder state) {
