@@ -380,6 +380,7 @@ public final class UpgradeRollback {
      */
     private void rollBackChangedNodes(Roll undoRoll) {
         Set<Integer> unchanged = new TreeSet<>();
+        Set<Integer> deferred = new TreeSet<>();
         Set<Integer> interrupted = context.journal().interruptedNodes();
         for (NodeStep step : undoRoll.steps()) {
             NodeStatus status = context.status(step.nodeId());
@@ -397,12 +398,18 @@ public final class UpgradeRollback {
                     && (!status.isRunning()
                             || new ReadBack(context, undoRoll)
                                     .describeDifferences(step.nodeId())
-                                    .isEmpty())
-                    && !restartsToCompleteStop(status)) {
-                unchanged.add(step.nodeId());
+                                    .isEmpty())) {
+                if (!mayBeStopping(status)) {
+                    unchanged.add(step.nodeId());
+                } else if (hasGateObjection(step.nodeId())) {
+                    // Waiting for its restart would hold up the nodes that need their rollback.
+                    unchanged.add(step.nodeId());
+                    deferred.add(step.nodeId());
+                }
             }
         }
         new NodeRoller(context, undoRoll, verifier).run(unchanged);
+        completeDeferredStops(undoRoll, unchanged, deferred);
         Membership membership = new Membership(context);
         membership.awaitAllUp();
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
@@ -411,37 +418,44 @@ public final class UpgradeRollback {
     }
 
     /**
-     * Whether an unchanged node is restarted because it may still be shutting down, and would then stay down after the rollback. The
-     * journal does not show whether a stop that has no result was sent. So if the gate objects, the node is only named in a warning:
-     * waiting for a restart that may be needless would hold up the nodes that need their rollback.
+     * Restarts the skipped nodes that may still be shutting down, and would then stay down after the rollback. The gate has refused them before
+     * the other nodes were repaired, so it is asked again. The journal does not show whether a stop that has no result was sent, so the
+     * restart may be needless. A node that the gate still refuses is therefore only named in a warning.
      */
-    private boolean restartsToCompleteStop(NodeStatus status) {
+    private void completeDeferredStops(Roll undoRoll, Set<Integer> skippedNodes, Set<Integer> deferredNodes) {
+        for (int node : deferredNodes) {
+            if (context.status(node).isRunning() && hasGateObjection(node)) {
+                context.tracker()
+                        .warn("Node " + node
+                                + " is unchanged and cannot be restarted safely now, but an earlier call may have"
+                                + " asked it to stop. If it exits, start it.");
+            } else {
+                skippedNodes.remove(node);
+                new NodeRoller(context, undoRoll, verifier).run(skippedNodes);
+            }
+        }
+    }
+
+    /** Whether the journal has an intent to stop the node's present process, and no result. */
+    private boolean mayBeStopping(NodeStatus status) {
         RunJournal journal = context.journal();
         int nodeId = status.nodeId();
-        boolean mayBeStopping = journal.interruptedNodes().contains(nodeId)
+        return journal.interruptedNodes().contains(nodeId)
                 && Stream.of(Roll.Purpose.values())
                         .map(purpose -> RunJournal.restartKey(purpose.name(), nodeId))
                         .filter(restart -> !journal.hasResult(Action.STOP, restart))
                         .flatMap(restart -> journal.intent(Action.STOP, restart).stream())
                         .anyMatch(intent -> status.startId().orElse("").equals(intent.get("startId")));
-        if (!mayBeStopping) {
-            return false;
-        }
-        // An unreadable cluster is no objection here: the roll's own gate waits until it can be read.
-        boolean hasObjection = RequiredReads.tryOnce(
-                        () -> Observed.present(context.gateway().observe()))
+    }
+
+    /** An unreadable cluster is no objection here: the roll's own gate waits until it can be read. */
+    private boolean hasGateObjection(int nodeId) {
+        return RequiredReads.tryOnce(() -> Observed.present(context.gateway().observe()))
                 .value()
                 .filter(state -> !context.plan()
                         .gate()
                         .check(state, Set.of(nodeId), Set.of())
                         .isSafe())
                 .isPresent();
-        if (hasObjection) {
-            context.tracker()
-                    .warn("Node " + nodeId
-                            + " is unchanged and cannot be restarted safely now, but an earlier call may have"
-                            + " asked it to stop. If it exits, start it.");
-        }
-        return !hasObjection;
     }
 }

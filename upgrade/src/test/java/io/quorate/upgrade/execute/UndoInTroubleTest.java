@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static io.quorate.upgrade.execute.HistoryTroubles.LONG_RETENTION;
+import static io.quorate.upgrade.execute.HistoryTroubles.RETENTION;
+import static io.quorate.upgrade.execute.HistoryTroubles.SHORT_RETENTION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Rollbacks in which two things go wrong, as {@link HistoriesTest} found them. */
+class UndoInTroubleTest {
+    private final Simulation simulation = Simulation.small();
+    private final SimulatedCluster cluster = simulation.cluster();
+
+    @Test
+    void aNodeThatIsShuttingDownIsRestartedOnceTheRollbackHasRepairedAnother() {
+        UpgradePlan plan = simulation.plan();
+        simulation.lifecycle().misfortune = node -> simulation.lifecycle().shutdown = Duration.ofHours(1);
+        assertThat(simulation.start(plan).describe()).contains("Node 3 did not stop");
+        simulation.lifecycle().misfortune = node -> {};
+        simulation.lifecycle().shutdown = Duration.ZERO;
+        cluster.node(2).running = false;
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        cluster.sleep(Duration.ofHours(1));
+        assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.OLD));
+        assertThat(cluster.violations).isEmpty();
+    }
+
+    @Test
+    void withoutAQuorumNoBrokerIsRestartedWithAnEditThatDeletesRecords() {
+        UpgradePlan plan = restartAndLoseTheQuorum();
+        cluster.nodes.values().forEach(node -> node.files.put(RETENTION, SHORT_RETENTION));
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "would lose records");
+        assertThat(cluster.nodes.values()).noneMatch(HistoryJudge::deletesRecords);
+
+        cluster.nodes.values().forEach(node -> node.files.put(RETENTION, LONG_RETENTION));
+        assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
+    }
+
+    @Test
+    void withoutAQuorumNoFurtherNodeIsStoppedBesideABrokerThatDeletesRecords() {
+        UpgradePlan plan = restartAndLoseTheQuorum();
+        cluster.losses.areExpected = true;
+        cluster.rounds.clear();
+        simulation.lifecycle().misfortune = node -> {
+            cluster.node(node).files.put(RETENTION, SHORT_RETENTION);
+            simulation.lifecycle().editSavedCopies(Map.of(RETENTION, SHORT_RETENTION));
+        };
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+
+        assertThat(cluster.rounds).hasSize(1);
+    }
+
+    /** The quorum does not respond for as long as any node runs with the change. */
+    private UpgradePlan restartAndLoseTheQuorum() {
+        for (SimulatedNode node : cluster.nodes.values()) {
+            node.files.put(RETENTION, LONG_RETENTION);
+            node.loaded.putAll(node.files);
+        }
+        cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
+        UpgradePlan plan = simulation.restart("ssl.client.auth", "required");
+        simulation.start(plan).requireSuccess();
+        cluster.details = state -> cluster.nodes.values().stream().anyMatch(node -> node.loaded.containsValue("required"))
+                ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, "timed out")))
+                : state;
+        return plan;
+    }
+}
